@@ -85,7 +85,7 @@ export class Kernel implements ContainerMachine {
   constructor(private readonly options: KernelOptions) {
     const network = guardNetwork(options.network, (error) => this.fail(error));
     const listen: NetworkStack["listen"] = (port, accept) => {
-      const stop = network.listen(port, (connection) => accept(this.connections.track(connection)));
+      const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
       this.portClosers.add(stop);
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
@@ -104,7 +104,7 @@ export class Kernel implements ContainerMachine {
     };
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
-      const connection = this.connections.track(await network.connect(address, port));
+      const connection = this.connections.keep(await network.connect(address, port));
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };

@@ -1,7 +1,7 @@
 /** The user account of a container's programs. */
 import type { ContainerConfig } from "../container.js";
 import type { ProcessFiles, ProcessUser } from "../files/files.js";
-import { groupsWith, usersOf } from "../shell/users.js";
+import { findMemberGroups, readUsers } from "../shell/users.js";
 
 interface ProcessAccount {
   readonly user: ProcessUser;
@@ -18,9 +18,9 @@ export function resolveAccount(
   files: ProcessFiles,
 ): ProcessAccount {
   const userId = uid ?? imageUid;
-  const [name = "", , , passwdGid = "0", , home = "/"] = usersOf(files).find(({ id }) => id === userId)?.fields ?? [];
+  const [name = "", , , passwdGid = "0", , home = "/"] = readUsers(files).find(({ id }) => id === userId)?.fields ?? [];
   const primaryGid = gid ?? Number(passwdGid);
-  const memberGroups = name === "" ? [] : groupsWith(files, name);
+  const memberGroups = name === "" ? [] : findMemberGroups(files, name);
   // Linux sorts supplementary groups
   const allGroups = [...new Set([primaryGid, ...memberGroups, ...groups])].sort((a, b) => a - b);
   return { user: { uid: userId, gid: primaryGid, groups: allGroups }, home };

@@ -6,12 +6,12 @@ import { CommandError, HelpWanted, UsageError } from "./options.js";
 import { isGnu } from "./users.js";
 
 /** The command's name in messages, without the path that it was called with. */
-export const nameOf = (process: Process): string => (process.args[0] ?? "").replace(/^.*\//s, "");
+export const commandName = (process: Process): string => (process.args[0] ?? "").replace(/^.*\//s, "");
 
 /** Prints an error with the command's name. `text` uses busybox's wording, which is translated for GNU systems. */
-export function printError(process: Process, text: string, more = ""): Promise<void> {
-  const name = nameOf(process);
-  return process.stderr.write(`${name}: ${isGnu(process.files) ? toGnuMessage(name, text) : text}\n${more}`);
+export function printError(process: Process, text: string, suffix = ""): Promise<void> {
+  const name = commandName(process);
+  return process.stderr.write(`${name}: ${isGnu(process.files) ? toGnuMessage(name, text) : text}\n${suffix}`);
 }
 
 /** Wraps a program so that its CommandErrors are printed. */
@@ -22,24 +22,24 @@ export const withErrorReporting =
       return await program(process);
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      const name = nameOf(process);
+      const name = commandName(process);
       if (error instanceof HelpWanted) {
         await process.stdout.write(
           `Usage: ${name} [OPTION]... [ARGUMENT]...\n\n${name} has these options here:\n${error.lines.map((line) => `  ${line}\n`).join("")}`,
         );
         return 0;
       }
-      const isStrict = isGnu(process.files) && error instanceof UsageError;
-      await printError(process, error.message, isStrict ? hint(name, error.message) : "");
-      return isStrict ? usageCode(name) : 1;
+      const isGnuUsageError = isGnu(process.files) && error instanceof UsageError;
+      await printError(process, error.message, isGnuUsageError ? hint(name, error.message) : "");
+      return isGnuUsageError ? usageCode(name) : 1;
     }
   };
 
 /** Creates a program that prints the string from `getOutput` and exits with 0. */
-export const printing =
-  (textOf: (process: Process) => string | Promise<string>): Program =>
+export const printingProgram =
+  (getOutput: (process: Process) => string | Promise<string>): Program =>
   async (process) => {
-    await process.stdout.write(await textOf(process));
+    await process.stdout.write(await getOutput(process));
     return 0;
   };
 
@@ -47,7 +47,7 @@ export const printing =
  * Wraps a program so that any error is printed and gives the exit code `code`. Pass a pair if busybox and GNU use
  * different codes.
  */
-export const failingWith =
+export const withErrorExitCode =
   (code: number | readonly [busybox: number, gnu: number], program: Program): Program =>
   async (process) => {
     try {
@@ -63,23 +63,27 @@ export const failingWith =
     }
   };
 
-/** Returns the result of `act`, or undefined if a system call fails. */
-export function tryCall<T>(act: () => T): T | undefined {
+/** Returns the result of `action`, or undefined if a system call fails. */
+export function tryCall<T>(action: () => T): T | undefined {
   try {
-    return act();
+    return action();
   } catch (error) {
     if (error instanceof SystemError) return undefined;
     throw error;
   }
 }
 
-/** Returns the result of `act`. On failure, prints the error prefixed with `what`, and returns undefined. */
-export async function attempt<T>(process: Process, what: string, act: () => T | Promise<T>): Promise<T | undefined> {
+/** Returns the result of `action`. On failure, prints the error prefixed with `errorPrefix`, and returns undefined. */
+export async function tryOrReport<T>(
+  process: Process,
+  errorPrefix: string,
+  action: () => T | Promise<T>,
+): Promise<T | undefined> {
   try {
-    return await act();
+    return await action();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    await printError(process, `${what}: ${error.message}`);
+    await printError(process, `${errorPrefix}: ${error.message}`);
     return undefined;
   }
 }
@@ -88,17 +92,17 @@ export async function attempt<T>(process: Process, what: string, act: () => T | 
 export async function forEachOperand(
   process: Process,
   words: Iterable<string>,
-  act: (word: string) => unknown,
-  say = (word: string, text: string): string => `${word}: ${text}`,
+  action: (word: string) => unknown,
+  formatError = (word: string, text: string): string => `${word}: ${text}`,
 ): Promise<number> {
   let code = 0;
   for (const word of words) {
     await process.turn();
     try {
-      await act(word);
+      await action(word);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      await printError(process, say(word, error.message));
+      await printError(process, formatError(word, error.message));
       code = 1;
     }
   }

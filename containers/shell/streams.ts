@@ -5,7 +5,7 @@ import { open } from "../kernel/open.js";
 import type { Process, ProgramInput, ProgramOutput } from "../program.js";
 import { printError } from "./complain.js";
 import { Allocation } from "./memory.js";
-import { lineBatches, toWord } from "./text/bytes.js";
+import { fromBinaryString, lineBatches } from "./text/bytes.js";
 import { isGnu } from "./users.js";
 
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
@@ -136,7 +136,8 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
 
 /** Yields the lines of an input, without their newlines. */
 export async function* linesOf(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
-  for await (const { lines } of lineBatches(process, input)) for (const line of lines) yield { line: toWord(line) };
+  for await (const { lines } of lineBatches(process, input))
+    for (const line of lines) yield { line: fromBinaryString(line) };
 }
 
 /** The whole input, which counts as memory of the process while it is read. */

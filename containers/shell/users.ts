@@ -9,7 +9,7 @@ interface AccountLine {
   readonly fields: readonly string[];
 }
 
-function accounts(files: ProcessFiles, path: string): readonly AccountLine[] {
+function readAccountFile(files: ProcessFiles, path: string): readonly AccountLine[] {
   if (!files.may(path, "read")) return [];
   return Buffer.from(files.read(path))
     .toString()
@@ -19,16 +19,16 @@ function accounts(files: ProcessFiles, path: string): readonly AccountLine[] {
     .map((fields) => ({ name: fields[0], id: Number(fields[2]), fields }));
 }
 
-export const usersOf = (files: ProcessFiles): readonly AccountLine[] => accounts(files, "/etc/passwd");
-export const groupsOf = (files: ProcessFiles): readonly AccountLine[] => accounts(files, "/etc/group");
+export const readUsers = (files: ProcessFiles): readonly AccountLine[] => readAccountFile(files, "/etc/passwd");
+export const readGroups = (files: ProcessFiles): readonly AccountLine[] => readAccountFile(files, "/etc/group");
 /** Returns the IDs of the groups that list a user as a member. These may not include the user's primary group. */
-export const groupsWith = (files: ProcessFiles, name: string): readonly number[] =>
-  groupsOf(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
-export const nameIn = (list: readonly AccountLine[], id: number): string | undefined =>
+export const findMemberGroups = (files: ProcessFiles, name: string): readonly number[] =>
+  readGroups(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
+export const lookUpName = (list: readonly AccountLine[], id: number): string | undefined =>
   list.find((account) => account.id === id)?.name;
 
 /** Resolves a name or numeric ID. Returns undefined for an unknown name. */
-export function idIn(list: readonly AccountLine[], word: string): number | undefined {
+export function lookUpId(list: readonly AccountLine[], word: string): number | undefined {
   return list.find((account) => account.name === word)?.id ?? (/^\d+$/.test(word) ? Number(word) : undefined);
 }
 

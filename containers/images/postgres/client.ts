@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import { type CommandOptions, readOptions } from "../../shell/options.js";
 import { inputOf } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
-import { usersOf } from "../../shell/users.js";
+import { readUsers } from "../../shell/users.js";
 import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
 import { pad, widthsOf, writeAll } from "../sql/output.js";
@@ -36,7 +36,7 @@ function parseConnection(name: string): Record<string, string | undefined> {
 function targetOf({ env, files }: Process, options: CommandOptions): PostgresTarget {
   const operands = [...options.rest];
   const given = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
-  const account = usersOf(files).find(({ fields }) => Number(fields[2]) === files.user.uid)?.name;
+  const account = readUsers(files).find(({ fields }) => Number(fields[2]) === files.user.uid)?.name;
   const user = given.user || options.value("U") || operands[0] || env.get("PGUSER") || account || "postgres";
   return {
     host: given.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,

@@ -3,7 +3,7 @@ import type { Process, ProgramInput } from "../../program.js";
 import { Editor } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
 import { linesOf, takeLine } from "../../shell/streams.js";
-import { terminalIn } from "../../shell/terminal/full-screen.js";
+import { findTerminal } from "../../shell/terminal/full-screen.js";
 import { MAX_STATEMENT } from "./connection.js";
 import { tokenize } from "./tokens.js";
 
@@ -87,7 +87,7 @@ export async function* readTerminal(
   prompt: (pending: string, open: string) => string,
 ): AsyncGenerator<SqlInput> {
   const splitter = new StatementSplitter(isPostgres);
-  const editor = new Editor(process, terminalIn(process)!);
+  const editor = new Editor(process, findTerminal(process)!);
   const read = () => editor.read(prompt(splitter.pending, splitter.open));
   for (let line = await read(); line !== undefined; line = await read()) {
     if (line === "interrupted") splitter.flush();

@@ -8,11 +8,11 @@ const WIDTH = 76;
 export const base64: Program = async (process) => {
   const options = readOptions(process.args, "d,decode i,ignore-garbage w,wrap:");
   const width = Number(options.value("w") ?? WIDTH);
-  const full = new RegExp(`.{${Math.max(width, 1)}}(?=.)`, "g");
+  const fullLinePattern = new RegExp(`.{${Math.max(width, 1)}}(?=.)`, "g");
   let code = 0;
   const failed = await eachInput(process, options.rest.slice(0, 1), async (input) => {
     let [text, isEmpty] = ["", true];
-    let left: Uint8Array = Buffer.alloc(0);
+    let leftover: Uint8Array = Buffer.alloc(0);
     for await (const bytes of chunksOf(input)) {
       if (options.has("d")) {
         // decodes in groups of four characters, and keeps the remainder for the next chunk
@@ -20,22 +20,22 @@ export const base64: Program = async (process) => {
           .toString("latin1")
           .replace(options.has("i") ? /[^A-Za-z\d+/=]/g : /\s/g, "");
         if (/[^A-Za-z\d+/=]/.test(text)) break;
-        const whole = text.length - (text.length % 4);
-        await process.stdout.write(Buffer.from(text.slice(0, whole), "base64"));
-        text = text.slice(whole);
+        const alignedLength = text.length - (text.length % 4);
+        await process.stdout.write(Buffer.from(text.slice(0, alignedLength), "base64"));
+        text = text.slice(alignedLength);
         continue;
       }
-      const all = Buffer.concat([left, bytes]);
-      const whole = all.length - (all.length % 3);
-      left = all.subarray(whole);
-      text += all.toString("base64", 0, whole);
+      const all = Buffer.concat([leftover, bytes]);
+      const alignedLength = all.length - (all.length % 3);
+      leftover = all.subarray(alignedLength);
+      text += all.toString("base64", 0, alignedLength);
       isEmpty = false;
       if (width <= 0) {
         await process.stdout.write(text);
         text = "";
         continue;
       }
-      const lines = text.match(full) ?? [];
+      const lines = text.match(fullLinePattern) ?? [];
       await process.stdout.write(lines.map((line) => `${line}\n`).join(""));
       text = text.slice(lines.length * width);
     }
@@ -44,9 +44,9 @@ export const base64: Program = async (process) => {
       await printError(process, "truncated input");
       code = 1;
     } else if (!isEmpty) {
-      const rest = text + Buffer.from(left).toString("base64");
+      const rest = text + Buffer.from(leftover).toString("base64");
       const end = width > 0 ? "\n" : "";
-      await process.stdout.write((width > 0 ? rest.replace(full, "$&\n") : rest) + end);
+      await process.stdout.write((width > 0 ? rest.replace(fullLinePattern, "$&\n") : rest) + end);
     }
   });
   return Math.max(code, failed);

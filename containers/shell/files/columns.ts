@@ -10,17 +10,17 @@ interface ColumnsOptions {
 const GAP = 2;
 
 /** Lays strings out in columns. `lengths` holds their visible widths. */
-export function inColumns(
+export function formatColumns(
   texts: readonly string[],
   lengths: readonly number[],
   { width, isByRow, isGnu }: ColumnsOptions,
 ): string {
   const widest = Math.max(0, ...lengths) + GAP;
-  const split = (rows: number, across: number): readonly (readonly number[])[] =>
+  const split = (rows: number, columnCount: number): readonly (readonly number[])[] =>
     Array.from({ length: rows }, (_, row) =>
-      Array.from({ length: across }, (_, column) => (isByRow ? row * across + column : column * rows + row)).filter(
-        (i) => i < texts.length,
-      ),
+      Array.from({ length: columnCount }, (_, column) =>
+        isByRow ? row * columnCount + column : column * rows + row,
+      ).filter((i) => i < texts.length),
     );
   const widthsOf = (lines: readonly (readonly number[])[]): readonly number[] =>
     (lines[0] ?? []).map((_, column) =>
@@ -29,11 +29,11 @@ export function inColumns(
   const max = Math.max(1, Math.floor(width / widest));
   let rows = Math.ceil(texts.length / max);
   let lines = split(rows, max);
-  for (let fewer = 1; isGnu && fewer < rows; fewer++) {
-    const tried = split(fewer, Math.ceil(texts.length / fewer));
-    if (widthsOf(tried).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;
-    lines = tried;
-    rows = fewer;
+  for (let rowCount = 1; isGnu && rowCount < rows; rowCount++) {
+    const candidate = split(rowCount, Math.ceil(texts.length / rowCount));
+    if (widthsOf(candidate).reduce((sum, columnWidth) => sum + columnWidth, -GAP) >= width) continue;
+    lines = candidate;
+    rows = rowCount;
   }
   const widths = widthsOf(lines);
   return lines

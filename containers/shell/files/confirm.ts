@@ -1,9 +1,9 @@
 import type { Process } from "../../program.js";
-import { nameOf } from "../complain.js";
+import { commandName } from "../complain.js";
 import { readLine } from "../streams.js";
 
 /** Asks a question and reads the answer from standard input. */
 export async function confirm(process: Process, question: string): Promise<boolean> {
-  await process.stderr.write(`${nameOf(process)}: ${question}`);
+  await process.stderr.write(`${commandName(process)}: ${question}`);
   return /^[yY]/.test(String(await readLine(process, process.stdin)));
 }

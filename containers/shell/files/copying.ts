@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Handle, ProcessFiles, Stat } from "../../files/files.js";
 import type { Process } from "../../program.js";
-import { attempt, printError } from "../complain.js";
+import { printError, tryOrReport } from "../complain.js";
 
 const CHUNK = 262_144;
 
@@ -16,7 +16,7 @@ export const parentOf = (path: string): string => {
 export const baseName = (path: string): string => path.replace(/\/+$/, "").replace(/^.*\//s, "") || "/";
 
 /** Returns a path's metadata without following links, or undefined on ENOENT. Throws other errors. */
-export function findFile(files: ProcessFiles, path: string): Stat | undefined {
+export function lstatIfExists(files: ProcessFiles, path: string): Stat | undefined {
   try {
     return files.lstat(path);
   } catch (error) {
@@ -65,7 +65,7 @@ function openForWriting(files: ProcessFiles, path: string, mode: number, force: 
   try {
     return files.open(path, options);
   } catch (error) {
-    if (!force || !(error instanceof SystemError) || !findFile(files, path)) throw error;
+    if (!force || !(error instanceof SystemError) || !lstatIfExists(files, path)) throw error;
     files.remove(path);
     return files.open(path, options);
   }
@@ -79,10 +79,10 @@ async function copyFile(
   options: CopyFileOptions,
 ): Promise<number> {
   const { files } = process;
-  const source = await attempt(process, `can't open '${from}'`, () => files.open(from, { read: true }));
+  const source = await tryOrReport(process, `can't open '${from}'`, () => files.open(from, { read: true }));
   if (!source) return 1;
   try {
-    const target = await attempt(process, `can't create '${to}'`, () =>
+    const target = await tryOrReport(process, `can't create '${to}'`, () =>
       openForWriting(files, to, stat.mode & 0o777, options.force ?? false),
     );
     if (!target) return 1;
@@ -111,13 +111,13 @@ async function copyFolder(
   process: Process,
   from: string,
   to: string,
-  { stat, over }: { readonly stat: Stat; readonly over?: Stat },
+  { stat, over: existing }: { readonly stat: Stat; readonly over?: Stat },
   options: CopyFileOptions,
 ): Promise<number> {
   const { files } = process;
   const problem = !options.recursive
     ? `omitting directory '${from}'`
-    : over && files.kind(to) !== "directory"
+    : existing && files.kind(to) !== "directory"
       ? `target '${to}' is not a directory`
       : isBelow(files, to, from)
         ? `recursion detected, omitting directory '${from}'`
@@ -126,8 +126,8 @@ async function copyFolder(
     await printError(process, problem);
     return 1;
   }
-  const names = await attempt(process, `can't create directory '${to}'`, () => {
-    if (!over) files.makeFolder(to, stat.mode | 0o700);
+  const names = await tryOrReport(process, `can't create directory '${to}'`, () => {
+    if (!existing) files.makeFolder(to, stat.mode | 0o700);
     return files.names(from);
   });
   let code = names ? 0 : 1;
@@ -135,12 +135,12 @@ async function copyFolder(
   for (const name of names ?? []) code = Math.max(code, await copy(process, join(from, name), join(to, name), options));
   if (names && !options.foldersFirst) await options.onCopied?.(from, to);
   if (options.preserve) preserveAttributes(files, to, stat);
-  else if (!over && names) files.setMode(to, stat.mode & ~files.umask);
+  else if (!existing && names) files.setMode(to, stat.mode & ~files.umask);
   return code;
 }
 
-function createLink(files: ProcessFiles, from: string, to: string, over: boolean, options: CopyFileOptions): void {
-  if (over) files.remove(to);
+function createLink(files: ProcessFiles, from: string, to: string, existing: boolean, options: CopyFileOptions): void {
+  if (existing) files.remove(to);
   if (options.link === "hard") files.hardLink(to, from);
   else files.makeLink(to, options.link ? from : files.readLink(from));
 }
@@ -149,25 +149,29 @@ function createLink(files: ProcessFiles, from: string, to: string, over: boolean
 export async function copy(process: Process, from: string, to: string, options: CopyFileOptions): Promise<number> {
   const { files } = process;
   await process.turn();
-  const stat = await attempt(process, `can't stat '${from}'`, () =>
+  const stat = await tryOrReport(process, `can't stat '${from}'`, () =>
     options.follow ? files.stat(from) : files.lstat(from),
   );
   if (!stat) return 1;
-  const target = await attempt(process, `can't stat '${to}'`, () => ({ over: findFile(files, to) }));
+  const target = await tryOrReport(process, `can't stat '${to}'`, () => ({ over: lstatIfExists(files, to) }));
   if (!target) return 1;
-  const { over } = target;
-  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, over }, options);
-  if (over && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from)) {
+  const { over: existing } = target;
+  if (stat.kind === "directory") return copyFolder(process, from, to, { stat, over: existing }, options);
+  if (existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from)) {
     await printError(process, `'${from}' and '${to}' are the same file`);
     return 1;
   }
-  if (over && (options.noClobber || (options.newer && over.modified >= stat.modified))) return 0;
+  if (existing && (options.noClobber || (options.newer && existing.modified >= stat.modified))) return 0;
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
-  const done = await attempt(process, `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`, () => {
-    createLink(files, from, to, over !== undefined && (!options.link || options.force === true), options);
-    return true;
-  });
+  const done = await tryOrReport(
+    process,
+    `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`,
+    () => {
+      createLink(files, from, to, existing !== undefined && (!options.link || options.force === true), options);
+      return true;
+    },
+  );
   return done ? 0 : 1;
 }
 
@@ -199,8 +203,8 @@ async function removeFolder(process: Process, path: string, options: RemoveOptio
 export async function remove(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
   await process.turn();
-  const code = await attempt(process, `can't remove '${path}'`, async () => {
-    const stat = findFile(files, path);
+  const code = await tryOrReport(process, `can't remove '${path}'`, async () => {
+    const stat = lstatIfExists(files, path);
     if (!stat && options.force) return 0;
     if (!stat) throw new SystemError("ENOENT");
     if (stat.kind === "directory" && options.recursive) return removeFolder(process, path, options);

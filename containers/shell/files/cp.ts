@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { confirm } from "./confirm.js";
-import { baseName, type CopyFileOptions, copy, findFile, join, parentOf } from "./copying.js";
+import { baseName, type CopyFileOptions, copy, join, lstatIfExists, parentOf } from "./copying.js";
 import { makeFolders } from "./mkdir.js";
 import { sourcesAndTarget } from "./targets.js";
 
@@ -32,7 +32,11 @@ export const cp: Program = async (process) => {
   for (const from of sources) {
     const to = options.has("parents") ? join(last, from) : intoFolder ? join(last, baseName(from)) : last;
     if (options.has("parents")) makeFolders(files, parentOf(to));
-    if (options.has("i") && findFile(files, to)?.kind === "file" && !(await confirm(process, `overwrite '${to}'? `)))
+    if (
+      options.has("i") &&
+      lstatIfExists(files, to)?.kind === "file" &&
+      !(await confirm(process, `overwrite '${to}'? `))
+    )
       continue;
     code = Math.max(code, await copy(process, from, to, how));
   }

@@ -5,13 +5,13 @@ import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { formatHumanSize, sizeOf } from "../sizes.js";
 import { inputOf, outputOf } from "../streams.js";
-import { count } from "../text/numbers.js";
+import { parseCount } from "../text/numbers.js";
 
 const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
 /** The largest block, as it is held in memory. */
 const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
-function operands(args: readonly string[]): ReadonlyMap<string, string> {
+function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const word of args.slice(1)) {
     const [key, value] = word.split(/=(.*)/s);
@@ -60,31 +60,36 @@ function openOutput(
 }
 
 export const dd: Program = async (process) => {
-  const given = operands(process.args);
-  const number = (key: string, otherwise: number): number => (given.has(key) ? count(given.get(key) ?? "") : otherwise);
-  const size = number("bs", number("ibs", 512));
+  const settings = parseOperands(process.args);
+  const numberOperand = (key: string, otherwise: number): number =>
+    settings.has(key) ? parseCount(settings.get(key) ?? "") : otherwise;
+  const size = numberOperand("bs", numberOperand("ibs", 512));
   if (size < 1 || size > MAX_BLOCK_SIZE)
-    throw new UsageError(`invalid number '${given.get("bs") ?? given.get("ibs")}'`);
-  const [max, skip, seek] = [number("count", Number.POSITIVE_INFINITY), number("skip", 0), number("seek", 0)];
+    throw new UsageError(`invalid number '${settings.get("bs") ?? settings.get("ibs")}'`);
+  const [max, skip, seek] = [
+    numberOperand("count", Number.POSITIVE_INFINITY),
+    numberOperand("skip", 0),
+    numberOperand("seek", 0),
+  ];
   const started = process.now();
-  const [source, path] = [given.get("if") ?? "-", given.get("of")];
+  const [source, path] = [settings.get("if") ?? "-", settings.get("of")];
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
-  const output = openOutput(process, path, seek * size, /notrunc/.test(given.get("conv") ?? ""));
-  let [full, partial, bytes, seen] = [0, 0, 0, 0];
+  const output = openOutput(process, path, seek * size, /notrunc/.test(settings.get("conv") ?? ""));
+  let [fullBlocks, partialBlocks, bytes, blocksRead] = [0, 0, 0, 0];
   if (max > 0)
     for await (const block of readBlocks(process, source, size)) {
-      if (seen++ < skip) continue;
+      if (blocksRead++ < skip) continue;
       await output.write(block);
       bytes += block.length;
-      if (block.length === size) full++;
-      else partial++;
-      if (full + partial >= max) break;
+      if (block.length === size) fullBlocks++;
+      else partialBlocks++;
+      if (fullBlocks + partialBlocks >= max) break;
     }
   output.close();
-  const status = given.get("status");
+  const status = settings.get("status");
   if (status === "none") return 0;
-  await process.stderr.write(`${full}+${partial} records in\n${full}+${partial} records out\n`);
+  await process.stderr.write(`${fullBlocks}+${partialBlocks} records in\n${fullBlocks}+${partialBlocks} records out\n`);
   if (status === "noxfer") return 0;
   const seconds = Math.max((process.now() - started) / 1000, 0.000001);
   await process.stderr.write(
@@ -98,7 +103,7 @@ export const fallocate: Program = async (process) => {
   const options = readOptions(process.args, "l,length: o,offset:");
   const [path] = options.rest;
   if (!options.has("l")) throw new UsageError("you must specify '-l'");
-  const end = count(options.value("o") ?? "0") + count(options.value("l") ?? "");
+  const end = parseCount(options.value("o") ?? "0") + parseCount(options.value("l") ?? "");
   if (path === undefined) throw new UsageError("missing file operand");
   const handle = process.files.open(path, { write: true, create: true });
   if (handle.stat().size < end) handle.truncate(end);

@@ -1,22 +1,22 @@
 import type { MountInfo } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
-import { attempt } from "../complain.js";
+import { tryOrReport } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
 import { isGnu } from "../users.js";
-import { mountOf } from "./stat.js";
+import { findMount } from "./stat.js";
 
-const unitOf = (options: CommandOptions): number => (options.has("m") ? 1024 ** 2 : 1024);
+const blockSize = (options: CommandOptions): number => (options.has("m") ? 1024 ** 2 : 1024);
 
 /** Returns the used percentage. GNU rounds up, and busybox rounds to the nearest integer. */
-function percentOf({ size, used }: MountInfo, round: (value: number) => number): number {
+function usedPercent({ size, used }: MountInfo, round: (value: number) => number): number {
   const all = Math.max(size, used);
   return all === 0 ? 0 : round((100 * used) / all);
 }
 
 function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
-    (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / unitOf(options)))).padStart(9);
+    (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / blockSize(options)))).padStart(9);
   const blocks = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
   const head = `Filesystem           ${options.has("T") ? "Type       " : ""}${blocks}      Used Available ${options.has("P") ? "Capacity" : "Use%"} Mounted on\n`;
   const rows = mounts.map((mount) => {
@@ -24,7 +24,7 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
       mount.device.length > 20 && !options.has("P") ? `${mount.device}\n${" ".repeat(20)}` : mount.device.padEnd(20);
     const free = Math.max(0, mount.size - mount.used);
     const numbers = [mount.size, mount.used, free].map(size).join(" ");
-    return `${device} ${options.has("T") ? mount.type.padEnd(11) : ""}${numbers} ${String(percentOf(mount, Math.round)).padStart(3)}% ${mount.path}\n`;
+    return `${device} ${options.has("T") ? mount.type.padEnd(11) : ""}${numbers} ${String(usedPercent(mount, Math.round)).padStart(3)}% ${mount.path}\n`;
   });
   return head + rows.join("");
 }
@@ -32,7 +32,7 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
 /** The table with GNU's column widths. */
 function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
-    options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / unitOf(options)));
+    options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / blockSize(options)));
   const blocks = options.has("h") ? "Size" : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
   const head = [
     "Filesystem",
@@ -51,13 +51,13 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
       size(mount.size),
       size(mount.used),
       size(Math.max(0, mount.size - mount.used)),
-      `${percentOf(mount, Math.ceil)}%`,
+      `${usedPercent(mount, Math.ceil)}%`,
       path,
     ];
   });
-  const min = [14, 4, 5, 5, 5, 4, 0];
+  const minWidths = [14, 4, 5, 5, 5, 4, 0];
   const table = [head, ...rows];
-  const widths = min.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
+  const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
   const cell = (text: string, i: number): string =>
     i === 6 ? text : i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   const shown = (_: string, i: number): boolean => i !== 1 || options.has("T");
@@ -72,15 +72,18 @@ async function selectMounts(process: Process, options: CommandOptions): Promise<
   if (options.rest.length === 0)
     return mounts.filter((mount) => (type === undefined ? mount.size > 0 || options.has("a") : mount.type === type));
   const found: (MountInfo | undefined)[] = [];
-  for (const path of options.rest) found.push(await attempt(process, path, () => mountOf(mounts, files.real(path))));
+  for (const path of options.rest)
+    found.push(await tryOrReport(process, path, () => findMount(mounts, files.real(path))));
   return found;
 }
 
 export const df: Program = async (process) => {
   const options = readOptions(process.args, "h,human-readable P,portability T,print-type a,all t,type: km");
   const mounts = await selectMounts(process, options);
-  const known = mounts.filter((mount) => mount !== undefined).map((mount) => ({ ...mount, used: onDisk(mount.used) }));
-  if (known.length > 0 || options.rest.length === 0)
-    await process.stdout.write((isGnu(process.files) ? formatGnuTable : formatBusyboxTable)(known, options));
-  return known.length < mounts.length ? 1 : 0;
+  const validMounts = mounts
+    .filter((mount) => mount !== undefined)
+    .map((mount) => ({ ...mount, used: onDisk(mount.used) }));
+  if (validMounts.length > 0 || options.rest.length === 0)
+    await process.stdout.write((isGnu(process.files) ? formatGnuTable : formatBusyboxTable)(validMounts, options));
+  return validMounts.length < mounts.length ? 1 : 0;
 };

@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../program.js";
-import { attempt } from "../complain.js";
+import { tryOrReport } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
 import { isGnu } from "../users.js";
@@ -22,7 +22,7 @@ class DiskUsage {
   async measure(path: string, depth = 0): Promise<number> {
     const { files } = this.process;
     await this.process.turn();
-    const sum = await attempt(this.process, path, async () => {
+    const sum = await tryOrReport(this.process, path, async () => {
       const stat = files.lstat(path);
       let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : onDisk(stat.size);
       const isFolder = stat.kind === "directory";

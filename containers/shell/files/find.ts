@@ -1,12 +1,12 @@
 import type { Process, Program } from "../../program.js";
-import { attempt } from "../complain.js";
+import { tryOrReport } from "../complain.js";
 import { join } from "./copying.js";
 import { type FindPredicate, type FindWalk, readExpression } from "./find/expression.js";
 
 interface VisitContext {
   readonly process: Process;
   readonly walk: FindWalk;
-  readonly step: FindPredicate;
+  readonly predicate: FindPredicate;
   readonly top: string;
   readonly follow: boolean;
   /** Folders that the search does not enter. */
@@ -14,16 +14,18 @@ interface VisitContext {
 }
 
 async function visit(context: VisitContext, path: string, depth: number): Promise<void> {
-  const { process, walk, step, top, follow, excluded } = context;
+  const { process, walk, predicate, top, follow, excluded } = context;
   const { files } = process;
   await process.turn();
-  const stat = await attempt(process, path, () => (follow && files.kind(path) ? files.stat(path) : files.lstat(path)));
+  const stat = await tryOrReport(process, path, () =>
+    follow && files.kind(path) ? files.stat(path) : files.lstat(path),
+  );
   if (!stat) {
     walk.code = 1;
     return;
   }
   const evaluate = async (): Promise<void> => {
-    if (depth >= walk.minDepth) await step({ path, stat, depth, top });
+    if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath: top });
   };
   walk.isPruned = false;
   if (!walk.isDepthFirst) await evaluate();
@@ -33,7 +35,7 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     !(walk.isPruned && !walk.isDepthFirst) &&
     !excluded.has(files.real(path))
   ) {
-    const names = await attempt(process, path, () => files.names(path));
+    const names = await tryOrReport(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {
       if (walk.shouldQuit) return;
@@ -57,15 +59,15 @@ export const find: Program = async (process) => {
     shouldQuit: false,
     isOneDevice: false,
     code: 0,
-    last: [],
+    finalizers: [],
   };
-  const step = readExpression(process, words, walk);
-  const barred = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
+  const predicate = readExpression(process, words, walk);
+  const excludedDirs = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.shouldQuit) break;
-    barred.delete(process.files.kind(path) ? process.files.real(path) : "");
-    await visit({ process, walk, step, top: path, follow, excluded: barred }, path, 0);
+    excludedDirs.delete(process.files.kind(path) ? process.files.real(path) : "");
+    await visit({ process, walk, predicate, top: path, follow, excluded: excludedDirs }, path, 0);
   }
-  for (const flush of walk.last) await flush();
+  for (const flush of walk.finalizers) await flush();
   return walk.code;
 };

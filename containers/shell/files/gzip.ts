@@ -8,13 +8,13 @@ import { streamThroughZlib, ZipError } from "./zip.js";
 
 const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet v,verbose 1,fast 9,best n2345678";
 
-async function convert(process: Process, path: string, options: CommandOptions, isReverse: boolean): Promise<void> {
+async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
   const input = inputOf(process, path);
-  const engine = isReverse ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
+  const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
   const target =
     path === "-" || options.has("c")
       ? "-"
-      : isReverse
+      : decompress
         ? path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar")
         : `${path}.gz`;
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : outputOf(process, target);
@@ -32,29 +32,29 @@ async function convert(process: Process, path: string, options: CommandOptions, 
   if (!options.has("k")) files.remove(path);
 }
 
-const program =
+const createGzipCommand =
   (letters: string): Program =>
   async (process) => {
     const options = readOptions(
       [...process.args.slice(0, 1), ...(letters === "" ? [] : [`-${letters}`]), ...process.args.slice(1)],
       OPTIONS,
     );
-    const isReverse = options.has("d") || options.has("t");
+    const decompress = options.has("d") || options.has("t");
     let code = 0;
     for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
-      const isNamed = /\.t?gz$/.test(path);
-      const target = isReverse ? path.replace(/\.gz$/, "") : `${path}.gz`;
+      const hasGzipSuffix = /\.t?gz$/.test(path);
+      const target = decompress ? path.replace(/\.gz$/, "") : `${path}.gz`;
       const problem =
         path === "-" || options.has("c") || options.has("t")
           ? undefined
-          : isReverse && !isNamed
+          : decompress && !hasGzipSuffix
             ? `${path}: unknown suffix - ignored`
             : !options.has("f") && target !== path && process.files.kind(target)
               ? `can't open '${target}': File exists`
               : undefined;
       try {
         if (problem) await printError(process, problem);
-        else await convert(process, path, options, isReverse);
+        else await convert(process, path, options, decompress);
         if (problem) code = 1;
       } catch (error) {
         if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
@@ -65,6 +65,6 @@ const program =
     return code;
   };
 
-export const gzip = program("");
-export const gunzip = program("d");
-export const zcat = program("dc");
+export const gzip = createGzipCommand("");
+export const gunzip = createGzipCommand("d");
+export const zcat = createGzipCommand("dc");

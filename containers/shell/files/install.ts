@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { changedMode } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
-import { groupsOf, idIn, usersOf } from "../users.js";
+import { lookUpId, readGroups, readUsers } from "../users.js";
 import { baseName, copy, join } from "./copying.js";
 import { makeFolders } from "./mkdir.js";
 
@@ -14,7 +14,7 @@ export const install: Program = async (process) => {
   const { files } = process;
   const mode = changedMode(options.value("m") ?? "755", 0);
   const [owner, group] = [options.value("o"), options.value("g")];
-  const [uid, gid] = [owner && idIn(usersOf(files), owner), group && idIn(groupsOf(files), group)];
+  const [uid, gid] = [owner && lookUpId(readUsers(files), owner), group && lookUpId(readGroups(files), group)];
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);
   if ((owner && uid === undefined) || (group && gid === undefined))
     throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);

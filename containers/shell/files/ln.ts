@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { baseName, findFile, join, parentOf } from "./copying.js";
+import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 import { realPath, relativePath } from "./paths.js";
 
 export const ln: Program = async (process) => {
@@ -15,7 +15,7 @@ export const ln: Program = async (process) => {
   if (rest.length === 0) throw new UsageError("missing file operand");
   // with only one name, the link goes into the working directory
   const [targets, last] = rest.length === 1 ? [rest, "."] : [rest.slice(0, -1), rest[rest.length - 1]];
-  const isLink = findFile(files, last)?.kind === "link";
+  const isLink = lstatIfExists(files, last)?.kind === "link";
   const intoFolder = files.kind(last) === "directory" && !options.has("T") && !(options.has("n") && isLink);
   const isSoft = options.has("s");
   const pathOf = (target: string): string => (intoFolder ? join(last, baseName(target)) : last);
@@ -25,7 +25,7 @@ export const ln: Program = async (process) => {
     async (target) => {
       const path = pathOf(target);
       if (!isSoft) files.lstat(target);
-      if (options.has("f") && findFile(files, path)) files.remove(path);
+      if (options.has("f") && lstatIfExists(files, path)) files.remove(path);
       if (isSoft)
         files.makeLink(
           path,
@@ -35,7 +35,7 @@ export const ln: Program = async (process) => {
       if (options.has("v")) await process.stdout.write(`'${path}' -> '${target}'\n`);
     },
     (target, text) => {
-      const isMissing = !isSoft && !findFile(files, target);
+      const isMissing = !isSoft && !lstatIfExists(files, target);
       if (!isGnu(files)) return `${isMissing ? target : pathOf(target)}: ${text}`;
       if (isMissing) return `failed to access '${target}': ${text}`;
       if (!isSoft && files.kind(target) === "directory") return `${target}: hard link not allowed for directory`;

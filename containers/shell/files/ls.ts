@@ -1,14 +1,14 @@
 import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { strftime, zoneOf } from "../dates.js";
+import { parseTimeZone, strftime } from "../dates.js";
 import { modeText } from "../modes.js";
 import { type CommandOptions, readOptions } from "../options.js";
 import { formatGnuSize, formatHumanSize, formatRoundedSize, onDisk } from "../sizes.js";
 import { textWidth } from "../terminal/width.js";
 import { compareValues } from "../text/order.js";
-import { groupsOf, isGnu, nameIn, usersOf } from "../users.js";
-import { inColumns } from "./columns.js";
+import { isGnu, lookUpName, readGroups, readUsers } from "../users.js";
+import { formatColumns } from "./columns.js";
 import { join } from "./copying.js";
 
 interface LsFile {
@@ -48,7 +48,7 @@ const ORDERS: Readonly<Record<string, (a: LsFile, b: LsFile) => number>> = {
   X: (a, b) => compareValues(extension(a.name), extension(b.name)),
 };
 
-function sorted(items: readonly LsFile[], options: CommandOptions): readonly LsFile[] {
+function sortFiles(items: readonly LsFile[], options: CommandOptions): readonly LsFile[] {
   const order = ["S", "t", "X"].find(options.has);
   const by = order === undefined ? () => 0 : ORDERS[order];
   const list = options.has("U") ? [...items] : [...items].sort((a, b) => by(a, b) || compareValues(a.name, b.name));
@@ -111,9 +111,9 @@ class Listing {
         (colour === "auto" || (colour === undefined && !this.isGnu)) &&
         process.env.get("TERM") !== "dumb" &&
         process.env.get("LS_COLORS") !== "none");
-    this.users = usersOf(process.files);
-    this.groups = groupsOf(process.files);
-    this.zone = zoneOf(process.env.get("TZ"));
+    this.users = readUsers(process.files);
+    this.groups = readGroups(process.files);
+    this.zone = parseTimeZone(process.env.get("TZ"));
   }
 
   item(name: string, path: string, follow: boolean): LsFile {
@@ -123,11 +123,11 @@ class Listing {
 
   readEntries(path: string): readonly LsFile[] {
     const { options, process } = this;
-    const [all, max] = [options.has("a"), options.has("a") || options.has("A")];
+    const [showsDotEntries, showsHidden] = [options.has("a"), options.has("a") || options.has("A")];
     const isShown = (name: string): boolean =>
-      (max || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
-    const names = [...(all ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
-    return sorted(
+      (showsHidden || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
+    const names = [...(showsDotEntries ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
+    return sortFiles(
       names.map((name) => this.item(name, join(path, name), options.has("L"))),
       options,
     );
@@ -146,7 +146,7 @@ class Listing {
   private size({ name, stat }: LsFile): LsColumn {
     const numbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
     if (numbers) return cell(numbers.map((number, i) => String(number).padStart(this.isGnu ? 0 : 4 - i)).join(", "), 9);
-    return this.options.has("h") ? cell(this.human(stat.size), 7) : cell(stat.size, 9);
+    return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
 
   private cells(item: LsFile): readonly LsColumn[] {
@@ -156,7 +156,7 @@ class Listing {
     if (options.has("i")) cells.push(cell(stat.inode, 7));
     if (options.has("s")) cells.push(cell(stat.kind === "link" ? 0 : onDisk(stat.size) / 1024, 6));
     if (!this.isLong) return cells;
-    const [user, group] = options.has("n") ? [] : [nameIn(this.users, stat.uid), nameIn(this.groups, stat.gid)];
+    const [user, group] = options.has("n") ? [] : [lookUpName(this.users, stat.uid), lookUpName(this.groups, stat.gid)];
     const owner = [user ?? stat.uid, group ?? stat.gid].map(
       (word): LsColumn => ({ text: this.isGnu ? String(word) : String(word).slice(0, 8), width: 8, isLeft: true }),
     );
@@ -172,7 +172,7 @@ class Listing {
     ];
   }
 
-  private human(bytes: number): string {
+  private humanSize(bytes: number): string {
     return this.isGnu ? formatGnuSize(bytes) : formatHumanSize(bytes);
   }
 
@@ -195,15 +195,15 @@ class Listing {
     const widths = (cells[0] ?? []).map(({ width }, i) =>
       isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
     );
-    const before = cells.map((row) => row.map((column, i) => `${padded(column, widths[i])} `).join(""));
-    const lines = items.map((item, i) => before[i] + this.formatName(item));
+    const prefixes = cells.map((row) => row.map((column, i) => `${padded(column, widths[i])} `).join(""));
+    const lines = items.map((item, i) => prefixes[i] + this.formatName(item));
     if (options.has("m") && !this.isLong) return `${lines.join(", ")}\n`;
     if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x")))
       return lines.map((line) => `${line}\n`).join("");
     const lengths = items.map(
-      ({ name, stat }, i) => before[i].length + textWidth(name) + typeIndicator(stat, options).length,
+      ({ name, stat }, i) => prefixes[i].length + textWidth(name) + typeIndicator(stat, options).length,
     );
-    return inColumns(lines, lengths, { width: columns, isByRow: options.has("x"), isGnu });
+    return formatColumns(lines, lengths, { width: columns, isByRow: options.has("x"), isGnu });
   }
 
   private formatTotal(items: readonly LsFile[]): string {
@@ -213,18 +213,18 @@ class Listing {
   }
 
   /** Lists a folder, and with `-R` all folders below it. */
-  async folder(path: string, heading: "none" | "first" | "next"): Promise<void> {
+  async listFolder(path: string, heading: "none" | "first" | "next"): Promise<void> {
     const { process, options } = this;
     const items = this.readEntries(path);
     const head = heading === "none" ? "" : `${heading === "next" ? "\n" : ""}${path}:\n`;
     await process.stdout.write(head + this.formatTotal(items) + this.text(items));
-    const below = options.has("R")
+    const subfolders = options.has("R")
       ? items.filter(({ name, stat }) => stat.kind === "directory" && name !== "." && name !== "..")
       : [];
-    await this.folders(below, "next");
+    await this.listFolders(subfolders, "next");
   }
 
-  async folders(items: readonly LsFile[], first: "none" | "first" | "next"): Promise<void> {
+  async listFolders(items: readonly LsFile[], first: "none" | "first" | "next"): Promise<void> {
     let heading = first;
     const code = await forEachOperand(
       this.process,
@@ -232,7 +232,7 @@ class Listing {
       async (path) => {
         const now = heading;
         if (heading !== "none") heading = "next";
-        await this.folder(path, now);
+        await this.listFolder(path, now);
       },
       (path, text) => `${this.isGnu ? "cannot open directory" : "can't open"} '${path}': ${text}`,
     );
@@ -253,16 +253,16 @@ export const ls: Program = async (process) => {
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");
-  const [files, folders] = [
-    sorted(
+  const [files, listFolders] = [
+    sortFiles(
       found.filter((item) => !isFolder(item)),
       options,
     ),
-    sorted(found.filter(isFolder), options),
+    sortFiles(found.filter(isFolder), options),
   ];
   if (files.length > 0) await process.stdout.write(listing.text(files));
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
-  await listing.folders(folders, heading);
+  await listing.listFolders(listFolders, heading);
   const worst = Math.max(code, listing.code);
   return listing.isGnu ? worst * 2 : worst;
 };

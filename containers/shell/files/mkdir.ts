@@ -8,17 +8,17 @@ import { isGnu } from "../users.js";
 
 /** Makes a folder with its missing parents, and returns the new ones. Throws SystemError. */
 export function makeFolders(files: ProcessFiles, path: string, mode?: number): readonly string[] {
-  const made: string[] = [];
+  const createdPaths: string[] = [];
   const names = path.split("/");
   for (let i = 1; i <= names.length; i++) {
-    const at = names.slice(0, i).join("/");
-    if (at === "" || names[i - 1] === "" || files.kind(at) === "directory") continue;
-    if (files.kind(at) === "file") throw new SystemError(i < names.length ? "ENOTDIR" : "EEXIST");
-    files.makeFolder(at);
-    made.push(at);
-    if (mode !== undefined && i === names.length) files.setMode(at, mode);
+    const prefixPath = names.slice(0, i).join("/");
+    if (prefixPath === "" || names[i - 1] === "" || files.kind(prefixPath) === "directory") continue;
+    if (files.kind(prefixPath) === "file") throw new SystemError(i < names.length ? "ENOTDIR" : "EEXIST");
+    files.makeFolder(prefixPath);
+    createdPaths.push(prefixPath);
+    if (mode !== undefined && i === names.length) files.setMode(prefixPath, mode);
   }
-  return made;
+  return createdPaths;
 }
 
 export const mkdir: Program = async (process) => {
@@ -32,14 +32,15 @@ export const mkdir: Program = async (process) => {
     process,
     options.rest,
     async (path) => {
-      let made: readonly string[] = [path];
-      if (options.has("p")) made = makeFolders(files, path, mode);
+      let createdPaths: readonly string[] = [path];
+      if (options.has("p")) createdPaths = makeFolders(files, path, mode);
       else {
         files.makeFolder(path);
         if (mode !== undefined) files.setMode(path, mode);
       }
-      const say = isGnu(files) ? "mkdir: created directory" : "created directory:";
-      if (options.has("v")) await process.stdout.write(made.map((created) => `${say} '${created}'\n`).join(""));
+      const messagePrefix = isGnu(files) ? "mkdir: created directory" : "created directory:";
+      if (options.has("v"))
+        await process.stdout.write(createdPaths.map((created) => `${messagePrefix} '${created}'\n`).join(""));
     },
     (path, reason) => `can't create directory '${path}': ${reason}`,
   );

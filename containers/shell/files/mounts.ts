@@ -9,13 +9,13 @@ import { printError } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 
 /** Linux gives a tmpfs half of the machine's memory by default. */
-const SIZE = 4 * 1024 ** 3;
+const DEFAULT_TMPFS_SIZE = 4 * 1024 ** 3;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 
 /** Parses the size in tmpfs mount options, such as `size=64m`. */
-function sizeIn(options: string): number {
+function parseTmpfsSize(options: string): number {
   const [, number, unit = ""] = /(?:^|,)size=(\d+)([kmg]?)/i.exec(options) ?? [];
-  return number === undefined ? SIZE : Number(number) * UNITS[unit.toLowerCase()];
+  return number === undefined ? DEFAULT_TMPFS_SIZE : Number(number) * UNITS[unit.toLowerCase()];
 }
 
 const formatMounts = (process: Process, type: string | undefined): string =>
@@ -38,13 +38,15 @@ export const mount: Program = async (process) => {
   }
   if (!hasCapability(process, "SYS_ADMIN")) throw new CommandError("permission denied (are you root?)");
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
-  const isBound = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
+  const isBindMount = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
   try {
-    if (!isBound && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
+    if (!isBindMount && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
     if (options.has("r") || settings.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
     process.files.mount(
       path,
-      isBound ? { from: device } : memoryVolume({ size: sizeIn(settings), device, now: () => process.now() }),
+      isBindMount
+        ? { from: device }
+        : memoryVolume({ size: parseTmpfsSize(settings), device, now: () => process.now() }),
     );
     return 0;
   } catch (error) {

@@ -4,7 +4,7 @@ import { forEachOperand, printError } from "../complain.js";
 import { readOptions } from "../options.js";
 import { isGnu } from "../users.js";
 import { confirm } from "./confirm.js";
-import { baseName, copy, findFile, join, remove } from "./copying.js";
+import { baseName, copy, join, lstatIfExists, remove } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
 
 export const mv: Program = async (process) => {
@@ -19,7 +19,7 @@ export const mv: Program = async (process) => {
   let failed = 0;
   const move = async (from: string): Promise<void> => {
     const to = targetOf(from);
-    const [source, target] = [files.lstat(from), findFile(files, to)];
+    const [source, target] = [files.lstat(from), lstatIfExists(files, to)];
     if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
       await printError(process, `'${from}' and '${to}' are the same file`);
       failed = 1;
@@ -47,7 +47,7 @@ export const mv: Program = async (process) => {
   };
   const code = await forEachOperand(process, sources, move, (from, text) => {
     if (!withGnu) return `can't rename '${from}': ${text}`;
-    if (!findFile(files, from)) return `cannot stat '${from}': ${text}`;
+    if (!lstatIfExists(files, from)) return `cannot stat '${from}': ${text}`;
     const isBelow = text === new SystemError("EINVAL").message;
     return isBelow
       ? `cannot move '${from}' to a subdirectory of itself, '${targetOf(from)}'`

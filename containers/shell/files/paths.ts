@@ -3,12 +3,12 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { locate } from "../../kernel/find.js";
 import type { Program } from "../../program.js";
-import { forEachOperand, printError, printing, tryCall } from "../complain.js";
+import { forEachOperand, printError, printingProgram, tryCall } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { baseName, findFile, join, parentOf } from "./copying.js";
+import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 
-export const basename = printing((process) => {
+export const basename = printingProgram((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
   const many = options.has("a") || options.has("s");
   const [first, suffix, extra] = options.rest;
@@ -22,7 +22,7 @@ export const basename = printing((process) => {
   return (many ? options.rest : [first]).map((path) => `${short(path)}\n`).join("");
 });
 
-export const dirname = printing((process) => {
+export const dirname = printingProgram((process) => {
   const { rest } = readOptions(process.args, "");
   if (rest.length === 0) throw new UsageError("missing operand");
   return rest.map((path) => `${parentOf(path)}\n`).join("");
@@ -33,7 +33,7 @@ type MissingNames = "none" | "last" | "any";
 /** Resolves the symlinks in a path. `missing` says which components need not exist. Throws SystemError. */
 export function realPath(files: ProcessFiles, path: string, missing: MissingNames = "last"): string {
   if (files.kind(path) || missing === "none") return files.real(path);
-  const stat = findFile(files, path);
+  const stat = lstatIfExists(files, path);
   if (stat?.kind === "link")
     return realPath(
       files,

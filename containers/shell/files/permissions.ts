@@ -3,20 +3,20 @@ import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { changedMode, modeText } from "../modes.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
-import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../users.js";
+import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../users.js";
 import { join } from "./copying.js";
 
-/** Calls `act` for each path, and with `-R` for everything below it. Does not follow links. */
+/** Calls `action` for each path, and with `-R` for everything below it. Does not follow links. */
 async function forEachPath(
   process: Process,
   paths: readonly string[],
   options: CommandOptions,
-  act: (path: string) => unknown,
+  action: (path: string) => unknown,
 ): Promise<number> {
   const { files } = process;
   let code = 0;
   const visit = async (path: string): Promise<void> => {
-    await act(path);
+    await action(path);
     if (!options.has("R") || files.lstat(path).kind !== "directory") return;
     const below = files.names(path).map((name) => join(path, name));
     const inner = below.filter((child) => files.lstat(child).kind !== "link");
@@ -34,8 +34,9 @@ export const chmod: Program = async (process) => {
   const args = at < 0 ? process.args : process.args.toSpliced(at, 0, "--");
   const options = readOptions(args, "R,recursive v,verbose c,changes f,quiet,silent --reference:");
   const { files } = process;
-  const like = options.value("reference");
-  const [text, ...paths] = like === undefined ? options.rest : [files.stat(like).mode.toString(8), ...options.rest];
+  const referencePath = options.value("reference");
+  const [text, ...paths] =
+    referencePath === undefined ? options.rest : [files.stat(referencePath).mode.toString(8), ...options.rest];
   if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
   if (changedMode(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
   return forEachPath(process, paths, options, async (path) => {
@@ -62,8 +63,8 @@ async function changeOwner(
   paths: readonly string[],
 ): Promise<number> {
   const { files } = process;
-  const [users, groups] = [usersOf(files), groupsOf(files)];
-  const [uid, gid] = [owner && idIn(users, owner), group && idIn(groups, group)];
+  const [users, groups] = [readUsers(files), readGroups(files)];
+  const [uid, gid] = [owner && lookUpId(users, owner), group && lookUpId(groups, group)];
   if ((owner && uid === undefined) || (group && gid === undefined))
     throw new CommandError(
       owner && group
@@ -74,17 +75,17 @@ async function changeOwner(
     );
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
-    const [user, team] = [typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid];
-    files.setOwner(path, user, team);
-    if (!options.has("v") && !(options.has("c") && (user !== stat.uid || team !== stat.gid))) return;
+    const [newUid, newGid] = [typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid];
+    files.setOwner(path, newUid, newGid);
+    if (!options.has("v") && !(options.has("c") && (newUid !== stat.uid || newGid !== stat.gid))) return;
     const names = (userId: number, groupId: number): string =>
-      [owner && (nameIn(users, userId) ?? userId), group && (nameIn(groups, groupId) ?? groupId)]
+      [owner && (lookUpName(users, userId) ?? userId), group && (lookUpName(groups, groupId) ?? groupId)]
         .filter((name) => name !== undefined && name !== "")
         .join(":");
     await process.stdout.write(
       isGnu(files)
-        ? `changed ownership of '${path}' from ${names(stat.uid, stat.gid)} to ${names(user, team)}\n`
-        : `changed ownership of '${path}' to ${user}:${team}\n`,
+        ? `changed ownership of '${path}' from ${names(stat.uid, stat.gid)} to ${names(newUid, newGid)}\n`
+        : `changed ownership of '${path}' to ${newUid}:${newGid}\n`,
     );
   });
 }

@@ -2,13 +2,13 @@ import type { MountInfo, Stat } from "../../files/files.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { strftime, zoneOf } from "../dates.js";
+import { parseTimeZone, strftime } from "../dates.js";
 import { modeText } from "../modes.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { onDisk } from "../sizes.js";
 import { checkedWidth } from "../text/numbers.js";
-import { unescaped } from "../text/sed/replace.js";
-import { groupsOf, nameIn, usersOf } from "../users.js";
+import { decodeSedEscapes } from "../text/sed/replace.js";
+import { lookUpName, readGroups, readUsers } from "../users.js";
 
 const KINDS = { file: "regular file", directory: "directory", link: "symbolic link" } as const;
 const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as const;
@@ -16,14 +16,14 @@ const TYPE_BITS = { file: 0o100000, directory: 0o040000, link: 0o120000 } as con
 const DEVICE = 0x39;
 
 /** The innermost mount that contains a path. */
-export function mountOf(mounts: readonly MountInfo[], real: string): MountInfo {
+export function findMount(mounts: readonly MountInfo[], real: string): MountInfo {
   const above = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
   return above.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
 function directives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
   const { files } = process;
-  const zone = zoneOf(process.env.get("TZ"));
+  const zone = parseTimeZone(process.env.get("TZ"));
   const time = (): string => strftime("%Y-%m-%d %H:%M:%S.%N %z", stat.modified, zone);
   const seconds = (): number => Math.floor(stat.modified / 1000);
   const target = (): string => (stat.kind === "link" ? ` -> ${files.readLink(path)}` : "");
@@ -41,13 +41,13 @@ function directives(process: Process, path: string, stat: Stat): Readonly<Record
     F: () => (stat.kind === "file" && stat.size === 0 ? "regular empty file" : KINDS[stat.kind]),
     u: () => stat.uid,
     g: () => stat.gid,
-    U: () => nameIn(usersOf(files), stat.uid) ?? "UNKNOWN",
-    G: () => nameIn(groupsOf(files), stat.gid) ?? "UNKNOWN",
+    U: () => lookUpName(readUsers(files), stat.uid) ?? "UNKNOWN",
+    G: () => lookUpName(readGroups(files), stat.gid) ?? "UNKNOWN",
     i: () => stat.inode,
     h: () => stat.links,
     d: () => DEVICE,
     D: () => DEVICE.toString(16),
-    m: () => mountOf(files.mounts(), files.real(path)).path,
+    m: () => findMount(files.mounts(), files.real(path)).path,
     t: () => 0,
     T: () => 0,
     x: time,
@@ -62,7 +62,7 @@ function directives(process: Process, path: string, stat: Stat): Readonly<Record
   };
 }
 
-const FULL = [
+const DEFAULT_FORMAT = [
   "  File: %L",
   "  Size: %-10s\tBlocks: %-10b IO Block: %-6o %F",
   "Device: %Dh/%dd\tInode: %-10i  Links: %h",
@@ -84,8 +84,8 @@ function applyFormat(format: string, values: Readonly<Record<string, () => strin
   );
 }
 
-function fileSystem(process: Process, path: string, format: string | undefined): string {
-  const { type, size, used } = mountOf(process.files.mounts(), process.files.real(path));
+function formatFileSystem(process: Process, path: string, format: string | undefined): string {
+  const { type, size, used } = findMount(process.files.mounts(), process.files.real(path));
   const blocks = (bytes: number): number => Math.floor(bytes / 4096);
   const values = {
     n: () => path,
@@ -115,17 +115,19 @@ export const stat: Program = async (process) => {
     process,
     options.rest,
     async (path) => {
-      if (options.has("f")) return process.stdout.write(`${fileSystem(process, path, format)}\n`);
+      if (options.has("f")) return process.stdout.write(`${formatFileSystem(process, path, format)}\n`);
       const found = options.has("L") ? files.stat(path) : files.lstat(path);
-      const text = applyFormat(format ?? FULL, directives(process, path, found));
-      await process.stdout.write(options.has("printf") ? unescaped(text) : format === undefined ? text : `${text}\n`);
+      const text = applyFormat(format ?? DEFAULT_FORMAT, directives(process, path, found));
+      await process.stdout.write(
+        options.has("printf") ? decodeSedEscapes(text) : format === undefined ? text : `${text}\n`,
+      );
     },
     (path, text) => `can't stat '${path}': ${text}`,
   );
 };
 
 /** The description that `file` gives, from the first bytes. */
-function contentKind(bytes: Uint8Array): string {
+function describeContents(bytes: Uint8Array): string {
   const text = Buffer.from(bytes);
   const start = text.toString("latin1", 0, 8);
   const script = /^#!\s*(\S+)/.exec(text.toString("latin1", 0, 80));
@@ -148,7 +150,7 @@ export const file: Program = async (process) => {
   const kindOf = (path: string): string => {
     const found = options.has("L") ? files.stat(path) : files.lstat(path);
     if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
-    return found.kind === "directory" ? "directory" : contentKind(files.read(path, 4096));
+    return found.kind === "directory" ? "directory" : describeContents(files.read(path, 4096));
   };
   const show = (path: string): Promise<void> =>
     process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);

@@ -1,7 +1,7 @@
 import { createGunzip, createGzip } from "node:zlib";
 import type { Process, Program, ProgramInput, ProgramOutput } from "../../program.js";
-import { attempt, printError } from "../complain.js";
-import { strftime, zoneOf } from "../dates.js";
+import { printError, tryOrReport } from "../complain.js";
+import { parseTimeZone, strftime } from "../dates.js";
 import { modeText } from "../modes.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { chunksOf, inputFromChunks, inputOf, linesOf, outputOf } from "../streams.js";
@@ -139,7 +139,7 @@ async function run(process: Process): Promise<number> {
   if (modes.length !== 1) throw new UsageError("must specify one of -c, -x and -t");
   const path = options.value("f") ?? "-";
   const isCreating = options.has("c");
-  const zone = zoneOf(process.env.get("TZ"));
+  const zone = parseTimeZone(process.env.get("TZ"));
   const verbose = options.values("v").length;
   // print names to stderr if the archive goes to stdout
   const names =
@@ -158,7 +158,7 @@ async function run(process: Process): Promise<number> {
         );
     },
   };
-  const archive = await attempt<(ProgramOutput | ProgramInput) & { close(): void }>(
+  const archive = await tryOrReport<(ProgramOutput | ProgramInput) & { close(): void }>(
     process,
     `can't open '${path}'`,
     () => (isCreating ? outputOf(process, path) : inputOf(process, path)),
@@ -170,7 +170,7 @@ async function run(process: Process): Promise<number> {
     return true;
   };
   try {
-    if (!(await attempt(process, `can't change directory to '${folder}'`, enter))) return 1;
+    if (!(await tryOrReport(process, `can't change directory to '${folder}'`, enter))) return 1;
     if (!("write" in archive)) return await read(job, archive);
     return await create(job, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {

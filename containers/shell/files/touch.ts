@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { zoneOf } from "../dates.js";
+import { parseTimeZone } from "../dates.js";
 import { readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
@@ -18,7 +18,7 @@ export const touch: Program = async (process) => {
       ? files.stat(reference).modified
       : text === undefined
         ? process.now()
-        : parseDate(text, process.now(), zoneOf(process.env.get("TZ")));
+        : parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
   return forEachOperand(process, options.rest, (path) => {
     if (!files.kind(path)) {

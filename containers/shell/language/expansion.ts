@@ -1,5 +1,5 @@
 /** Turns the words of a script into the arguments of a command. */
-import { usersOf } from "../users.js";
+import { readUsers } from "../users.js";
 import { type ArithmeticContext, calculate } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
 import { type FieldCollector, FieldJoiner, FieldSplitter, unquoted } from "./fields.js";
@@ -159,5 +159,5 @@ function withHome(shell: Shell, parts: readonly WordPart[], isAssigned: boolean)
 function homeOf(shell: Shell, user: string): string | undefined {
   if (user === "") return shell.get("HOME");
   if (user === "+" || user === "-") return shell.get(user === "+" ? "PWD" : "OLDPWD");
-  return usersOf(shell.process.files).find(({ name }) => name === user)?.fields[5];
+  return readUsers(shell.process.files).find(({ name }) => name === user)?.fields[5];
 }

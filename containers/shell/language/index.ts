@@ -1,6 +1,6 @@
 /** The shell's built-in commands as programs. */
 import type { Process, Program } from "../../program.js";
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 import { shellOf } from "../shell.js";
 import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
@@ -32,7 +32,7 @@ export const LANGUAGE: Readonly<Record<string, Program>> = {
   },
   false: () => 1,
   printf: (process) => printf(process, process.args, say(process), "ash"),
-  pwd: printing((process) => `${process.files.folder}\n`),
+  pwd: printingProgram((process) => `${process.files.folder}\n`),
   reset,
   sh: shellOf("ash"),
   stty,

@@ -1,7 +1,7 @@
 /** Commands for the terminal. */
 import type { Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 
 const terminalOf = (process: Process): Terminal | undefined => process.descriptors.get(0)?.terminal;
 
@@ -11,8 +11,8 @@ export const tty: Program = async (process) => {
   return isTerminal ? 0 : 1;
 };
 
-export const clear = printing(() => "\x1b[H\x1b[J");
-export const reset = printing(() => "\x1bc\x1b(B\x1b[m\x1b[J\x1b[?25h");
+export const clear = printingProgram(() => "\x1b[H\x1b[J");
+export const reset = printingProgram(() => "\x1bc\x1b(B\x1b[m\x1b[J\x1b[?25h");
 
 export const stty: Program = async (process) => {
   const terminal = terminalOf(process);

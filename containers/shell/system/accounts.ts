@@ -2,7 +2,7 @@
 import type { Process, Program } from "../../program.js";
 import { tryCall } from "../complain.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
-import { groupsOf, idIn, usersOf } from "../users.js";
+import { lookUpId, readGroups, readUsers } from "../users.js";
 
 const PASSWD = "/etc/passwd";
 const GROUP = "/etc/group";
@@ -10,7 +10,7 @@ const LAST = 60_000;
 /** The ID range of system accounts. Regular accounts start above it. */
 const SYSTEM = [100, 999] as const;
 
-type List = ReturnType<typeof usersOf>;
+type List = ReturnType<typeof readUsers>;
 
 const linesIn = ({ files }: Process, path: string): string[] =>
   Buffer.from(files.read(path)).toString().split("\n").filter(Boolean);
@@ -55,8 +55,8 @@ export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast 
 }
 
 export function addToGroup(process: Process, user: string, group: string): void {
-  if (!usersOf(process.files).some(({ name }) => name === user)) throw new CommandError(`unknown user ${user}`);
-  if (!groupsOf(process.files).some(({ name }) => name === group)) throw new CommandError(`unknown group ${group}`);
+  if (!readUsers(process.files).some(({ name }) => name === user)) throw new CommandError(`unknown user ${user}`);
+  if (!readGroups(process.files).some(({ name }) => name === group)) throw new CommandError(`unknown group ${group}`);
   changeLines(process, GROUP, (line) => {
     const [name, password, id, members = ""] = line.split(":");
     if (name !== group || members.split(",").includes(user)) return line;
@@ -103,17 +103,17 @@ export const adduser: Program = (process) => {
   }
   const isSystem = options.has("S");
   const named = options.value("G") ?? (isSystem ? "nogroup" : undefined);
-  const gid = named === undefined ? undefined : idIn(groupsOf(files), named);
+  const gid = named === undefined ? undefined : lookUpId(readGroups(files), named);
   if (named !== undefined && gid === undefined) throw new CommandError(`unknown group ${named}`);
-  assertNameUnused(usersOf(files), "user", name);
-  const lists = gid === undefined ? [usersOf(files), groupsOf(files)] : [usersOf(files)];
+  assertNameUnused(readUsers(files), "user", name);
+  const lists = gid === undefined ? [readUsers(files), readGroups(files)] : [readUsers(files)];
   const uid = freeId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
-  if (gid === undefined) assertNameUnused(groupsOf(files), "group", name);
+  if (gid === undefined) assertNameUnused(readGroups(files), "group", name);
   const shell =
     options.value("s") ??
     (isSystem
       ? "/bin/false"
-      : process.env.get("SHELL") || usersOf(files).find(({ id }) => id === 0)?.fields[6] || "/bin/sh");
+      : process.env.get("SHELL") || readUsers(files).find(({ id }) => id === 0)?.fields[6] || "/bin/sh");
   const user = {
     name,
     uid,
@@ -136,7 +136,7 @@ export const addgroup: Program = (process) => {
   if (name === undefined) throw new UsageError("missing operand");
   if (group !== undefined) addToGroup(process, name, group);
   else {
-    const groups = groupsOf(process.files);
+    const groups = readGroups(process.files);
     assertNameUnused(groups, "group", name);
     addGroup(process, name, freeId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") }));
   }
@@ -161,9 +161,9 @@ export const removeLine = (process: Process, path: string, name: string): void =
   );
 
 function removeGroup(process: Process, name: string): void {
-  const group = groupsOf(process.files).find((account) => account.name === name);
+  const group = readGroups(process.files).find((account) => account.name === name);
   if (!group) throw new CommandError(`unknown group ${name}`);
-  const user = usersOf(process.files).find(({ fields }) => Number(fields[3]) === group.id);
+  const user = readUsers(process.files).find(({ fields }) => Number(fields[3]) === group.id);
   if (user) throw new CommandError(`'${user.name}' still has '${name}' as their primary group!`);
   removeLine(process, GROUP, name);
 }
@@ -183,11 +183,11 @@ export const deluser: Program = async (process) => {
   const [name] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
   const { files } = process;
-  const user = usersOf(files).find((account) => account.name === name);
+  const user = readUsers(files).find((account) => account.name === name);
   if (!user) throw new CommandError(`unknown user ${name}`);
   if (options.has("remove-home")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
   removeLine(process, PASSWD, name);
   removeFromGroups(process, name);
-  if (groupsOf(files).some((account) => account.name === name)) removeGroup(process, name);
+  if (readGroups(files).some((account) => account.name === name)) removeGroup(process, name);
   return 0;
 };

@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
-import { printing } from "../complain.js";
-import { strftime, UTC, zoneOf } from "../dates.js";
+import { printingProgram } from "../complain.js";
+import { parseTimeZone, strftime, UTC } from "../dates.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
@@ -16,13 +16,13 @@ const ISO: Readonly<Record<string, string>> = {
 /** Matches the operand that sets the date, `MMDDhhmm[[CC]YY][.ss]`. */
 const SET_OPERAND = /^(?:\d\d){4,6}(?:\.\d\d)?$/;
 
-export const date = printing((process) => {
+export const date = printingProgram((process) => {
   const options = readOptions(
     process.args,
     "u,utc,universal R,rfc-2822,rfc-email d,date: r,reference: s,set: I,iso-8601:: --rfc-3339:",
   );
   const { files, env } = process;
-  const zone = options.has("u") ? UTC : zoneOf(env.get("TZ"));
+  const zone = options.has("u") ? UTC : parseTimeZone(env.get("TZ"));
   const [text, reference] = [options.value("d"), options.value("r")];
   const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
   const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);

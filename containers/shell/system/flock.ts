@@ -5,7 +5,7 @@ import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** Opens the file on a free descriptor, so that the command inherits it and its lock. */
 function openHere(process: Process, path: string): OpenedFile | undefined {
@@ -61,7 +61,7 @@ export const flock: Program = async (process) => {
   if (file && options.has("u")) unlock(file);
   else if (file) {
     const seconds = options.value("w");
-    const ms = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : durationOf(seconds);
+    const ms = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
     if (!(await lock(process, file, options.has("s"), ms))) return Number(options.value("E") ?? 1);
   }
   if (rest.length === 0) return 0;

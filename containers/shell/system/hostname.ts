@@ -1,8 +1,8 @@
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 import { hostsOf } from "./dns/resolver.js";
 
-export const hostname = printing((process) => {
+export const hostname = printingProgram((process) => {
   const options = readOptions(process.args, "i,ip-address f,fqdn,long s,short d,domain I,all-ip-addresses F:");
   const { hostname: name, network } = process.machine;
   if (options.rest.length > 0 || options.has("F")) throw new CommandError("sethostname: Operation not permitted");

@@ -1,9 +1,9 @@
 /** The pod's network interface, as programs in it see it. */
 import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
-import { groupsOf, isGnu, usersOf } from "../users.js";
+import { isGnu, readGroups, readUsers } from "../users.js";
 import { hostsOf, lookUp, nameOfAddress } from "./dns/resolver.js";
 
 export interface InterfaceInfo {
@@ -23,7 +23,7 @@ export function interfaceOf({ machine }: Process): InterfaceInfo {
   return { address, gateway: at(1), net: at(0), broadcast: at(255), hardware };
 }
 
-export const ifconfig = printing((process) => {
+export const ifconfig = printingProgram((process) => {
   const { address, broadcast, hardware } = interfaceOf(process);
   const cards: Readonly<Record<string, readonly string[]>> = {
     eth0: [
@@ -49,7 +49,7 @@ export const ifconfig = printing((process) => {
   return (name === undefined ? Object.values(cards) : [cards[name]]).map((lines) => `${lines.join("\n")}\n`).join("");
 });
 
-export const route = printing((process) => {
+export const route = printingProgram((process) => {
   if (readOptions(process.args, "n,numeric e4").rest.length > 0)
     throw new CommandError(notSimulatedMessage("changing routes"));
   const { gateway, net } = interfaceOf(process);
@@ -84,7 +84,7 @@ export const getent: Program = async (process) => {
   const lines: string[] = [];
   let isComplete = true;
   if (database === "passwd" || database === "group") {
-    const list = database === "passwd" ? usersOf(files) : groupsOf(files);
+    const list = database === "passwd" ? readUsers(files) : readGroups(files);
     const found =
       keys.length === 0
         ? list

@@ -1,11 +1,11 @@
 /** Commands that describe the simulated machine. */
 import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import type { Process, Program } from "../../program.js";
-import { printing } from "../complain.js";
-import { strftime, zoneOf } from "../dates.js";
+import { printingProgram } from "../complain.js";
+import { parseTimeZone, strftime } from "../dates.js";
 import { readOptions } from "../options.js";
 import { formatHumanSize } from "../sizes.js";
-import { nameIn, usersOf } from "../users.js";
+import { lookUpName, readUsers } from "../users.js";
 import { commandOf } from "./ps.js";
 
 const ARCH = "x86_64";
@@ -14,7 +14,7 @@ export const PROCESSORS = 4;
 const MEMORY = 8 * 1024 ** 3;
 const USED = MEMORY / 4;
 
-export const uname = printing((process) => {
+export const uname = printingProgram((process) => {
   const options = readOptions(
     process.args,
     "a,all s,kernel-name n,nodename r,kernel-release v,kernel-version m,machine p,processor o,operating-system i",
@@ -35,12 +35,12 @@ export const uname = printing((process) => {
   return `${wanted.map(([, text]) => text).join(" ") || parts.s}\n`;
 });
 
-export const arch = printing(({ args }) => {
+export const arch = printingProgram(({ args }) => {
   readOptions(args, "");
   return `${ARCH}\n`;
 });
 
-export const nproc = printing(({ args }) => {
+export const nproc = printingProgram(({ args }) => {
   const ignored = Number(readOptions(args, "--all --ignore:").value("ignore")) || 0;
   return `${Math.max(1, PROCESSORS - ignored)}\n`;
 });
@@ -55,15 +55,15 @@ function uptimeLine(process: Process): string {
   const clock =
     hours > 0 ? `${String(hours).padStart(2)}:${String(minutes % 60).padStart(2, "0")}` : `${minutes % 60} min`;
   const day = days > 0 ? `${days} day${days === 1 ? "" : "s"}, ` : "";
-  return ` ${strftime("%H:%M:%S", process.now(), zoneOf(process.env.get("TZ")))} up ${day}${clock},  0 users,  load average: 0.00, 0.00, 0.00`;
+  return ` ${strftime("%H:%M:%S", process.now(), parseTimeZone(process.env.get("TZ")))} up ${day}${clock},  0 users,  load average: 0.00, 0.00, 0.00`;
 }
 
-export const uptime = printing((process) => {
+export const uptime = printingProgram((process) => {
   readOptions(process.args, "");
   return `${uptimeLine(process)}\n`;
 });
 
-export const free = printing((process) => {
+export const free = printingProgram((process) => {
   const options = readOptions(process.args, "b,bytes m,mega g,giga h,human k");
   const unit = options.has("b") ? 1 : options.has("m") ? 1024 ** 2 : options.has("g") ? 1024 ** 3 : 1024;
   const row = (...sizes: readonly number[]): string =>
@@ -75,11 +75,11 @@ export const free = printing((process) => {
 });
 
 function table(process: Process): string {
-  const users = usersOf(process.files);
+  const users = readUsers(process.files);
   const kib = (bytes: number): number => Math.floor(bytes / 1024);
   const rows = process.machine.processes().map((info) => {
     const state = info.pid === process.pid ? "R" : "S";
-    return `${String(info.pid).padStart(5)} ${String(info.parent).padStart(5)} ${String(nameIn(users, info.uid) ?? info.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(info)}`;
+    return `${String(info.pid).padStart(5)} ${String(info.parent).padStart(5)} ${String(lookUpName(users, info.uid) ?? info.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(info)}`;
   });
   return [
     `Mem: ${kib(USED)}K used, ${kib(MEMORY - USED)}K free, 0K shrd, 0K buff, ${kib(USED)}K cached`,

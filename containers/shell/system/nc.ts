@@ -18,7 +18,7 @@ import {
 } from "./connection.js";
 import { acceptUdp, connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** Relays stdin and stdout until the peer closes, or is idle for `limit`. `sent` is called at the end of stdin. */
 export async function exchange(
@@ -71,7 +71,7 @@ async function relayUdp(
     if (!options.has("z"))
       await (command.length > 0
         ? serve(process, connection, command)
-        : relay(process, connection, limit === undefined ? undefined : durationOf(limit)));
+        : relay(process, connection, limit === undefined ? undefined : parseDuration(limit)));
     return 0;
   } finally {
     stream.destroy();
@@ -141,7 +141,7 @@ async function connectTo(
   try {
     const connection = await withTimeout(
       process,
-      limit === undefined ? undefined : durationOf(limit),
+      limit === undefined ? undefined : parseDuration(limit),
       connect(process, host, port),
     );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);

@@ -9,7 +9,7 @@ import { type ClientConnection, dial, OperationTimeoutError, withTimeout, wrapCo
 import { connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { exchange, listen, portIn } from "./nc.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** The names in /etc/services. */
 const SERVICES: Readonly<Record<number, string>> = {
@@ -55,7 +55,7 @@ async function connectTo(process: Process, options: CommandOptions, host: string
     if (options.has("v")) await process.stderr.write(`${text}\n`);
   };
   const wait = options.value("w");
-  const limit = wait === undefined ? undefined : durationOf(wait);
+  const limit = wait === undefined ? undefined : parseDuration(wait);
   for (const address of await addressesOf(process, host)) {
     const place = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {

@@ -1,9 +1,9 @@
 /** Which ports are open in the pod. Source: busybox networking/netstat.c. */
 import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 import { readOptions } from "../options.js";
 
-export const netstat = printing(async (process) => {
+export const netstat = printingProgram(async (process) => {
   const options = readOptions(process.args, "a,all l,listening t,tcp u,udp n,numeric e,extend p,programs W,wide wx");
   if (options.has("p")) await warnOfIgnored(process, ["-p"]);
   if (!options.has("l")) await process.stderr.write(`netstat: ${notSimulatedMessage("listing connections")}\n`);

@@ -2,7 +2,7 @@
 import { hasCapability } from "../../files/capabilities.js";
 import type { Program } from "../../program.js";
 import { printError } from "../complain.js";
-import { start } from "./wrappers.js";
+import { startOrReport } from "./wrappers.js";
 
 /** Namespace options, such as `-m` or `--mount=/rootfs/proc/1/ns/mnt`. Only the mount namespace has an effect. */
 const NAMESPACE = /^(?:-[muinpUCTrwFa]+|--(?:all|mount|uts|ipc|net|pid|user|cgroup|time|root|wd|no-fork)(?:=(.*))?)$/s;
@@ -43,6 +43,6 @@ export const nsenter: Program = async (process) => {
     await printError(process, `can't open '${file}': No such file or directory`);
     return 1;
   }
-  const child = await start(process, words, root ? process.files.onNode(root) : undefined);
+  const child = await startOrReport(process, words, root ? process.files.onNode(root) : undefined);
   return typeof child === "number" ? child : process.until(child.exited);
 };

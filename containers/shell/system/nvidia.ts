@@ -3,22 +3,22 @@
 import type { ContainerGPU } from "../../container.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Program } from "../../program.js";
-import { strftime, zoneOf } from "../dates.js";
+import { parseTimeZone, strftime } from "../dates.js";
 
 const VERSION = "570.124.06";
 const LINE = `+${"-".repeat(89)}+`;
 const COLUMNS = `+${"-".repeat(41)}+${"-".repeat(24)}+${"-".repeat(22)}+`;
 
-const busOf = (index: number): string => `00000000:${index.toString(16).toUpperCase().padStart(2, "0")}:00.0`;
+const formatBusId = (index: number): string => `00000000:${index.toString(16).toUpperCase().padStart(2, "0")}:00.0`;
 
-const rowsOf = ({ model, memoryMiB }: ContainerGPU, index: number): string[] => [
-  `| ${String(index).padStart(3)}  ${model.slice(0, 30).padEnd(30)} On  |   ${busOf(index)} Off |                    0 |`,
+const formatGpuRows = ({ model, memoryMiB }: ContainerGPU, index: number): string[] => [
+  `| ${String(index).padStart(3)}  ${model.slice(0, 30).padEnd(30)} On  |   ${formatBusId(index)} Off |                    0 |`,
   `| N/A   30C    P0             60W /  400W | ${`0MiB / ${String(memoryMiB).padStart(6)}MiB`.padStart(22)} |      0%      Default |`,
   "|                                         |                        |             Disabled |",
   COLUMNS,
 ];
 
-const tableOf = (gpus: readonly ContainerGPU[]): string[] => [
+const formatTable = (gpus: readonly ContainerGPU[]): string[] => [
   LINE,
   `| NVIDIA-SMI ${VERSION.padEnd(22)}Driver Version: ${VERSION.padEnd(16)}CUDA Version: 12.8     |`,
   COLUMNS.replace("+", "|"),
@@ -26,7 +26,7 @@ const tableOf = (gpus: readonly ContainerGPU[]): string[] => [
   "| Fan  Temp   Perf          Pwr:Usage/Cap |           Memory-Usage | GPU-Util  Compute M. |",
   "|                                         |                        |               MIG M. |",
   `|${"=".repeat(41)}+${"=".repeat(24)}+${"=".repeat(22)}|`,
-  ...gpus.flatMap(rowsOf),
+  ...gpus.flatMap(formatGpuRows),
   "",
   LINE,
   `| ${"Processes:".padEnd(88)}|`,
@@ -88,7 +88,7 @@ export const createNvidiaSmi =
     const query = valuesOf("--query-gpu");
     const lines =
       options.length === 0
-        ? [strftime("%a %b %e %H:%M:%S %Y", process.now(), zoneOf(env.get("TZ"))), ...tableOf(gpus)]
+        ? [strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(env.get("TZ"))), ...formatTable(gpus)]
         : options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus")
           ? gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`)
           : query

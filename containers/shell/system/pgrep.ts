@@ -2,9 +2,9 @@
 import { parseSignal } from "../../kernel/signals.js";
 import type { Process, ProcessInfo, Program } from "../../program.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
-import { fromWord } from "../text/bytes.js";
+import { toBinaryString } from "../text/bytes.js";
 import { Regex } from "../text/regex.js";
-import { idIn, usersOf } from "../users.js";
+import { lookUpId, readUsers } from "../users.js";
 import { commandOf, shortName } from "./ps.js";
 
 const OPTIONS = "f,full l,list-name a,list-full x,exact v,inverse n,newest o,oldest c,count u,uid: P,parent: s,signal:";
@@ -13,11 +13,14 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
   const [pattern] = options.rest;
   if (pattern === undefined && !options.has("u") && !options.has("P"))
     throw new UsageError("no matching criteria specified");
-  const regex = new Regex(fromWord(pattern ?? ""), { extended: true, whole: options.has("x") ? "text" : undefined });
+  const regex = new Regex(toBinaryString(pattern ?? ""), {
+    extended: true,
+    whole: options.has("x") ? "text" : undefined,
+  });
   const user = options.value("u");
-  const uid = user === undefined ? undefined : idIn(usersOf(process.files), user);
+  const uid = user === undefined ? undefined : lookUpId(readUsers(process.files), user);
   const matches = (info: ProcessInfo): boolean =>
-    regex.test(fromWord(options.has("f") ? commandOf(info) : shortName(info))) &&
+    regex.test(toBinaryString(options.has("f") ? commandOf(info) : shortName(info))) &&
     (user === undefined || info.uid === uid) &&
     (!options.has("P") || info.parent === Number(options.value("P")));
   const all = process.machine

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { addressesOf } from "./dns/resolver.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** No program listens at this port, so a refused connection shows that the host exists. */
 const NO_PORT = 0;
@@ -28,8 +28,8 @@ export const ping: Program = async (process) => {
   if (address === undefined) throw new CommandError(`bad address '${host}'`);
   const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
   const size = Number(options.value("s") ?? 56);
-  const wait = durationOf(options.value("i") ?? "1");
-  const end = process.now() + durationOf(options.value("w") ?? "infinity");
+  const wait = parseDuration(options.value("i") ?? "1");
+  const end = process.now() + parseDuration(options.value("w") ?? "infinity");
   let [sent, received, isStopped] = [0, 0, false];
   let stop = (): void => {};
   const stopped = new Promise<void>((resolve) => {
@@ -52,7 +52,7 @@ export const ping: Program = async (process) => {
   // Like the real ping, wait for a late reply before reporting packet loss.
   if (received < sent && !isStopped)
     await Promise.race([
-      process.sleep(Math.min(durationOf(options.value("W") ?? "10"), Math.max(0, end - process.now()))),
+      process.sleep(Math.min(parseDuration(options.value("W") ?? "10"), Math.max(0, end - process.now()))),
       stopped,
     ]);
   const lost = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);

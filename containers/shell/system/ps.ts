@@ -1,9 +1,9 @@
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, ProcessInfo } from "../../program.js";
-import { printing } from "../complain.js";
+import { printingProgram } from "../complain.js";
 import { strftime } from "../dates.js";
 import { CommandError, readOptions } from "../options.js";
-import { isGnu, nameIn, usersOf } from "../users.js";
+import { isGnu, lookUpName, readUsers } from "../users.js";
 
 const twoDigits = (n: number): string => String(n).padStart(2, "0");
 /** mockube's programs use almost no processor time. */
@@ -31,8 +31,8 @@ interface PsColumn {
 }
 
 function columnsOf(process: Process): Readonly<Record<string, PsColumn>> {
-  const users = usersOf(process.files);
-  const user = ({ uid }: ProcessInfo): string | number => nameIn(users, uid) ?? uid;
+  const users = readUsers(process.files);
+  const user = ({ uid }: ProcessInfo): string | number => lookUpName(users, uid) ?? uid;
   const args = { title: "COMMAND", width: 80, text: commandOf };
   return {
     user: { title: "USER", width: 8, text: user },
@@ -61,9 +61,9 @@ const pad = (text: string | number, width: number): string =>
 
 /** The table of `ps aux` and `ps -ef`, for systems without busybox. */
 function formatProcpsTable(process: Process, isBsd: boolean): string {
-  const users = usersOf(process.files);
+  const users = readUsers(process.files);
   const rows = process.machine.processes().map((info) => {
-    const user = pad(nameIn(users, info.uid) ?? info.uid, 8);
+    const user = pad(lookUpName(users, info.uid) ?? info.uid, 8);
     const started = strftime("%H:%M", info.startedAt);
     return isBsd
       ? `${user} ${pad(info.pid, -7)}  0.0  0.0   1024     4 ?        ${info.pid === process.pid ? "R " : "Ss"}   ${started}   ${NO_TIME} ${commandOf(info)}`
@@ -75,7 +75,7 @@ function formatProcpsTable(process: Process, isBsd: boolean): string {
   return `${[head, ...rows].join("\n")}\n`;
 }
 
-export const ps = printing((process) => {
+export const ps = printingProgram((process) => {
   const [, word = ""] = process.args;
   if (isGnu(process.files) && /^-?(aux\w*|ef\w*)$/.test(word)) {
     return formatProcpsTable(process, word.includes("a"));

@@ -1,7 +1,7 @@
 /** The non-interactive account commands of shadow-utils, such as `useradd`. */
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
-import { groupsOf, idIn, usersOf } from "../users.js";
+import { lookUpId, readGroups, readUsers } from "../users.js";
 import {
   addGroup,
   addToGroup,
@@ -15,15 +15,15 @@ import {
 
 const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
-function begin(process: Process, name: string | undefined, path: string): string {
+function checkNameAndPrivilege(process: Process, name: string | undefined, path: string): string {
   if (name === undefined) throw new UsageError("missing operand");
   if (process.files.user.uid !== 0)
     throw new CommandError(`Permission denied.\n${process.args[0]}: cannot lock ${path}; try again later.`);
   return name;
 }
 
-const wantedGroup = (process: Process, word: string): number => {
-  const id = idIn(groupsOf(process.files), word);
+const requireGroupId = (process: Process, word: string): number => {
+  const id = lookUpId(readGroups(process.files), word);
   if (id === undefined) throw new CommandError(`group '${word}' does not exist`);
   return id;
 };
@@ -34,89 +34,94 @@ export const useradd: Program = (process) => {
     "c,comment: d,home-dir: s,shell: g,gid: G,groups: u,uid: p,password: k,skel: K,key: e,expiredate: f,inactive: r,system m,create-home M,no-create-home \
 N,no-user-group U,user-group o,non-unique l,no-log-init",
   );
-  const name = begin(process, options.rest[0], ETC.passwd);
-  const [users, groups] = [usersOf(process.files), groupsOf(process.files)];
+  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const [users, groups] = [readUsers(process.files), readGroups(process.files)];
   if (users.some((account) => account.name === name)) throw new CommandError(`user '${name}' already exists`);
-  const hasOwn = !options.has("g") && !options.has("N");
-  if (hasOwn && groups.some((account) => account.name === name))
+  const createsUserGroup = !options.has("g") && !options.has("N");
+  if (createsUserGroup && groups.some((account) => account.name === name))
     throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
-  const wanted = options.value("u");
-  if (wanted !== undefined && users.some(({ id }) => String(id) === wanted) && !options.has("o"))
-    throw new CommandError(`UID ${wanted} is not unique`);
+  const requested = options.value("u");
+  if (requested !== undefined && users.some(({ id }) => String(id) === requested) && !options.has("o"))
+    throw new CommandError(`UID ${requested} is not unique`);
   const uid =
-    wanted === undefined
-      ? freeId(hasOwn ? [users, groups] : [users], { kind: "uid", wanted, isSystem: options.has("r"), isLast: true })
-      : Number(wanted);
-  const further = (options.value("G") ?? "").split(",").filter(Boolean);
-  for (const group of further) wantedGroup(process, group);
-  const gid = options.has("g") ? wantedGroup(process, options.value("g") ?? "") : options.has("N") ? 100 : uid;
+    requested === undefined
+      ? freeId(createsUserGroup ? [users, groups] : [users], {
+          kind: "uid",
+          wanted: requested,
+          isSystem: options.has("r"),
+          isLast: true,
+        })
+      : Number(requested);
+  const extraGroups = (options.value("G") ?? "").split(",").filter(Boolean);
+  for (const group of extraGroups) requireGroupId(process, group);
+  const gid = options.has("g") ? requireGroupId(process, options.value("g") ?? "") : options.has("N") ? 100 : uid;
   const home = options.value("d") ?? `/home/${name}`;
   const user = { name, uid, gid, comment: options.value("c") ?? "", home, shell: options.value("s") ?? "/bin/sh" };
   addUser(process, user);
-  if (hasOwn) addGroup(process, name, gid);
-  for (const group of further) addToGroup(process, name, group);
+  if (createsUserGroup) addGroup(process, name, gid);
+  for (const group of extraGroups) addToGroup(process, name, group);
   if (options.has("m")) makeHome(process, user, 0o755);
   return 0;
 };
 
 export const groupadd: Program = (process) => {
   const options = readOptions(process.args, "g,gid: K,key: p,password: r,system f,force o,non-unique");
-  const name = begin(process, options.rest[0], ETC.group);
-  const groups = groupsOf(process.files);
+  const name = checkNameAndPrivilege(process, options.rest[0], ETC.group);
+  const groups = readGroups(process.files);
   if (groups.some((account) => account.name === name)) {
     if (options.has("f")) return 0;
     throw new CommandError(`group '${name}' already exists`);
   }
-  const wanted = options.value("g");
-  if (wanted !== undefined && groups.some(({ id }) => String(id) === wanted) && !options.has("o"))
-    throw new CommandError(`GID '${wanted}' already exists`);
+  const requested = options.value("g");
+  if (requested !== undefined && groups.some(({ id }) => String(id) === requested) && !options.has("o"))
+    throw new CommandError(`GID '${requested}' already exists`);
   addGroup(
     process,
     name,
-    wanted === undefined
-      ? freeId([groups], { kind: "gid", wanted, isSystem: options.has("r"), isLast: true })
-      : Number(wanted),
+    requested === undefined
+      ? freeId([groups], { kind: "gid", wanted: requested, isSystem: options.has("r"), isLast: true })
+      : Number(requested),
   );
   return 0;
 };
 
 export const usermod: Program = (process) => {
   const options = readOptions(process.args, "a,append G,groups: u,uid: g,gid: c,comment: d,home: s,shell:");
-  const name = begin(process, options.rest[0], ETC.passwd);
-  const user = usersOf(process.files).find((account) => account.name === name);
+  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
-  const wanted = (options.value("G") ?? "").split(",").filter(Boolean);
-  for (const group of wanted) wantedGroup(process, group);
+  const requested = (options.value("G") ?? "").split(",").filter(Boolean);
+  for (const group of requested) requireGroupId(process, group);
   const fields = [...user.fields];
   for (const [i, letter] of ["u", "g", "c", "d", "s"].entries()) {
     const value = options.value(letter);
-    if (value !== undefined) fields[i + 2] = letter === "g" ? String(wantedGroup(process, value)) : value;
+    if (value !== undefined) fields[i + 2] = letter === "g" ? String(requireGroupId(process, value)) : value;
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
   if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
-  for (const group of wanted) addToGroup(process, name, group);
+  for (const group of requested) addToGroup(process, name, group);
   return 0;
 };
 
 export const userdel: Program = async (process) => {
   const options = readOptions(process.args, "r,remove f,force");
-  const name = begin(process, options.rest[0], ETC.passwd);
-  const user = usersOf(process.files).find((account) => account.name === name);
+  const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
+  const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
   if (options.has("r")) await process.until(process.run({ args: ["rm", "-rf", user.fields[5]] }).exited);
   removeLine(process, ETC.passwd, name);
   removeFromGroups(process, name);
-  const group = groupsOf(process.files).find((account) => account.name === name);
-  if (group && !usersOf(process.files).some(({ fields }) => Number(fields[3]) === group.id))
+  const group = readGroups(process.files).find((account) => account.name === name);
+  if (group && !readUsers(process.files).some(({ fields }) => Number(fields[3]) === group.id))
     removeLine(process, ETC.group, name);
   return 0;
 };
 
 export const groupdel: Program = (process) => {
   const options = readOptions(process.args, "f,force");
-  const name = begin(process, options.rest[0], ETC.group);
-  const id = wantedGroup(process, name);
-  const user = usersOf(process.files).find(({ fields }) => Number(fields[3]) === id);
+  const name = checkNameAndPrivilege(process, options.rest[0], ETC.group);
+  const id = requireGroupId(process, name);
+  const user = readUsers(process.files).find(({ fields }) => Number(fields[3]) === id);
   if (user) throw new CommandError(`cannot remove the primary group of user '${user.name}'`);
   removeLine(process, ETC.group, name);
   return 0;

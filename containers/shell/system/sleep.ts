@@ -4,7 +4,7 @@ import { UsageError } from "../options.js";
 const FACTORS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 /** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
-export function durationOf(text: string): number {
+export function parseDuration(text: string): number {
   if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
   const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
@@ -19,7 +19,7 @@ export const sleep: Program = async (process) => {
   if (words.length === 0) throw new UsageError("missing operand");
   await process.sleep(
     Math.min(
-      words.map(durationOf).reduce((sum, ms) => sum + ms, 0),
+      words.map(parseDuration).reduce((sum, ms) => sum + ms, 0),
       MAX_SLEEP_MS,
     ),
   );
@@ -27,6 +27,6 @@ export const sleep: Program = async (process) => {
 };
 
 export const usleep: Program = async (process) => {
-  await process.sleep(durationOf(process.args[1] ?? "") / 1e6);
+  await process.sleep(parseDuration(process.args[1] ?? "") / 1e6);
   return 0;
 };

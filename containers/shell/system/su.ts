@@ -1,7 +1,7 @@
 import type { ProcessUser } from "../../files/files.js";
 import type { Child, Process, Program } from "../../program.js";
 import { CommandError, readOptions } from "../options.js";
-import { groupsWith, isGnu, usersOf } from "../users.js";
+import { findMemberGroups, isGnu, readUsers } from "../users.js";
 
 interface Account extends ProcessUser {
   readonly name: string;
@@ -10,15 +10,15 @@ interface Account extends ProcessUser {
 }
 
 /** Looks up a user and their groups. Returns undefined if the user is not in /etc/passwd. */
-export function accountNamed({ files }: Process, name: string): Account | undefined {
-  const fields = usersOf(files).find((account) => account.name === name)?.fields;
+export function findAccount({ files }: Process, name: string): Account | undefined {
+  const fields = readUsers(files).find((account) => account.name === name)?.fields;
   if (!fields) return undefined;
   const [, , uid, gid, , home = "/", shell = ""] = fields;
   return {
     name,
     uid: Number(uid),
     gid: Number(gid),
-    groups: groupsWith(files, name),
+    groups: findMemberGroups(files, name),
     home: home || "/",
     shell: shell || "/bin/sh",
   };
@@ -43,7 +43,7 @@ export const su: Program = async (process) => {
   if (process.files.user.uid !== 0)
     throw new CommandError(isGnu(process.files) ? "Authentication failure" : "must be suid to work properly");
   const [name = "root", ...rest] = options.rest;
-  const account = accountNamed(process, name);
+  const account = findAccount(process, name);
   if (!account)
     throw new CommandError(
       isGnu(process.files)
@@ -51,16 +51,16 @@ export const su: Program = async (process) => {
         : `unknown user ${name}`,
     );
   const shell = options.value("s") ?? account.shell;
-  const own = { HOME: account.home, SHELL: shell, ...(account.uid === 0 ? {} : { USER: name, LOGNAME: name }) };
-  const isNew = isLogin || options.has("l");
-  const kept = isNew
+  const userEnv = { HOME: account.home, SHELL: shell, ...(account.uid === 0 ? {} : { USER: name, LOGNAME: name }) };
+  const isLoginShell = isLogin || options.has("l");
+  const inheritedEnv = isLoginShell
     ? [...process.env].filter(([variable]) => variable === "TERM" || variable === "PATH")
     : [...process.env];
-  const env = new Map([...kept, ...(options.has("m") ? [] : Object.entries(own))]);
+  const env = new Map([...inheritedEnv, ...(options.has("m") ? [] : Object.entries(userEnv))]);
   const command = options.value("c");
   const child = runAs(process, account, [shell, ...(command === undefined ? [] : ["-c", command]), ...rest], {
     env,
-    folder: isNew ? account.home : "",
+    folder: isLoginShell ? account.home : "",
   });
   return process.until(child.exited);
 };

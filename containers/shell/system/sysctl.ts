@@ -10,13 +10,13 @@ const FILE = "/etc/sysctl.conf";
 /** Returns the file for a parameter, written as `net.ipv4.ip_forward` or `net/ipv4/ip_forward`. */
 const pathOf = (name: string): string => `${FOLDER}/${name.replaceAll(".", "/")}`;
 
-function namesBelow({ files }: Process, path: string): string[] {
+function listParameters({ files }: Process, path: string): string[] {
   if (files.kind(path) !== "directory") return [path.slice(FOLDER.length + 1).replaceAll("/", ".")];
-  return files.names(path).flatMap((name) => namesBelow({ files } as Process, `${path}/${name}`));
+  return files.names(path).flatMap((name) => listParameters({ files } as Process, `${path}/${name}`));
 }
 
 /** Parses a sysctl.conf file into `name=value` strings. */
-const wordsIn = (text: string): string[] =>
+const parseSettingsFile = (text: string): string[] =>
   text
     .split("\n")
     .map((line) => line.trim())
@@ -27,9 +27,11 @@ export const sysctl: Program = async (process) => {
   const { files } = process;
   const options = readOptions(process.args, "p,system aneqw");
   let words: readonly string[] = options.rest;
-  if (options.has("a")) words = namesBelow(process, FOLDER);
+  if (options.has("a")) words = listParameters(process, FOLDER);
   else if (options.has("p"))
-    words = (words.length > 0 ? words : [FILE]).flatMap((path) => wordsIn(Buffer.from(files.read(path)).toString()));
+    words = (words.length > 0 ? words : [FILE]).flatMap((path) =>
+      parseSettingsFile(Buffer.from(files.read(path)).toString()),
+    );
   let code = 0;
   for (const word of words) {
     const [written, value] = word.split(/=(.*)/s, 2);

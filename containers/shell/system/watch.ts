@@ -3,15 +3,15 @@ import type { WindowSize } from "../../container.js";
 import { type ByteSource, NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, Program } from "../../program.js";
-import { strftime, zoneOf } from "../dates.js";
+import { parseTimeZone, strftime } from "../dates.js";
 import { decode } from "../language/bytes.js";
 import { readOptions, UsageError } from "../options.js";
 import { chunksOf, readerOf } from "../streams.js";
-import { type FullScreen, runFullScreen, type ScreenFrame, terminalIn } from "../terminal/full-screen.js";
+import { type FullScreen, findTerminal, runFullScreen, type ScreenFrame } from "../terminal/full-screen.js";
 import { prefixWithin, textWidth } from "../terminal/width.js";
-import { rowOf } from "../text/editors/characters.js";
+import { renderRow } from "../text/editors/characters.js";
 import { isGnu } from "../users.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** The limit on captured output, which is more than fits on any screen. */
 const MAX_OUTPUT = 1024 * 1024;
@@ -20,14 +20,14 @@ const TAB = 8;
 class WatchScreen implements FullScreen {
   status: number | undefined;
   private lines: readonly string[] = [];
-  private before: readonly string[] | undefined;
+  private previousLines: readonly string[] | undefined;
   private date = "";
   private draw = (): void => {};
 
-  /** With `marks`, changes since the last run are highlighted. */
+  /** With `highlightsChanges`, changes since the last run are highlighted. */
   constructor(
     private readonly title: string | undefined,
-    private readonly marks: boolean,
+    private readonly highlightsChanges: boolean,
   ) {}
 
   attach(draw: () => void): void {
@@ -35,7 +35,7 @@ class WatchScreen implements FullScreen {
   }
 
   show(text: string, date: string): void {
-    if (this.lines.length > 0) this.before = this.lines;
+    if (this.lines.length > 0) this.previousLines = this.lines;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
     this.lines = text.replace(/\x1b\[[\d;]*[A-Za-z]|\r/g, "").split("\n");
     this.date = date;
@@ -47,19 +47,19 @@ class WatchScreen implements FullScreen {
   }
 
   render({ columns, rows }: WindowSize): ScreenFrame {
-    const head = this.title === undefined ? [] : [this.titleIn(columns, this.title), ""];
+    const head = this.title === undefined ? [] : [this.formatTitle(columns, this.title), ""];
     const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
-      const old = this.before?.[i] ?? "";
+      const old = this.previousLines?.[i] ?? "";
       const isMarked =
-        this.marks && this.before
+        this.highlightsChanges && this.previousLines
           ? (column: number): boolean => column < line.length && line[column] !== old[column]
           : undefined;
-      return rowOf(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
+      return renderRow(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
     });
     return { rows: [...head, ...shown], cursor: [rows - 1, columns - 1] };
   }
 
-  private titleIn(columns: number, title: string): string {
+  private formatTitle(columns: number, title: string): string {
     const room = columns - textWidth(this.date);
     const left = textWidth(title) < room ? title : `${prefixWithin(title, Math.max(0, room - 4))}...`;
     return room < 10
@@ -69,7 +69,7 @@ class WatchScreen implements FullScreen {
 }
 
 /** Runs a command line and returns its stdout and stderr combined. */
-async function outputOf(process: Process, line: string, begin: (child: Child) => void): Promise<string> {
+async function captureOutput(process: Process, line: string, onStart: (child: Child) => void): Promise<string> {
   const { reader, writer } = pipe();
   reader.hold();
   const child = process.run({
@@ -77,7 +77,7 @@ async function outputOf(process: Process, line: string, begin: (child: Child) =>
     leads: true,
     descriptors: new Map([NULL, writer, writer].entries()),
   });
-  begin(child);
+  onStart(child);
   try {
     const chunks: Uint8Array[] = [];
     let size = 0;
@@ -95,10 +95,10 @@ async function outputOf(process: Process, line: string, begin: (child: Child) =>
 export const watch: Program = async (process) => {
   const options = readOptions(process.args, "+ n,interval: t,no-title d,differences:: c,color b,beep x,exec");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  const ms = durationOf(options.value("n") ?? "2");
+  const ms = parseDuration(options.value("n") ?? "2");
   const line = options.rest.join(" ");
   const title = options.has("t") ? undefined : `Every ${(ms / 1000).toFixed(1)}s: ${line}`;
-  const terminal = process.descriptors.get(1)?.terminal && terminalIn(process);
+  const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
   if (!terminal) {
     for (;;) {
       await process.stdout.write(`\x1b[H\x1b[J${title === undefined ? "" : `${title}\n\n`}`);
@@ -111,11 +111,11 @@ export const watch: Program = async (process) => {
   let child: Child | undefined;
   const repeat = async (): Promise<never> => {
     for (;;) {
-      const text = await outputOf(process, line, (started) => {
+      const text = await captureOutput(process, line, (started) => {
         child = started;
       });
       child = undefined;
-      screen.show(text, strftime(format, process.now(), zoneOf(process.env.get("TZ"))));
+      screen.show(text, strftime(format, process.now(), parseTimeZone(process.env.get("TZ"))));
       await process.sleep(ms);
     }
   };

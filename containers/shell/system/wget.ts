@@ -17,7 +17,7 @@ import {
   sendRequest,
   urlOf,
 } from "./http.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 const MAX_REDIRECTS = 10;
 
@@ -27,12 +27,12 @@ const authorityOf = (text: string): string => /^(?:\w+:\/\/)?(?:[^/?#]*@)?([^/?#
 function buildRequest(process: Process, options: CommandOptions, url: URL, authority: string): HttpRequest {
   const file = options.value("post-file");
   const body = file === undefined ? options.value("post-data") : process.files.read(file);
-  const given = options.values("header").map((line) => {
+  const userHeaders = options.values("header").map((line) => {
     const at = line.indexOf(":");
     return [line.slice(0, at), line.slice(at + 1).trim()] as const;
   });
   const bytes = body === undefined ? undefined : Buffer.from(body);
-  const own = {
+  const defaultHeaders = {
     Host: authority,
     "User-Agent": options.value("U") ?? "Wget",
     Connection: "close",
@@ -42,7 +42,7 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, autho
   return {
     method: bytes ? "POST" : options.has("spider") ? "HEAD" : "GET",
     url,
-    headers: joinHeaders(own, given),
+    headers: joinHeaders(defaultHeaders, userHeaders),
     body: bytes,
   };
 }
@@ -52,7 +52,7 @@ const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 /**
  * Chooses which certificates to trust. Plain busybox accepts any certificate, whereas Alpine and GNU wget verify it.
  */
-function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
+function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
   if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files)))
     return { isOpen: true };
   const path = options.value("ca-certificate") ?? env.get("SSL_CERT_FILE") ?? BUNDLE;
@@ -67,7 +67,7 @@ async function fetchResponse(
   process: Process,
   options: CommandOptions,
   text: string,
-  limit: number | undefined,
+  timeoutMs: number | undefined,
   logProgress: (text: string) => Promise<void>,
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
   const first = urlOf(text);
@@ -76,7 +76,7 @@ async function fetchResponse(
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
-    const trust = url.protocol === "https:" ? trustOf(process, options) : undefined;
+    const trust = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
       // Busybox prints this note once, even with `-q`.
@@ -85,7 +85,7 @@ async function fetchResponse(
     };
     const reply = await withTimeout(
       process,
-      limit,
+      timeoutMs,
       sendRequest(process, { ...buildRequest(process, options, url, authority), trust }, onAttempt),
     ).catch(async (error) => {
       if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(tlsErrorMessage(error));
@@ -112,18 +112,18 @@ async function fetch(
   process: Process,
   options: CommandOptions,
   text: string,
-  limit: number | undefined,
+  timeoutMs: number | undefined,
 ): Promise<void> {
   const logProgress = async (line: string): Promise<void> => {
     if (!options.has("q")) await process.stderr.write(line);
   };
-  const { reply, url: last } = await fetchResponse(process, options, text, limit, logProgress);
+  const { reply, url: last } = await fetchResponse(process, options, text, timeoutMs, logProgress);
   if (reply.status >= 400)
     throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
   if (options.has("spider")) return logProgress("remote file exists\n");
   const folder = options.value("P");
-  const named = last.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(last.pathname));
-  const path = options.value("O") ?? (folder === undefined ? named : `${folder}/${named}`);
+  const fileName = last.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(last.pathname));
+  const path = options.value("O") ?? (folder === undefined ? fileName : `${folder}/${fileName}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
   const output = outputOf(process, path);
@@ -141,7 +141,7 @@ async function fetch(
 }
 
 /** Returns busybox's message for a network error, or undefined for other errors. */
-function reason(error: unknown): string | undefined {
+function describeNetworkError(error: unknown): string | undefined {
   if (error instanceof Unreachable) return `can't connect to remote host (${error.address}): ${error.message}`;
   if (error instanceof OperationTimeoutError) return "download timed out";
   if (error instanceof TlsError) return "error getting response: Connection reset by peer";
@@ -162,9 +162,9 @@ export const wget: Program = async (process) => {
   const seconds = options.value("T");
   for (const text of options.rest)
     try {
-      await fetch(process, options, text, seconds === undefined ? undefined : durationOf(seconds));
+      await fetch(process, options, text, seconds === undefined ? undefined : parseDuration(seconds));
     } catch (error) {
-      const text = reason(error);
+      const text = describeNetworkError(error);
       throw text === undefined ? error : new CommandError(text);
     }
   return 0;

@@ -3,14 +3,18 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { parseSignal } from "../../kernel/signals.js";
 import type { Child, Process, Program } from "../../program.js";
-import { attempt, printError } from "../complain.js";
+import { printError, tryOrReport } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { runInstead } from "./env.js";
-import { durationOf } from "./sleep.js";
+import { parseDuration } from "./sleep.js";
 
 /** Starts a command; when that fails, prints the reason and returns the exit code. */
-export async function start(process: Process, args: readonly string[], files?: ProcessFiles): Promise<Child | number> {
+export async function startOrReport(
+  process: Process,
+  args: readonly string[],
+  files?: ProcessFiles,
+): Promise<Child | number> {
   try {
     return process.run({ args, files });
   } catch (error) {
@@ -32,17 +36,17 @@ export const timeout: Program = async (process) => {
   if (args.length === 0) throw new UsageError("missing operand");
   const signal = parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
-  const ms = durationOf(duration);
-  const child = await start(process, args);
+  const ms = parseDuration(duration);
+  const child = await startOrReport(process, args);
   if (typeof child === "number") return child;
   let hasTimedOut = false;
-  const after = options.value("k");
-  const watcher: Program = async (own) => {
-    await own.sleep(ms);
+  const killAfter = options.value("k");
+  const watcher: Program = async (timerProcess) => {
+    await timerProcess.sleep(ms);
     hasTimedOut = true;
     child.signal(signal);
-    if (after !== undefined) await own.sleep(durationOf(after));
-    if (after !== undefined) child.signal("KILL");
+    if (killAfter !== undefined) await timerProcess.sleep(parseDuration(killAfter));
+    if (killAfter !== undefined) child.signal("KILL");
     return 0;
   };
   const timer = ms > 0 ? process.run({ args: ["timeout"], program: watcher }) : undefined;
@@ -57,7 +61,7 @@ export const time: Program = async (process) => {
   const options = readOptions(process.args, "+p");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const from = process.now();
-  const child = await start(process, options.rest);
+  const child = await startOrReport(process, options.rest);
   if (typeof child === "number") return child;
   const code = await process.until(child.exited);
   const seconds = (process.now() - from) / 1000;
@@ -88,9 +92,9 @@ export const setsid: Program = async (process) => {
 export const chroot: Program = async (process) => {
   const [path, ...command] = readOptions(process.args, "+").rest;
   if (path === undefined) throw new UsageError("missing operand");
-  const files = await attempt(process, `can't change root directory to '${path}'`, () => process.files.below(path));
+  const files = await tryOrReport(process, `can't change root directory to '${path}'`, () => process.files.below(path));
   if (!files) return 1;
-  const child = await start(
+  const child = await startOrReport(
     process,
     command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"],
     files,

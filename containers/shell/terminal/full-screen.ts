@@ -24,23 +24,23 @@ export interface FullScreen {
 }
 
 /** The escape sequences and text that update the screen from one frame to the next. */
-function difference(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
+function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
-    const [before, now] = [old?.rows[row] ?? "", next.rows[row] ?? ""];
-    if (old && before === now) continue;
+    const [before, after] = [old?.rows[row] ?? "", next.rows[row] ?? ""];
+    if (old && before === after) continue;
     // if text was only appended to a row, send just that
-    const isLonger = old !== undefined && before !== "" && now.startsWith(before) && /^[ -~]*$/.test(now);
+    const isLonger = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);
     text += isLonger
-      ? `\x1b[${row + 1};${before.length + 1}H${now.slice(before.length)}`
-      : `\x1b[${row + 1};1H\x1b[2K${now}`;
+      ? `\x1b[${row + 1};${before.length + 1}H${after.slice(before.length)}`
+      : `\x1b[${row + 1};1H\x1b[2K${after}`;
   }
   const [row, column] = next.cursor;
   return `${text}\x1b[${row + 1};${column + 1}H`;
 }
 
 /** Finds a program's terminal, even if some of its streams are redirected. */
-export const terminalIn = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
+export const findTerminal = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
   [0, 1, 2]
     .map((number) => descriptors.get(number))
     .find(
@@ -60,39 +60,39 @@ export async function runFullScreen(
   const keys = new KeyReader(process, source, hasAlt);
   const write = (text: string): Promise<unknown> =>
     process.until(new Promise((resolve) => sink.put(encode(text), resolve)));
-  let last: ScreenFrame | undefined;
-  const changes = (): string => {
+  let lastFrame: ScreenFrame | undefined;
+  const renderChanges = (): string => {
     const { columns, rows } = terminal;
     // kubectl attach sends a size of 1 by 1 for a terminal without a size
     const size = columns > 1 && rows > 1 ? { columns, rows } : { columns: 80, rows: 24 };
     const next = screen.render(size);
-    const text = difference(last, next, size.rows);
-    last = next;
+    const text = diffFrames(lastFrame, next, size.rows);
+    lastFrame = next;
     return text;
   };
   terminal.raw = true;
-  let isOver = false;
+  let hasExited = false;
   const show = (): void => {
-    if (!isOver) sink.put(encode(changes()), () => {});
+    if (!hasExited) sink.put(encode(renderChanges()), () => {});
   };
   terminal.redraw = () => {
-    last = undefined;
+    lastFrame = undefined;
     show();
   };
   try {
-    await write(`\x1b[?1049h${BRACKETED_PASTE.on}${changes()}`);
+    await write(`\x1b[?1049h${BRACKETED_PASTE.on}${renderChanges()}`);
     screen.attach?.(show);
     while (screen.status === undefined) {
       const key = await keys.next();
       if (!key) return 1;
-      if (key.name === "^L") last = undefined;
+      if (key.name === "^L") lastFrame = undefined;
       screen.press(key.name, key.text);
-      if (keys.ahead && screen.status === undefined) await process.turn();
-      else await write(changes());
+      if (keys.bufferedKey && screen.status === undefined) await process.turn();
+      else await write(renderChanges());
     }
     return screen.status;
   } finally {
-    isOver = true;
+    hasExited = true;
     terminal.redraw = undefined;
     keys.unreadBuffered();
     sink.put(encode(`${BRACKETED_PASTE.off}\x1b[?1049l`), () => {});

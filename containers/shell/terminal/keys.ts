@@ -1,7 +1,7 @@
 /** Parses terminal input into named keys, such as `a`, `é`, `left`, `^W` and `Alt+.`. */
 import { decode } from "../language/bytes.js";
 
-const NAMES: Readonly<Record<string, string>> = {
+const KEYS_BY_SEQUENCE: Readonly<Record<string, string>> = {
   "[A": "up",
   OA: "up",
   "[B": "down",
@@ -56,14 +56,20 @@ function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | 
   const [sequence] = /^(?:\[[0-9;?>]*[A-Za-z~]|O[A-Z])/.exec(text) ?? [];
   if (sequence === "[200~") return parsePaste(bytes);
   if (sequence !== undefined)
-    return { length: sequence.length + 1, name: Object.hasOwn(NAMES, sequence) ? NAMES[sequence] : "" };
+    return {
+      length: sequence.length + 1,
+      name: Object.hasOwn(KEYS_BY_SEQUENCE, sequence) ? KEYS_BY_SEQUENCE[sequence] : "",
+    };
   if (!hasAlt && !/^(?:\[[0-9;?>]*|O)$/.test(text)) return { length: 1, name: "escape" };
   if (text === "" || text === "[" || text === "O" || /^\[[0-9;?>]*$/.test(text)) return undefined;
   const [char] = text;
-  return { length: 2, name: char < " " || char === "\x7f" ? `Alt+${plain(char.charCodeAt(0))}` : `Alt+${char}` };
+  return {
+    length: 2,
+    name: char < " " || char === "\x7f" ? `Alt+${controlKeyName(char.charCodeAt(0))}` : `Alt+${char}`,
+  };
 }
 
-function plain(code: number): string {
+function controlKeyName(code: number): string {
   if (code === 13 || code === 10) return "enter";
   if (code === 127 || code === 8) return "backspace";
   return code === 9 ? "tab" : `^${String.fromCharCode(code + 64)}`;
@@ -73,10 +79,10 @@ function plain(code: number): string {
  * Parses the first key, or returns undefined if the bytes are incomplete. With `hasAlt`, Escape followed by a key means
  * Alt plus that key.
  */
-export function keyOf(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
+export function parseKey(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
   const [first] = bytes;
   if (first === 27) return parseEscapeSequence(bytes, hasAlt);
-  if (first < 32 || first === 127) return { length: 1, name: plain(first) };
+  if (first < 32 || first === 127) return { length: 1, name: controlKeyName(first) };
   const length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
   return bytes.length < length ? undefined : { length, name: decode(bytes.subarray(0, length)) };
 }

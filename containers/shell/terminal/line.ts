@@ -1,9 +1,9 @@
 /** An editable input line. Its methods return the terminal output for each change. Pasted text can add newlines. */
-import { shownChar, widthOf } from "./width.js";
+import { charWidth, renderChar } from "./width.js";
 
 /** The prompt without escape sequences for colours. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
-const visible = (text: string): string => text.replace(/\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07/g, "");
+const stripEscapes = (text: string): string => text.replace(/\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07/g, "");
 
 /** Rows count from the first row of the prompt's last line. */
 interface CursorPosition {
@@ -27,14 +27,14 @@ export class LineEditor {
     private readonly prompt: string,
     private readonly columns: () => number,
   ) {
-    this.promptChars = [...visible(prompt.slice(prompt.lastIndexOf("\n") + 1))];
+    this.promptChars = [...stripEscapes(prompt.slice(prompt.lastIndexOf("\n") + 1))];
   }
 
   get text(): string {
     return this.chars.join("");
   }
 
-  get before(): string {
+  get textBeforeCursor(): string {
     return this.chars.slice(0, this.cursor).join("");
   }
 
@@ -56,29 +56,29 @@ export class LineEditor {
       this.end = end;
       return this.renderChars(added, from);
     }
-    return this.change(() => {
+    return this.updateAndRedraw(() => {
       this.chars.splice(this.cursor, 0, ...added);
       this.cursor += added.length;
     });
   }
 
   set(text: string): string {
-    return this.change(() => {
+    return this.updateAndRedraw(() => {
       this.chars = [...text];
       this.cursor = this.chars.length;
     });
   }
 
   move(to: number): string {
-    return this.change(() => {
+    return this.updateAndRedraw(() => {
       this.cursor = Math.max(0, Math.min(this.chars.length, to));
     });
   }
 
-  step(by: number): string {
+  moveBy(by: number): string {
     // Skip combining characters, which belong to the preceding character.
     let to = this.cursor + by;
-    while (to > 0 && to < this.chars.length && widthOf(this.chars[to]) === 0) to += Math.sign(by);
+    while (to > 0 && to < this.chars.length && charWidth(this.chars[to]) === 0) to += Math.sign(by);
     return this.move(to);
   }
 
@@ -87,13 +87,13 @@ export class LineEditor {
   }
 
   /** Returns `count` characters after the cursor, or before it if `count` is negative. */
-  near(count: number): string {
+  textNearCursor(count: number): string {
     return this.chars.slice(...this.range(count)).join("");
   }
 
   /** Replaces `count` characters after the cursor with `text`, or before the cursor if `count` is negative. */
   replace(count: number, text = ""): string {
-    return this.change(() => {
+    return this.updateAndRedraw(() => {
       const [from, to] = this.range(count);
       const added = [...text];
       this.chars.splice(from, to - from, ...added);
@@ -102,21 +102,21 @@ export class LineEditor {
   }
 
   /** Returns the distance from the cursor to the next or previous word boundary. */
-  word(isBehind: boolean, isWhole = false): number {
+  wordLength(isForward: boolean, endsOnlyAtSpace = false): number {
     const isPart = (char: string | undefined): boolean =>
-      char !== undefined && (isWhole ? !/\s/.test(char) : WORD.test(char));
-    const by = isBehind ? 1 : -1;
-    let at = isBehind ? this.cursor : this.cursor - 1;
+      char !== undefined && (endsOnlyAtSpace ? !/\s/.test(char) : WORD.test(char));
+    const by = isForward ? 1 : -1;
+    let at = isForward ? this.cursor : this.cursor - 1;
     while (at >= 0 && at < this.chars.length && !isPart(this.chars[at])) at += by;
     while (isPart(this.chars[at])) at += by;
-    return isBehind ? at - this.cursor : this.cursor - at - 1;
+    return isForward ? at - this.cursor : this.cursor - at - 1;
   }
 
   /** Exchanges the characters around the cursor. */
-  swap(): string {
+  transposeChars(): string {
     if (this.cursor === 0 || this.chars.length < 2) return "";
     const at = Math.min(this.cursor, this.chars.length - 1);
-    return this.change(() => {
+    return this.updateAndRedraw(() => {
       [this.chars[at - 1], this.chars[at]] = [this.chars[at], this.chars[at - 1]];
       this.cursor = at + 1;
     });
@@ -130,7 +130,7 @@ export class LineEditor {
 
   /** Draws the line again in its place. */
   redraw(): string {
-    return this.change(() => {});
+    return this.updateAndRedraw(() => {});
   }
 
   private get width(): number {
@@ -155,7 +155,7 @@ export class LineEditor {
         column = 0;
         continue;
       }
-      const size = char === "\t" ? shownChar(char, column % width).length : widthOf(char);
+      const size = char === "\t" ? renderChar(char, column % width).length : charWidth(char);
       const isTooWide = column + size > width;
       if (isTooWide) row++;
       // a tab wraps onto the next row
@@ -182,7 +182,7 @@ export class LineEditor {
         if (char === "\n") return isFull ? char : `\x1b[K${char}`;
         // a wide character leaves the last column empty
         const gap = at.row > row && !isFull && char !== "\t" ? " " : "";
-        return gap + shownChar(char, column % this.width);
+        return gap + renderChar(char, column % this.width);
       })
       .join("");
   }
@@ -199,7 +199,7 @@ export class LineEditor {
     return { text, after: `${up > 0 ? `\x1b[${up}A` : ""}\r${at.column > 0 ? `\x1b[${at.column}C` : ""}` };
   }
 
-  private change(run: () => void): string {
+  private updateAndRedraw(run: () => void): string {
     const { row } = this;
     run();
     const { text, after } = this.renderLine();

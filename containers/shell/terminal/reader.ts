@@ -2,9 +2,9 @@
 import type { ByteSource } from "../../kernel/descriptor.js";
 import type { Process } from "../../program.js";
 import { takeNext } from "../streams.js";
-import { keyOf } from "./keys.js";
+import { parseKey } from "./keys.js";
 
-const INTERRUPT = 3;
+const CTRL_C = 3;
 
 export class KeyReader {
   /** Input that has been read from the terminal but not yet consumed. */
@@ -17,14 +17,14 @@ export class KeyReader {
   ) {}
 
   /** The next key, if it has been typed already. */
-  get ahead(): ReturnType<typeof keyOf> {
-    return this.buffered.length > 0 ? keyOf(this.buffered, this.hasAlt) : undefined;
+  get bufferedKey(): ReturnType<typeof parseKey> {
+    return this.buffered.length > 0 ? parseKey(this.buffered, this.hasAlt) : undefined;
   }
 
   /** Waits for the next key without consuming it. Resolves to undefined at EOF. */
-  async peek(): Promise<ReturnType<typeof keyOf>> {
+  async peek(): Promise<ReturnType<typeof parseKey>> {
     for (;;) {
-      const key = this.ahead;
+      const key = this.bufferedKey;
       if (key) return key;
       const bytes = await takeNext(this.process, this.source);
       if (!bytes) return undefined;
@@ -32,13 +32,13 @@ export class KeyReader {
     }
   }
 
-  skip({ length }: { readonly length: number }): void {
+  consume({ length }: { readonly length: number }): void {
     this.buffered = this.buffered.subarray(length);
   }
 
-  async next(): Promise<ReturnType<typeof keyOf>> {
+  async next(): Promise<ReturnType<typeof parseKey>> {
     const key = await this.peek();
-    if (key) this.skip(key);
+    if (key) this.consume(key);
     return key;
   }
 
@@ -52,19 +52,21 @@ export class KeyReader {
    * Waits for `promise` while watching the keyboard. Resolves to undefined if the user types ^C or the input ends. Keys
    * typed meanwhile are buffered for later, but ^C discards the keys before it.
    */
-  async interruptible<T>(promise: Promise<T>): Promise<T | undefined> {
+  async waitUnlessInterrupted<T>(promise: Promise<T>): Promise<T | undefined> {
     const cancels: (() => void)[] = [];
     const interrupted = new Promise<undefined>((resolve) => {
-      const listen = (): void => {
-        const take = (bytes: Uint8Array | undefined): void => {
-          const at = bytes?.indexOf(INTERRUPT) ?? 0;
-          if (bytes) this.buffered = at < 0 ? Buffer.concat([this.buffered, bytes]) : bytes.subarray(at + 1);
-          if (at < 0) listen();
+      const readMore = (): void => {
+        const onInput = (bytes: Uint8Array | undefined): void => {
+          const interruptIndex = bytes?.indexOf(CTRL_C) ?? 0;
+          if (bytes)
+            this.buffered =
+              interruptIndex < 0 ? Buffer.concat([this.buffered, bytes]) : bytes.subarray(interruptIndex + 1);
+          if (interruptIndex < 0) readMore();
           else resolve(undefined);
         };
-        cancels.push(this.source.take(take));
+        cancels.push(this.source.take(onInput));
       };
-      listen();
+      readMore();
     });
     // After ^C nothing awaits `promise`, so keep a late rejection from being reported as unhandled.
     promise.catch(() => {});

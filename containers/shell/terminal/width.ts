@@ -5,14 +5,14 @@ const WIDE =
   /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97f\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}\p{Emoji_Presentation}]/u;
 
 /** Returns a character's width in columns: 0, 1 or 2. Control characters are shown as `^A`. */
-export function widthOf(char: string): number {
+export function charWidth(char: string): number {
   if (char < "\u0300") return char < " " || char === "\x7f" ? 2 : 1;
   return COMBINING.test(char) ? 0 : WIDE.test(char) ? 2 : 1;
 }
 
 export function textWidth(text: string): number {
   let width = 0;
-  for (const char of text) width += widthOf(char);
+  for (const char of text) width += charWidth(char);
   return width;
 }
 
@@ -20,7 +20,7 @@ export function textWidth(text: string): number {
 export function prefixWithin(text: string, columns: number): string {
   let [width, length] = [0, 0];
   for (const char of text) {
-    width += widthOf(char);
+    width += charWidth(char);
     if (width > columns) break;
     length += char.length;
   }
@@ -32,14 +32,14 @@ export function suffixWithin(text: string, columns: number): string {
   const chars = [...text];
   let width = 0;
   let from = chars.length;
-  while (from > 0 && width + widthOf(chars[from - 1]) <= columns) width += widthOf(chars[--from]);
+  while (from > 0 && width + charWidth(chars[from - 1]) <= columns) width += charWidth(chars[--from]);
   return chars.slice(from).join("");
 }
 
 const TAB = 8;
 
 /** What a terminal shows for a character that begins in this column. */
-export function shownChar(char: string, column: number, tab = TAB): string {
+export function renderChar(char: string, column: number, tab = TAB): string {
   if (char === "\t") return " ".repeat(tab - (column % tab));
   if (char === "\x7f") return "^?";
   // `decode` in language/bytes.ts maps bytes that are not valid UTF-8 to these lone surrogates.

@@ -12,8 +12,8 @@ export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 /** Converts a normal string, such as an argument, to a binary string. */
-export const fromWord = (word: string): string => fromBytes(Buffer.from(word));
-export const toWord = (text: string): string => toBytes(text).toString();
+export const toBinaryString = (word: string): string => fromBytes(Buffer.from(word));
+export const fromBinaryString = (text: string): string => toBytes(text).toString();
 
 /** The longest line, and the longest value in sed, awk and jq. */
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
@@ -27,25 +27,25 @@ export interface Lines {
 
 /** Yields non-empty batches of lines as they arrive. */
 export async function* lineBatches(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
-  let left: string[] = [];
+  let partialLine: string[] = [];
   const memory = new Allocation(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       const text = fromBytes(bytes);
       const last = text.lastIndexOf(end);
       if (last >= 0) {
-        const lines = (left.join("") + text.slice(0, last)).split(end);
-        left = [];
+        const lines = (partialLine.join("") + text.slice(0, last)).split(end);
+        partialLine = [];
         memory.free();
         yield { lines, endsWithNewline: true };
       }
       const rest = text.slice(last + 1);
       if (rest === "") continue;
-      left.push(rest);
+      partialLine.push(rest);
       memory.grow(rest.length);
       if (memory.size > MAX_VALUE_LENGTH) throw new OutOfMemory();
     }
-    if (left.length > 0) yield { lines: [left.join("")], endsWithNewline: false };
+    if (partialLine.length > 0) yield { lines: [partialLine.join("")], endsWithNewline: false };
   } finally {
     memory.free();
   }
@@ -66,15 +66,15 @@ export async function* eachLine(process: Process, input: ProgramInput, end?: str
     }
 }
 
-/** Prints the result of `change` for each line, in batches for speed. */
+/** Prints the result of `transform` for each line, in batches for speed. */
 export async function mapLines(
   process: Process,
   paths: readonly string[],
-  change: (line: string) => string,
+  transform: (line: string) => string,
 ): Promise<number> {
   return eachFile(process, paths, async (input) => {
     for await (const { lines, endsWithNewline } of lineBatches(process, input))
-      await process.stdout.write(toBytes(lines.map(change).join("\n") + (endsWithNewline ? "\n" : "")));
+      await process.stdout.write(toBytes(lines.map(transform).join("\n") + (endsWithNewline ? "\n" : "")));
   });
 }
 
@@ -134,15 +134,15 @@ export function requireInput(process: Process, path: string): ReturnType<typeof 
 export async function readProgram(
   process: Process,
   options: CommandOptions,
-  missing: string,
+  missingMessage: string,
 ): Promise<{ readonly lines: string[]; readonly words: string[] }> {
   const words = [...options.rest];
-  const lines = options.values("e").map(fromWord);
+  const lines = options.values("e").map(toBinaryString);
   for (const path of options.values("f")) lines.push(...(await allLines(process, requireInput(process, path))));
   if (options.has("e") || options.has("f")) return { lines, words };
   const first = words.shift();
-  if (first === undefined) throw new UsageError(missing);
-  return { lines: [fromWord(first)], words };
+  if (first === undefined) throw new UsageError(missingMessage);
+  return { lines: [toBinaryString(first)], words };
 }
 
 /**

@@ -1,23 +1,23 @@
 import type { Program, ProgramInput } from "../../program.js";
-import { attempt, failingWith, printError } from "../complain.js";
+import { printError, tryOrReport, withErrorExitCode } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { inputOf, take } from "../streams.js";
-import { count } from "./numbers.js";
+import { parseCount } from "./numbers.js";
 
-export const cmp: Program = failingWith(2, async (process) => {
+export const cmp: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
   const [leftPath, rightPath = "-", ...skips] = options.rest;
   const [isSilent, isList] = [options.has("s"), options.has("l")];
   if (leftPath === undefined) throw new UsageError("missing operand");
   const inputs: ProgramInput[] = [];
   for (const [i, path] of [leftPath, rightPath].entries()) {
-    const input = await attempt(process, path, () => inputOf(process, path));
+    const input = await tryOrReport(process, path, () => inputOf(process, path));
     if (!input) return 2;
-    for await (const _ of take(input, count(skips[i] ?? "0")));
+    for await (const _ of take(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
   let [at, line, code] = [0, 1, 0];
-  let left = options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY;
+  let left = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
   while (left > 0) {
     const [first, second] = [await inputs[0].read(), await inputs[1].read()];
     if (!first || !second) {

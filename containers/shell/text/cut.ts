@@ -1,11 +1,11 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { BufferedOutput, eachFile, fromWord, lineBatches } from "./bytes.js";
+import { BufferedOutput, eachFile, lineBatches, toBinaryString } from "./bytes.js";
 
 type CutRange = readonly [first: number, last: number];
 
 /** Parses `1,3-5,7-`. Throws UsageError. */
-function readList(text: string): readonly CutRange[] {
+function parseRanges(text: string): readonly CutRange[] {
   return text.split(",").map((part): CutRange => {
     const [, first, dash, last] = /^(\d*)(-?)(\d*)$/.exec(part) ?? [];
     if (first === undefined || part === "" || part === "-") throw new UsageError(`invalid number '${part}'`);
@@ -36,23 +36,23 @@ export const cut: Program = async (process) => {
   const inFields = !options.has("b") && !options.has("c");
   if (!inFields && (options.has("d") || options.has("s")))
     throw new UsageError("suppressing non-delimited lines makes sense only when operating on fields");
-  const ranges = readList(list);
-  const between = fromWord(options.value("d") ?? "\t").slice(0, 1) || "\0";
-  const joint = options.has("O") ? fromWord(options.value("O") as string) : inFields ? between : "";
+  const ranges = parseRanges(list);
+  const delimiter = toBinaryString(options.value("d") ?? "\t").slice(0, 1) || "\0";
+  const outputDelimiter = options.has("O") ? toBinaryString(options.value("O") as string) : inFields ? delimiter : "";
   const isSimple = !inFields && ranges.length === 1 && !options.has("complement");
-  const take = (line: string): string | undefined => {
+  const cutLine = (line: string): string | undefined => {
     if (isSimple) return line.slice(ranges[0][0] - 1, ranges[0][1]);
-    if (inFields && !line.includes(between)) return options.has("s") ? undefined : line;
-    const parts = inFields ? line.split(between) : [...line];
+    if (inFields && !line.includes(delimiter)) return options.has("s") ? undefined : line;
+    const parts = inFields ? line.split(delimiter) : [...line];
     return selectIndexes(ranges, parts.length, options.has("D"), options.has("complement"))
       .map((i) => parts[i])
-      .join(joint);
+      .join(outputDelimiter);
   };
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
     for await (const { lines } of lineBatches(process, input)) {
       for (const line of lines) {
-        const text = take(line);
+        const text = cutLine(line);
         const wait = text === undefined ? undefined : out.add(`${text}\n`);
         if (wait) await wait;
       }

@@ -1,13 +1,13 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { mapLines } from "./bytes.js";
-import { checkedWidth, count } from "./numbers.js";
+import { checkedWidth, parseCount } from "./numbers.js";
 
 const tabCommand =
   (known: string, change: (line: string, stop: number, has: (letter: string) => boolean) => string): Program =>
   (process) => {
     const options = readOptions(process.args, known);
-    const stop = checkedWidth(count(options.value("t") ?? "8")) || 8;
+    const stop = checkedWidth(parseCount(options.value("t") ?? "8")) || 8;
     return mapLines(process, options.rest, (line) => change(line, stop, options.has));
   };
 

@@ -1,9 +1,9 @@
 import type { Program } from "../../program.js";
-import { failingWith } from "../complain.js";
+import { withErrorExitCode } from "../complain.js";
 import { OPERATIONS } from "../language/arithmetic.js";
 import { CommandError } from "../options.js";
 import { parseBinaryOperators } from "../precedence.js";
-import { fromWord, toWord } from "./bytes.js";
+import { fromBinaryString, toBinaryString } from "./bytes.js";
 import { compareValues, RELATIONS } from "./order.js";
 import { Regex } from "./regex.js";
 
@@ -90,10 +90,10 @@ class ExprEvaluator {
   }
 }
 
-export const expr: Program = failingWith(2, async (process) => {
-  const words = process.args.slice(process.args[1] === "--" ? 2 : 1).map(fromWord);
+export const expr: Program = withErrorExitCode(2, async (process) => {
+  const words = process.args.slice(process.args[1] === "--" ? 2 : 1).map(toBinaryString);
   if (words.length === 0) throw new CommandError("too few arguments");
   const value = new ExprEvaluator(words).value();
-  await process.stdout.write(`${toWord(value)}\n`);
+  await process.stdout.write(`${fromBinaryString(value)}\n`);
   return isFalse(value) ? 1 : 0;
 });

@@ -1,12 +1,12 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { BufferedOutput, eachFile, eachLine } from "./bytes.js";
-import { count, withNumber } from "./numbers.js";
+import { expandNumericOption, parseCount } from "./numbers.js";
 
 /** Fills lines with the words of a paragraph, up to a width. */
 export const fmt: Program = async (process) => {
-  const options = readOptions(withNumber(process.args, "w"), "w,width:");
-  const width = count(options.value("w") ?? "75");
+  const options = readOptions(expandNumericOption(process.args, "w"), "w,width:");
+  const width = parseCount(options.value("w") ?? "75");
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
     let [line, indent] = ["", ""];

@@ -1,11 +1,11 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { mapLines } from "./bytes.js";
-import { count, withNumber } from "./numbers.js";
+import { expandNumericOption, parseCount } from "./numbers.js";
 
 export const fold: Program = async (process) => {
-  const options = readOptions(withNumber(process.args, "w"), "b,bytes s,spaces w,width:");
-  const width = count(options.value("w") ?? "80") || 1;
+  const options = readOptions(expandNumericOption(process.args, "w"), "b,bytes s,spaces w,width:");
+  const width = parseCount(options.value("w") ?? "80") || 1;
   /** Finds where to wrap the part of `line` that starts at `from`. */
   const endOf = (line: string, from: number): number => {
     let column = 0;

@@ -10,7 +10,7 @@ const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 
 const PREFIXES: Readonly<Record<string, string>> = { o: "0", x: "0x" };
 
 /** `%g`: the shorter of `%e` and `%f`, without zeros at the end. */
-function general(value: number, precision: number, keepsZeros: boolean): string {
+function formatGeneral(value: number, precision: number, keepsZeros: boolean): string {
   const digits = precision || 1;
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
   const isShort = exponent >= -4 && exponent < digits;
@@ -19,25 +19,25 @@ function general(value: number, precision: number, keepsZeros: boolean): string 
     : value.toExponential(digits - 1);
   const [mantissa, power] = text.split("e");
   const short = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
-  return power === undefined ? short : `${short}e${exponentOf(power)}`;
+  return power === undefined ? short : `${short}e${formatExponent(power)}`;
 }
 
 /** The exponent, with at least two digits. */
-const exponentOf = (power: string): string => power[0] + power.slice(1).padStart(2, "0");
+const formatExponent = (power: string): string => power[0] + power.slice(1).padStart(2, "0");
 
-function formatInteger(value: bigint, type: string, precision: number | undefined, isFull: boolean): string {
+function formatInteger(value: bigint, type: string, precision: number | undefined, isAlternateForm: boolean): string {
   const digits = value === 0n && precision === 0 ? "" : value.toString(BASES[type]).padStart(precision ?? 0, "0");
-  return (isFull && value !== 0n ? (PREFIXES[type] ?? "") : "") + digits;
+  return (isAlternateForm && value !== 0n ? (PREFIXES[type] ?? "") : "") + digits;
 }
 
-function formatFloat(value: number, type: string, places: number, isFull: boolean): string {
+function formatFloat(value: number, type: string, places: number, isAlternateForm: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
   // toFixed writes large numbers with an exponent
   if (type === "f")
     return value >= 1e21 ? `${BigInt(value)}${places > 0 ? `.${"0".repeat(places)}` : ""}` : value.toFixed(places);
-  if (type !== "e") return general(value, places, isFull);
+  if (type !== "e") return formatGeneral(value, places, isAlternateForm);
   const [mantissa, power] = value.toExponential(places).split("e");
-  return `${mantissa}e${exponentOf(power)}`;
+  return `${mantissa}e${formatExponent(power)}`;
 }
 
 /** Pads a number to a width. Zeros go after the sign. */
@@ -52,9 +52,13 @@ export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();
     const places = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
-    const [isWhole, isSigned, isFull] = [Object.hasOwn(BASES, type), !"uox".includes(type), flags.includes("#")];
-    let [text, isNegative, marks] = ["", false, flags];
-    if (isWhole) {
+    const [isInteger, isSigned, isAlternateForm] = [
+      Object.hasOwn(BASES, type),
+      !"uox".includes(type),
+      flags.includes("#"),
+    ];
+    let [text, isNegative, padFlags] = ["", false, flags];
+    if (isInteger) {
       const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
       isNegative = isSigned && number < 0n;
       // unsigned formats show a negative number in two's complement
@@ -62,16 +66,16 @@ export function formatNumber(format: string, value: number | bigint): string {
         isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number,
         type,
         places,
-        isFull,
+        isAlternateForm,
       );
-      if (places !== undefined) marks = flags.replaceAll("0", "");
+      if (places !== undefined) padFlags = flags.replaceAll("0", "");
     } else {
       const number = Number(value);
       isNegative = number < 0 || Object.is(number, -0);
-      text = formatFloat(Math.abs(number), type, Math.min(100, places ?? 6), isFull);
-      if (!Number.isFinite(number)) marks = flags.replaceAll("0", "");
+      text = formatFloat(Math.abs(number), type, Math.min(100, places ?? 6), isAlternateForm);
+      if (!Number.isFinite(number)) padFlags = flags.replaceAll("0", "");
     }
     const sign = isNegative ? "-" : !isSigned ? "" : flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";
-    return padded(kind === type ? text : text.toUpperCase(), Math.min(MAX_WIDTH, Number(width || 0)), marks, sign);
+    return padded(kind === type ? text : text.toUpperCase(), Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
   });
 }

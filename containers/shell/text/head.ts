@@ -2,7 +2,7 @@ import type { Process, Program, ProgramInput } from "../../program.js";
 import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
 import { countLines, eachFile } from "./bytes.js";
-import { count, withNumber } from "./numbers.js";
+import { expandNumericOption, parseCount } from "./numbers.js";
 
 const END = 10;
 
@@ -59,11 +59,11 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
 }
 
 export const head: Program = async (process) => {
-  const options = readOptions(withNumber(process.args), "n,lines: c,bytes: q,quiet,silent v,verbose");
+  const options = readOptions(expandNumericOption(process.args), "n,lines: c,bytes: q,quiet,silent v,verbose");
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
   const isRest = text.startsWith("-");
-  const amount = count(isRest ? text.slice(1) : text);
+  const amount = parseCount(isRest ? text.slice(1) : text);
   const hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
   let isFirst = true;
   return eachFile(process, options.rest, async (input, path) => {

@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
-import { BufferedOutput, eachLine, fromWord, requireInput } from "./bytes.js";
+import { BufferedOutput, eachLine, requireInput, toBinaryString } from "./bytes.js";
 
 interface JoinRow {
   readonly key: string;
@@ -35,7 +35,7 @@ export const join: Program = async (process) => {
   const options = readOptions(process.args, "1:2:j:t:a:v:o:e:");
   const [leftPath, rightPath] = options.rest;
   if (rightPath === undefined) throw new UsageError("missing operand");
-  const separator = options.has("t") ? fromWord(options.value("t") as string) : undefined;
+  const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
   const fields = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
   const [first, second] = [
     groups(process, leftPath, fields[0], separator),
@@ -43,7 +43,7 @@ export const join: Program = async (process) => {
   ];
   const unpaired = [...options.values("a"), ...options.values("v")];
   const list = options.value("o")?.split(/[ ,]+/);
-  const empty = fromWord(options.value("e") ?? "");
+  const empty = toBinaryString(options.value("e") ?? "");
   const out = new BufferedOutput(process.stdout);
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { fromWord, mapLines } from "./bytes.js";
+import { mapLines, toBinaryString } from "./bytes.js";
 import { checkedWidth } from "./numbers.js";
 
 export const nl: Program = async (process) => {
@@ -11,7 +11,7 @@ export const nl: Program = async (process) => {
   const style = options.value("b") ?? "t";
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
   const [step, width] = [Number(options.value("i") ?? 1), checkedWidth(Number(options.value("w") ?? 6))];
-  const separator = fromWord(options.value("s") ?? "\t");
+  const separator = toBinaryString(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
   const empty = " ".repeat(width + separator.length);
   return mapLines(process, options.rest, (line) => {

@@ -2,7 +2,7 @@ import { UsageError } from "../options.js";
 import { sizeOf } from "../sizes.js";
 
 /** Parses a count with an optional suffix, such as `10`, `4k` or `1M`. Throws UsageError. */
-export function count(text: string): number {
+export function parseCount(text: string): number {
   const size = sizeOf(text);
   if (size === undefined) throw new UsageError(`invalid number '${text}'`);
   return size;
@@ -18,5 +18,5 @@ export function checkedWidth(width: number): number {
 }
 
 /** Rewrites an old-style first argument, as in `head -5` or `tail +5`, into the value of the option `letter`. */
-export const withNumber = (args: readonly string[], letter = "n"): string[] =>
+export const expandNumericOption = (args: readonly string[], letter = "n"): string[] =>
   args.map((word, i) => (i === 1 ? word.replace(/^(?:-(?=\d)|(?=\+\d))/, `-${letter}`) : word));

@@ -1,14 +1,14 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { BufferedOutput, eachLine, fromWord, requireInput } from "./bytes.js";
-import { unescaped } from "./sed/replace.js";
+import { BufferedOutput, eachLine, requireInput, toBinaryString } from "./bytes.js";
+import { decodeSedEscapes } from "./sed/replace.js";
 
 export const paste: Program = async (process) => {
   const options = readOptions(process.args, "d,delimiters: s,serial");
   // `\0` means no separator
-  const marks = (unescaped(fromWord(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]).map(
-    (mark) => mark.replace("\0", ""),
-  );
+  const marks = (
+    decodeSedEscapes(toBinaryString(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]
+  ).map((mark) => mark.replace("\0", ""));
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const out = new BufferedOutput(process.stdout);
   if (options.has("s")) {

@@ -3,8 +3,8 @@
  * used only when backtracking is bounded, and a linear-time matcher otherwise. Back references need JavaScript's
  * engine, so an expression with them is refused if it could take too long.
  */
-import { getTextLimit, isAmbiguous, partsOf, size } from "./regex/cost.js";
-import { javascript } from "./regex/javascript.js";
+import { childNodes, expandedSize, getTextLimit, isAmbiguous } from "./regex/cost.js";
+import { toJavaScriptSource } from "./regex/javascript.js";
 import { PikeVm } from "./regex/linear.js";
 import { RegexError, type RegexNode, RegexParser, type Syntax } from "./regex/parse.js";
 import { ANY } from "./regex/sets.js";
@@ -23,7 +23,7 @@ const MAX_ATTEMPTS = 10_000_000;
 /** The size limit for an expression, far above that of any practical pattern. */
 const MAX_EXPRESSION_SIZE = 20_000;
 
-const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBackReference);
+const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || childNodes(node).some(hasBackReference);
 
 /** Whether the expression begins with `.*`, so that a failed match need not be retried at later positions. */
 const startsWithDotStar = (node: RegexNode): boolean => {
@@ -57,14 +57,14 @@ export class Regex {
     } catch (error) {
       throw error instanceof RegexError ? new RegexError(`bad regex '${source}': ${error.message}`) : error;
     }
-    if (size(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
+    if (expandedSize(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     this.groups = parser.groups;
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
     const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
     this.maxFastLength = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
     this.expression = new RegExp(
-      javascript(this.node),
+      toJavaScriptSource(this.node),
       `${isAnchored ? "y" : "g"}${this.hasBackReference && syntax.ignoreCase ? "i" : ""}`,
     );
   }

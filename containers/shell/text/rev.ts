@@ -1,10 +1,10 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { fromWord, mapLines, toWord } from "./bytes.js";
+import { fromBinaryString, mapLines, toBinaryString } from "./bytes.js";
 
 function reversed(line: string): string {
   // reverses whole characters, and not their bytes
-  if (/[\x80-\xff]/.test(line)) return fromWord([...toWord(line)].reverse().join(""));
+  if (/[\x80-\xff]/.test(line)) return toBinaryString([...fromBinaryString(line)].reverse().join(""));
   let text = "";
   for (let at = line.length - 1; at >= 0; at--) text += line[at];
   return text;

@@ -1,14 +1,14 @@
 /** A cursor over a source string, used as the base class of lexers. */
 export class TextScanner {
-  protected at = 0;
+  protected position = 0;
 
   constructor(protected readonly source: string) {}
 
   /** Consumes and returns the match of a sticky pattern at the cursor, or an empty string if there is none. */
   protected match(pattern: RegExp): string {
-    pattern.lastIndex = this.at;
+    pattern.lastIndex = this.position;
     const found = pattern.exec(this.source)?.[0] ?? "";
-    this.at += found.length;
+    this.position += found.length;
     return found;
   }
 }

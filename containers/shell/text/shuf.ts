@@ -4,8 +4,8 @@ import type { Process, Program } from "../../program.js";
 import { STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
-import { allLines, BufferedOutput, fromWord, MAX_VALUE_LENGTH, requireInput } from "./bytes.js";
-import { count } from "./numbers.js";
+import { allLines, BufferedOutput, MAX_VALUE_LENGTH, requireInput, toBinaryString } from "./bytes.js";
+import { parseCount } from "./numbers.js";
 
 async function inputLines(
   process: Process,
@@ -14,7 +14,7 @@ async function inputLines(
   isEcho: boolean,
   end: string,
 ): Promise<string[]> {
-  if (isEcho) return words.map(fromWord);
+  if (isEcho) return words.map(toBinaryString);
   if (range === undefined) return allLines(process, requireInput(process, words[0] ?? "-"), end);
   const [, from, to] = /^(\d+)-(\d+)$/.exec(range) ?? [];
   if (from === undefined || Number(to) < Number(from)) throw new UsageError(`invalid range '${range}'`);
@@ -29,7 +29,7 @@ export const shuf: Program = async (process) => {
   const end = options.has("z") ? "\0" : "\n";
   const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), end);
   const max = options.has("n")
-    ? count(options.value("n") as string)
+    ? parseCount(options.value("n") as string)
     : options.has("r")
       ? Number.POSITIVE_INFINITY
       : lines.length;

@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { outputOf } from "../streams.js";
 import { requireInput } from "./bytes.js";
-import { count } from "./numbers.js";
+import { parseCount } from "./numbers.js";
 
 /** Returns an output file's suffix: `aa`, `ab`, … `zz`. */
 function suffix(index: number, length: number): string {
@@ -17,7 +17,7 @@ export const split: Program = async (process) => {
   const [path = "-", prefix = "x"] = options.rest;
   const length = Number(options.value("a") ?? 2);
   const inBytes = options.has("b");
-  const size = count((inBytes ? options.value("b") : options.value("l")) ?? "1000");
+  const size = parseCount((inBytes ? options.value("b") : options.value("l")) ?? "1000");
   if (size === 0) throw new UsageError("invalid number '0'");
   const input = requireInput(process, path);
   let files = 0;

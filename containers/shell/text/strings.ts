@@ -1,14 +1,14 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { BufferedOutput, eachFile } from "./bytes.js";
-import { checkedWidth, count } from "./numbers.js";
+import { checkedWidth, parseCount } from "./numbers.js";
 
 const BASES: Readonly<Record<string, number>> = { o: 8, d: 10, x: 16 };
 
 export const strings: Program = (process) => {
   const args = process.args.map((word) => word.replace(/^-(?=\d+$)/, "-n"));
   const options = readOptions(args, "a,all f,print-file-name n,bytes: t,radix: o");
-  const min = checkedWidth(count(options.value("n") ?? "4")) || 1;
+  const min = checkedWidth(parseCount(options.value("n") ?? "4")) || 1;
   const base = options.has("o") ? 8 : BASES[options.value("t") ?? "d"];
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
   const out = new BufferedOutput(process.stdout);

@@ -7,9 +7,9 @@ import { readOptions } from "../options.js";
 import { inputOf, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
-import { count, withNumber } from "./numbers.js";
+import { expandNumericOption, parseCount } from "./numbers.js";
 
-const END = 10;
+const NEWLINE = 10;
 const CHUNK = 65_536;
 
 interface TailRange {
@@ -35,7 +35,7 @@ async function printFrom(input: ProgramInput, process: Process, { amount, inByte
       skip -= at;
     } else
       for (; skip > 0 && at < bytes.length; skip--) {
-        const end = bytes.indexOf(END, at);
+        const end = bytes.indexOf(NEWLINE, at);
         at = end < 0 ? bytes.length : end + 1;
         if (end < 0) break;
       }
@@ -44,32 +44,32 @@ async function printFrom(input: ProgramInput, process: Process, { amount, inByte
 }
 
 async function printLast(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
-  const kept: { readonly bytes: Uint8Array; readonly size: number }[] = [];
+  const chunks: { readonly bytes: Uint8Array; readonly size: number }[] = [];
   const memory = new Allocation(process);
   let total = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     if (amount === 0) continue;
     const size = inBytes ? bytes.length : countLines(bytes);
     memory.grow(bytes.length);
-    kept.push({ bytes: Uint8Array.from(bytes), size });
+    chunks.push({ bytes: Uint8Array.from(bytes), size });
     total += size;
     // keep one extra newline, to find the start of the first printed line
-    while (total - kept[0].size > amount) {
-      const [oldest] = kept.splice(0, 1);
+    while (total - chunks[0].size > amount) {
+      const [oldest] = chunks.splice(0, 1);
       total -= oldest.size;
       memory.grow(-oldest.bytes.length);
     }
   }
   memory.free();
-  const rest = Buffer.concat(kept.map((chunk) => chunk.bytes));
+  const rest = Buffer.concat(chunks.map((chunk) => chunk.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
   let at = rest.length;
   // the newline at the end of the last line starts no new line
-  for (let left = amount; left > 0 && at > 0; left--) at = at < 2 ? 0 : rest.lastIndexOf(END, at - 2) + 1;
+  for (let left = amount; left > 0 && at > 0; left--) at = at < 2 ? 0 : rest.lastIndexOf(NEWLINE, at - 2) + 1;
   if (at < rest.length) await process.stdout.write(rest.subarray(at));
 }
 
-function handleOf(process: Process, path: string): Handle | undefined {
+function openRegularFile(process: Process, path: string): Handle | undefined {
   const isPlain =
     path !== "-" &&
     process.files.kind(path) === "file" &&
@@ -78,7 +78,7 @@ function handleOf(process: Process, path: string): Handle | undefined {
   return isPlain ? process.files.open(path, { read: true }) : undefined;
 }
 
-const reading = (process: Process, file: TailFile): ProgramInput => ({
+const createFileInput = (process: Process, file: TailFile): ProgramInput => ({
   async read() {
     await process.turn();
     const bytes = file.handle?.read(CHUNK);
@@ -93,7 +93,7 @@ async function reopenIfReplaced(process: Process, file: TailFile): Promise<void>
   let handle: Handle | undefined;
   try {
     if (file.handle && process.files.stat(file.path).inode === file.handle.stat().inode) return;
-    handle = handleOf(process, file.path);
+    handle = openRegularFile(process, file.path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     if (file.handle) await printError(process, `${file.path} has become inaccessible: ${error.message}`);
@@ -111,7 +111,7 @@ async function reopenIfReplaced(process: Process, file: TailFile): Promise<void>
 async function follow(
   process: Process,
   files: readonly TailFile[],
-  wait: number,
+  intervalMs: number,
   isByName: boolean,
   title: (path: string) => string,
 ): Promise<number> {
@@ -119,7 +119,7 @@ async function follow(
   if (!isByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
   let current = files.at(-1);
   for (;;) {
-    await process.sleep(wait);
+    await process.sleep(intervalMs);
     let hasGrown = false;
     for (const file of files) {
       if (isByName) await reopenIfReplaced(process, file);
@@ -128,7 +128,7 @@ async function follow(
         file.handle.seek(0);
         file.position = 0;
       }
-      const input = reading(process, file);
+      const input = createFileInput(process, file);
       for (let bytes = await input.read(); bytes; bytes = await input.read()) {
         if (current !== file) await process.stdout.write(title(file.path));
         current = file;
@@ -142,12 +142,12 @@ async function follow(
 
 export const tail: Program = async (process) => {
   const options = readOptions(
-    withNumber(process.args),
+    expandNumericOption(process.args),
     "n,lines: c,bytes: s,sleep-interval: f,follow F,retry q,quiet,silent v,verbose",
   );
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
-  const wanted: TailRange = { amount: count(text.replace(/^[+-]/, "")), inBytes, isFrom: text.startsWith("+") };
+  const range: TailRange = { amount: parseCount(text.replace(/^[+-]/, "")), inBytes, isFrom: text.startsWith("+") };
   const isByName = options.has("F");
   const paths = options.rest.length > 0 ? options.rest : ["-"];
   const hasTitles = options.has("v") || (paths.length > 1 && !options.has("q"));
@@ -157,11 +157,11 @@ export const tail: Program = async (process) => {
   let [code, isUnread] = [0, false];
   for (const path of paths)
     try {
-      const file: TailFile = { path, handle: handleOf(process, path), position: 0 };
-      const input = file.handle ? reading(process, file) : inputOf(process, path);
+      const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
+      const input = file.handle ? createFileInput(process, file) : inputOf(process, path);
       await process.stdout.write(files.length === 0 ? title(path).slice(1) : title(path));
       files.push(file);
-      await (wanted.isFrom ? printFrom : printLast)(input, process, wanted);
+      await (range.isFrom ? printFrom : printLast)(input, process, range);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       await printError(process, readingError(process, path, error));

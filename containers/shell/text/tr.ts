@@ -1,13 +1,13 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { fromWord } from "./bytes.js";
+import { toBinaryString } from "./bytes.js";
 import { CLASSES } from "./regex/sets.js";
 
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 
 /** Expands a set such as `a-z`, `[:upper:]`, `\012` or `[x*3]` into its bytes. Throws UsageError. */
 function expand(word: string): number[] {
-  const text = fromWord(word);
+  const text = toBinaryString(word);
   const codes: number[] = [];
   let at = 0;
   const readChar = (): number => {
@@ -62,16 +62,16 @@ export const tr: Program = async (process) => {
   // the last character of a shorter second set is repeated
   const changed = deletes || to.length === 0 ? [] : options.has("t") ? from.slice(0, to.length) : from;
   for (const [i, code] of changed.entries()) map[code] = to[Math.min(i, to.length - 1)];
-  const gone = new Set(deletes ? from : []);
-  const single = new Set(squeezes ? (second === undefined ? from : to) : []);
+  const deleted = new Set(deletes ? from : []);
+  const squeezed = new Set(squeezes ? (second === undefined ? from : to) : []);
   let last = -1;
   for (let bytes = await process.stdin.read(); bytes; bytes = await process.stdin.read()) {
     const result = new Uint8Array(bytes.length);
     let length = 0;
     for (const byte of bytes) {
-      if (gone.has(byte)) continue;
+      if (deleted.has(byte)) continue;
       const code = map[byte];
-      if (code === last && single.has(code)) continue;
+      if (code === last && squeezed.has(code)) continue;
       result[length++] = last = code;
     }
     if (length > 0) await process.stdout.write(result.subarray(0, length));

@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { outputOf } from "../streams.js";
 import { BufferedOutput, lineBatches, requireInput } from "./bytes.js";
-import { count } from "./numbers.js";
+import { parseCount } from "./numbers.js";
 
 export const uniq: Program = async (process) => {
   const options = readOptions(
@@ -11,8 +11,8 @@ export const uniq: Program = async (process) => {
   );
   const [source = "-", target = "-"] = options.rest;
   const end = options.has("z") ? "\0" : "\n";
-  const [fields, chars] = [count(options.value("f") ?? "0"), count(options.value("s") ?? "0")];
-  const width = options.has("w") ? count(options.value("w") as string) : undefined;
+  const [fields, chars] = [parseCount(options.value("f") ?? "0"), parseCount(options.value("s") ?? "0")];
+  const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
   /** The part of a line that is compared. */
   const keyOf = (line: string): string => {
     let from = 0;

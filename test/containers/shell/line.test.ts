@@ -27,15 +27,15 @@ describe("LineEditor", () => {
       for (let i = 0; i < 20; i++) {
         const changes = [
           () => line.insert(TEXTS[next(TEXTS.length)]),
-          () => line.step(next(9) - 4),
+          () => line.moveBy(next(9) - 4),
           () => line.replace(next(7) - 3),
           () => line.move(next(2) * 100),
-          () => line.swap(),
+          () => line.transposeChars(),
         ];
         show(changes[next(3) === 0 ? next(changes.length) : 0]());
         const [copy, fresh] = [new LineEditor("한$ ", () => width), new Screen(width, 40)];
         copy.set(line.text);
-        copy.move([...line.before].length);
+        copy.move([...line.textBeforeCursor].length);
         show(copy.draw(), fresh);
         expect([screen.text, screen.cursor]).toEqual([fresh.text, fresh.cursor]);
       }

@@ -1,8 +1,8 @@
 import type { Process } from "../../../program.js";
-import { attempt } from "../../complain.js";
-import { groupsOf, nameIn, usersOf } from "../../users.js";
+import { tryOrReport } from "../../complain.js";
+import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { join } from "../copying.js";
-import { BLOCK, headerOf, type Member, paddingOf } from "./member.js";
+import { BLOCK, encodeHeader, type Member, paddingBytes } from "./member.js";
 
 export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
@@ -23,45 +23,45 @@ function safeName(path: string): string {
   return parts.slice(from).join("/").replace(/^\/+/, "");
 }
 
-/** Archives the paths recursively, yielding chunks. `failed` is called if a file cannot be read. */
+/** Archives the paths recursively, yielding chunks. `onFailure` is called if a file cannot be read. */
 export async function* createArchive(
   process: Process,
   paths: readonly string[],
-  how: ArchiveOptions,
-  failed: () => void,
+  options: ArchiveOptions,
+  onFailure: () => void,
 ): AsyncGenerator<Uint8Array, void> {
   const { files } = process;
-  const [users, groups] = [usersOf(files), groupsOf(files)];
+  const [users, groups] = [readUsers(files), readGroups(files)];
   let isWarned = false;
   let written = 0;
 
-  async function* add(path: string): AsyncGenerator<Uint8Array, void> {
-    if (how.isExcluded(path)) return;
-    const found = await attempt(process, path, () => {
-      const stat = how.follow ? files.stat(path) : files.lstat(path);
+  async function* archivePath(path: string): AsyncGenerator<Uint8Array, void> {
+    if (options.isExcluded(path)) return;
+    const found = await tryOrReport(process, path, () => {
+      const stat = options.follow ? files.stat(path) : files.lstat(path);
       return {
         stat,
         handle: stat.kind === "file" ? files.open(path, { read: true }) : undefined,
         names: stat.kind === "directory" ? files.names(path) : [],
       };
     });
-    if (!found) return failed();
+    if (!found) return onFailure();
     const { stat, handle, names } = found;
     const name = safeName(path);
     if (name !== path && !isWarned) {
       isWarned = true;
-      await how.warn(`removing leading '${path.slice(0, path.length - name.length)}' from member names`);
+      await options.warn(`removing leading '${path.slice(0, path.length - name.length)}' from member names`);
     }
     const member: Member = {
       ...stat,
       name: stat.kind === "directory" ? `${name.replace(/\/+$/, "") || "."}/` : name,
-      user: nameIn(users, stat.uid) ?? "",
-      group: nameIn(groups, stat.gid) ?? "",
+      user: lookUpName(users, stat.uid) ?? "",
+      group: lookUpName(groups, stat.gid) ?? "",
       size: stat.kind === "file" ? stat.size : 0,
       target: stat.kind === "link" ? files.readLink(path) : "",
     };
-    await how.onMember(member);
-    yield headerOf(member);
+    await options.onMember(member);
+    yield encodeHeader(member);
     try {
       // Write exactly as many bytes as the header says, even if the file's size has changed since.
       for (let left = member.size; handle && left > 0; ) {
@@ -72,12 +72,12 @@ export async function* createArchive(
     } finally {
       handle?.close();
     }
-    yield paddingOf(member.size);
-    for (const child of names) yield* add(join(path, child));
+    yield paddingBytes(member.size);
+    for (const child of names) yield* archivePath(join(path, child));
   }
 
   for (const path of paths)
-    for await (const bytes of add(path)) {
+    for await (const bytes of archivePath(path)) {
       written += bytes.length;
       if (bytes.length > 0) yield bytes;
     }

@@ -1,9 +1,9 @@
 import { SystemError } from "../../../errors.js";
 import type { ProcessFiles } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
-import { attempt } from "../../complain.js";
-import { groupsOf, idIn, usersOf } from "../../users.js";
-import { findFile } from "../copying.js";
+import { tryOrReport } from "../../complain.js";
+import { lookUpId, readGroups, readUsers } from "../../users.js";
+import { lstatIfExists } from "../copying.js";
 import { makeFolders } from "../mkdir.js";
 import type { Member } from "./member.js";
 
@@ -27,14 +27,14 @@ const stripComponents = (name: string, strip: number): string =>
     .join("/");
 
 async function createMember(files: ProcessFiles, path: string, member: Member, bytes: Bytes): Promise<void> {
-  const old = findFile(files, path);
+  const existing = lstatIfExists(files, path);
   if (member.kind === "directory") {
-    if (old?.kind !== "directory" && files.kind(path) !== "directory") makeFolders(files, path);
+    if (existing?.kind !== "directory" && files.kind(path) !== "directory") makeFolders(files, path);
     return;
   }
-  if (old?.kind === "directory") throw new SystemError("EISDIR");
+  if (existing?.kind === "directory") throw new SystemError("EISDIR");
   // unlink first, so that the write does not follow a symlink or change other hard links
-  if (old) files.remove(path);
+  if (existing) files.remove(path);
   if (member.kind === "link") return files.makeLink(path, member.target);
   const handle = files.open(path, { write: true, create: true, exclusive: true, mode: member.mode & 0o777 });
   try {
@@ -50,30 +50,30 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
  */
 export function createExtractor(
   process: Process,
-  how: ExtractOptions,
+  options: ExtractOptions,
 ): (member: Member, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
-  const [users, groups] = [usersOf(files), groupsOf(files)];
+  const [users, groups] = [readUsers(files), readGroups(files)];
   const isRoot = files.user.uid === 0;
   const restoreAttributes = (path: string, member: Member): void => {
     if (member.kind === "link" || member.kind === "join") return;
-    if (isRoot && how.keepOwner)
-      files.setOwner(path, idIn(users, member.user) ?? member.uid, idIn(groups, member.group) ?? member.gid);
-    files.setMode(path, how.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
-    if (how.keepTime) files.setTime(path, member.modified);
+    if (isRoot && options.keepOwner)
+      files.setOwner(path, lookUpId(users, member.user) ?? member.uid, lookUpId(groups, member.group) ?? member.gid);
+    files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
+    if (options.keepTime) files.setTime(path, member.modified);
   };
   return async (member, bytes) => {
-    const path = stripComponents(member.name, how.strip);
-    if (path === "" || (how.keepOld && findFile(files, path))) return true;
-    const done = await attempt(
+    const path = stripComponents(member.name, options.strip);
+    if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
+    const done = await tryOrReport(
       process,
       `can't create ${member.kind === "directory" ? "directory" : member.kind === "file" ? "file" : "link"} '${path}'`,
       async () => {
         if (path.split("/").includes("..")) throw new SystemError("EINVAL");
         if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
         if (member.kind === "join") {
-          if (findFile(files, path)) files.remove(path);
-          files.hardLink(path, stripComponents(member.target, how.strip));
+          if (lstatIfExists(files, path)) files.remove(path);
+          files.hardLink(path, stripComponents(member.target, options.strip));
         } else await createMember(files, path, member, bytes);
         restoreAttributes(path, member);
         return true;

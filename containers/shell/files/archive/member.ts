@@ -31,10 +31,10 @@ const KINDS: Readonly<Record<string, MemberKind>> = {
 const MAX_NAME_LENGTH = 100;
 
 const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
-export const paddingOf = (size: number): Uint8Array => new Uint8Array(padding(size));
+export const paddingBytes = (size: number): Uint8Array => new Uint8Array(padding(size));
 
 /** Computes a header's checksum, counting the checksum field itself as spaces. */
-function checksumOf(header: Buffer): number {
+function computeChecksum(header: Buffer): number {
   let sum = 8 * 32;
   for (let i = 0; i < BLOCK; i++) if (i < 148 || i >= 156) sum += header[i];
   return sum;
@@ -49,7 +49,7 @@ function writeNumber(header: Buffer, at: number, length: number, value: number):
   }
 }
 
-function block(member: Omit<Member, "kind">, flag: string): Buffer {
+function encodeHeaderBlock(member: Omit<Member, "kind">, flag: string): Buffer {
   const header = Buffer.alloc(BLOCK);
   header.write(member.name, 0, MAX_NAME_LENGTH);
   writeNumber(header, 100, 8, member.mode & 0o7777);
@@ -62,7 +62,7 @@ function block(member: Omit<Member, "kind">, flag: string): Buffer {
   header.write("ustar  \0", 257, "latin1");
   header.write(member.user.slice(0, 31), 265);
   header.write(member.group.slice(0, 31), 297);
-  header.write(`${checksumOf(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
+  header.write(`${computeChecksum(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
   return header;
 }
 
@@ -73,14 +73,18 @@ function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
   if (bytes.length <= MAX_NAME_LENGTH) return [];
   const owner = { mode: 0o644, uid: 0, gid: 0, user: "root", group: "root", modified: 0, target: "" };
-  return [block({ ...owner, name: "././@LongLink", size: bytes.length }, flag), bytes, paddingOf(bytes.length)];
+  return [
+    encodeHeaderBlock({ ...owner, name: "././@LongLink", size: bytes.length }, flag),
+    bytes,
+    paddingBytes(bytes.length),
+  ];
 }
 
-export const headerOf = (member: Member): Buffer =>
+export const encodeHeader = (member: Member): Buffer =>
   Buffer.concat([
     ...longNameBlocks(member.target, "K"),
     ...longNameBlocks(member.name, "L"),
-    block(member, FLAGS[member.kind]),
+    encodeHeaderBlock(member, FLAGS[member.kind]),
   ]);
 
 /** A raw header, before extended headers are applied. `flag` is the tar type flag. */
@@ -88,32 +92,32 @@ export interface MemberHeader extends Omit<Member, "kind"> {
   readonly flag: string;
 }
 
-const textAt = (header: Buffer, at: number, length: number): string => {
+const readString = (header: Buffer, at: number, length: number): string => {
   const end = header.indexOf(0, at);
   return header.toString("utf8", at, end < 0 || end > at + length ? at + length : end);
 };
 
-function numberAt(header: Buffer, at: number, length: number): number {
+function readNumber(header: Buffer, at: number, length: number): number {
   if (header[at] & 0x80) return header.readUIntBE(at + length - 6, 6);
-  return Number.parseInt(textAt(header, at, length).trim() || "0", 8);
+  return Number.parseInt(readString(header, at, length).trim() || "0", 8);
 }
 
 /** Parses a tar header. Returns undefined if the block is invalid. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
-  if (numberAt(header, 148, 8) !== checksumOf(header)) return undefined;
-  const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? textAt(header, 345, 155) : "";
-  const name = textAt(header, 0, MAX_NAME_LENGTH);
+  if (readNumber(header, 148, 8) !== computeChecksum(header)) return undefined;
+  const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? readString(header, 345, 155) : "";
+  const name = readString(header, 0, MAX_NAME_LENGTH);
   return {
     name: prefix ? `${prefix}/${name}` : name,
     flag: String.fromCharCode(header[156]),
-    mode: numberAt(header, 100, 8) & 0o7777,
-    uid: numberAt(header, 108, 8),
-    gid: numberAt(header, 116, 8),
-    size: numberAt(header, 124, 12),
-    modified: numberAt(header, 136, 12) * 1000,
-    target: textAt(header, 157, MAX_NAME_LENGTH),
-    user: textAt(header, 265, 32),
-    group: textAt(header, 297, 32),
+    mode: readNumber(header, 100, 8) & 0o7777,
+    uid: readNumber(header, 108, 8),
+    gid: readNumber(header, 116, 8),
+    size: readNumber(header, 124, 12),
+    modified: readNumber(header, 136, 12) * 1000,
+    target: readString(header, 157, MAX_NAME_LENGTH),
+    user: readString(header, 265, 32),
+    group: readString(header, 297, 32),
   };
 }
 

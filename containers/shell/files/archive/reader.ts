@@ -1,6 +1,6 @@
 import type { ProgramInput } from "../../../program.js";
 import { take } from "../../streams.js";
-import { BLOCK, kindOf, type Member, type MemberHeader, paddingOf, readHeader } from "./member.js";
+import { BLOCK, kindOf, type Member, type MemberHeader, paddingBytes, readHeader } from "./member.js";
 
 /** The input is not a tar file, or is truncated. */
 export class ArchiveError extends Error {}
@@ -21,7 +21,7 @@ async function skip(input: ProgramInput, length: number): Promise<void> {
 }
 
 /** Parses the records of a pax extended header, such as `25 path=a/long/name\n`. */
-function paxRecords(text: Buffer): ReadonlyMap<string, string> {
+function parsePaxRecords(text: Buffer): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < text.length; ) {
     const space = text.indexOf(32, at);
@@ -40,7 +40,7 @@ interface ArchiveExtension {
   readonly pax?: ReadonlyMap<string, string>;
 }
 
-function memberOf(header: MemberHeader, { name, target, pax }: ArchiveExtension): Member | undefined {
+function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExtension): Member | undefined {
   const number = (key: string, factor = 1): number | undefined =>
     pax?.has(key) ? Math.floor(Number(pax.get(key)) * factor) : undefined;
   const full = {
@@ -65,7 +65,7 @@ export async function readArchive(
   input: ProgramInput,
   use: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
 ): Promise<void> {
-  let extra: ArchiveExtension = {};
+  let extensions: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
     const first = await input.read();
     if (!first) return isFirst ? throwTruncated() : undefined;
@@ -82,14 +82,14 @@ export async function readArchive(
       if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
       const bytes = await readExactly(input, header.size);
       const text = bytes.toString("utf8").replace(/\0.*$/s, "");
-      if (header.flag === "L") extra = { ...extra, name: text };
-      else if (header.flag === "K") extra = { ...extra, target: text };
-      else if (header.flag === "x") extra = { ...extra, pax: paxRecords(bytes) };
-      await skip(input, paddingOf(header.size).length);
+      if (header.flag === "L") extensions = { ...extensions, name: text };
+      else if (header.flag === "K") extensions = { ...extensions, target: text };
+      else if (header.flag === "x") extensions = { ...extensions, pax: parsePaxRecords(bytes) };
+      await skip(input, paddingBytes(header.size).length);
       continue;
     }
-    const member = memberOf(header, extra);
-    extra = {};
+    const member = applyExtensions(header, extensions);
+    extensions = {};
     const size = member?.size ?? header.size;
     let left = size;
     const bytes = (async function* () {
@@ -99,6 +99,6 @@ export async function readArchive(
       }
     })();
     if (member) await use(member, bytes);
-    await skip(input, left + paddingOf(size).length);
+    await skip(input, left + paddingBytes(size).length);
   }
 }

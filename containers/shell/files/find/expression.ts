@@ -1,12 +1,12 @@
 /** Compiles the `find` expression into a function that runs for each file. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
-import { attempt } from "../../complain.js";
+import { tryOrReport } from "../../complain.js";
 import { UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
 import { compileLs, compilePrintf } from "./format.js";
 import { compilePathRegex } from "./regex.js";
-import { type FindEntry, testOf } from "./tests.js";
+import { compileTest, type FindEntry } from "./tests.js";
 
 /** The state that the expression and the walk share. */
 export interface FindWalk {
@@ -20,7 +20,7 @@ export interface FindWalk {
   isOneDevice: boolean;
   code: number;
   /** Callbacks to run after the last file. They flush the batches of `-exec … +`. */
-  readonly last: (() => Promise<void>)[];
+  readonly finalizers: (() => Promise<void>)[];
 }
 
 export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
@@ -29,7 +29,7 @@ export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
 const MAX_PATHS = 5000;
 
 async function runCommand(process: Process, args: readonly string[]): Promise<number> {
-  return (await attempt(process, args[0], () => process.until(process.run({ args }).exited))) ?? 127;
+  return (await tryOrReport(process, args[0], () => process.until(process.run({ args }).exited))) ?? 127;
 }
 
 class FindParser {
@@ -43,9 +43,9 @@ class FindParser {
   ) {}
 
   parse(): FindPredicate {
-    const step = this.words.length > 0 ? this.parseOr() : () => true;
+    const predicate = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
-    return this.hasAction ? step : async (file) => (await step(file)) && this.print("\n")(file);
+    return this.hasAction ? predicate : async (file) => (await predicate(file)) && this.print("\n")(file);
   }
 
   private print(end: string): FindPredicate {
@@ -55,7 +55,7 @@ class FindParser {
     };
   }
 
-  private take(...words: string[]): boolean {
+  private accept(...words: string[]): boolean {
     if (!words.includes(this.words[0])) return false;
     this.words.shift();
     return true;
@@ -63,7 +63,7 @@ class FindParser {
 
   private parseOr(): FindPredicate {
     let left = this.parseAnd();
-    while (this.take("-o", "-or")) {
+    while (this.accept("-o", "-or")) {
       const [a, b] = [left, this.parseAnd()];
       left = async (file) => (await a(file)) || b(file);
     }
@@ -73,7 +73,7 @@ class FindParser {
   private parseAnd(): FindPredicate {
     let left = this.parsePrimary();
     while (this.words.length > 0 && !["-o", "-or", ")"].includes(this.words[0])) {
-      this.take("-a", "-and");
+      this.accept("-a", "-and");
       const [a, b] = [left, this.parsePrimary()];
       left = async (file) => (await a(file)) && b(file);
     }
@@ -81,57 +81,57 @@ class FindParser {
   }
 
   private parsePrimary(): FindPredicate {
-    if (this.take("!", "-not")) {
+    if (this.accept("!", "-not")) {
       const inner = this.parsePrimary();
       return async (file) => !(await inner(file));
     }
-    if (this.take("(")) {
+    if (this.accept("(")) {
       const inner = this.parseOr();
-      if (!this.take(")")) throw new UsageError("unmatched '('");
+      if (!this.accept(")")) throw new UsageError("unmatched '('");
       return inner;
     }
     const word = this.words.shift() ?? "";
-    const value = (): string => {
+    const nextArgument = (): string => {
       const text = this.words.shift();
       if (text === undefined) throw new UsageError(`${word} requires an argument`);
       return text;
     };
-    const step =
-      this.parseOption(word, value) ??
+    const predicate =
+      this.parseOption(word, nextArgument) ??
       this.parseAction(word) ??
-      this.regex(word, value) ??
-      this.parsePrintAction(word, value) ??
-      testOf(this.process, word, value);
-    if (!step) throw new UsageError(word.startsWith("-") ? unsimulatedOrUnknown(word) : `unrecognized: ${word}`);
-    return step;
+      this.parseRegexTest(word, nextArgument) ??
+      this.parsePrintAction(word, nextArgument) ??
+      compileTest(this.process, word, nextArgument);
+    if (!predicate) throw new UsageError(word.startsWith("-") ? unsimulatedOrUnknown(word) : `unrecognized: ${word}`);
+    return predicate;
   }
 
-  private parseOption(word: string, value: () => string): FindPredicate | undefined {
+  private parseOption(word: string, nextArgument: () => string): FindPredicate | undefined {
     const { walk } = this;
-    if (word === "-maxdepth") walk.maxDepth = Number(value());
-    else if (word === "-mindepth") walk.minDepth = Number(value());
+    if (word === "-maxdepth") walk.maxDepth = Number(nextArgument());
+    else if (word === "-mindepth") walk.minDepth = Number(nextArgument());
     else if (word === "-depth" || word === "-d") walk.isDepthFirst = true;
     else if (word === "-xdev" || word === "-mount") walk.isOneDevice = true;
-    else if (word === "-regextype") this.regexType = value();
+    else if (word === "-regextype") this.regexType = nextArgument();
     else if (word !== "-follow" && word !== "-noleaf") return undefined;
     return () => true;
   }
 
-  private regex(word: string, value: () => string): FindPredicate | undefined {
+  private parseRegexTest(word: string, nextArgument: () => string): FindPredicate | undefined {
     if (word !== "-regex" && word !== "-iregex") return undefined;
-    const fits = compilePathRegex(value(), {
+    const matches = compilePathRegex(nextArgument(), {
       ignoreCase: word === "-iregex",
       type: this.regexType,
       isGnu: isGnu(this.process.files),
     });
-    return ({ path }) => fits(path);
+    return ({ path }) => matches(path);
   }
 
   /** Parses `-printf` and `-ls`, which only GNU find has. */
-  private parsePrintAction(word: string, value: () => string): FindPredicate | undefined {
+  private parsePrintAction(word: string, nextArgument: () => string): FindPredicate | undefined {
     if (!isGnu(this.process.files) || !/^-(?:printf|ls)$/.test(word)) return undefined;
     this.hasAction = true;
-    const text = word === "-ls" ? compileLs(this.process) : compilePrintf(this.process, value());
+    const text = word === "-ls" ? compileLs(this.process) : compilePrintf(this.process, nextArgument());
     return async (file) => {
       await this.process.stdout.write(text(file));
       return true;
@@ -165,7 +165,7 @@ class FindParser {
     const { files } = this.process;
     return async ({ path, stat }) => {
       if (path === ".") return true;
-      const done = await attempt(this.process, path, () => {
+      const done = await tryOrReport(this.process, path, () => {
         if (stat.kind === "directory") files.removeFolder(path);
         else files.remove(path);
         return true;
@@ -193,7 +193,7 @@ class FindParser {
       paths = [];
       if (all.length > 0 && (await runCommand(process, [...args.slice(0, -1), ...all])) !== 0) walk.code = 1;
     };
-    walk.last.push(flush);
+    walk.finalizers.push(flush);
     return async ({ path }) => {
       if (paths.push(path) >= MAX_PATHS) await flush();
       return true;

@@ -1,11 +1,11 @@
 /** The formats of GNU's `-printf` and `-ls`. */
 import type { Stat } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
-import { strftime, zoneOf } from "../../dates.js";
+import { parseTimeZone, strftime } from "../../dates.js";
 import { modeText } from "../../modes.js";
 import { onDisk } from "../../sizes.js";
 import { checkedWidth } from "../../text/numbers.js";
-import { groupsOf, nameIn, usersOf } from "../../users.js";
+import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { baseName, parentOf } from "../copying.js";
 import type { FindEntry } from "./tests.js";
 
@@ -31,8 +31,8 @@ const seconds = (ms: number): string =>
 /** Source: GNU findutils, find/print.c. */
 export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
   const { files } = process;
-  const zone = zoneOf(process.env.get("TZ"));
-  const [users, groups] = [usersOf(files), groupsOf(files)];
+  const zone = parseTimeZone(process.env.get("TZ"));
+  const [users, groups] = [readUsers(files), readGroups(files)];
   const time = (ms: number, letter: string): string => {
     if (letter === "") return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
     if (letter === "@") return seconds(ms);
@@ -44,10 +44,10 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     b: ({ stat }) => blocks(stat) * 2,
     d: ({ depth }) => depth,
     f: ({ path }) => baseName(path),
-    g: ({ stat }) => nameIn(groups, stat.gid) ?? stat.gid,
+    g: ({ stat }) => lookUpName(groups, stat.gid) ?? stat.gid,
     G: ({ stat }) => stat.gid,
     h: ({ path }) => parentOf(path),
-    H: ({ top }) => top,
+    H: ({ startPath: top }) => top,
     i: ({ stat }) => stat.inode,
     k: ({ stat }) => blocks(stat),
     l: ({ path, stat }) => (stat.kind === "link" ? files.readLink(path) : ""),
@@ -55,9 +55,9 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     M: ({ stat }) => modeText(stat),
     n: ({ stat }) => stat.links,
     p: ({ path }) => path,
-    P: ({ path, top }) => path.slice(top.length).replace(/^\/+/, ""),
+    P: ({ path, startPath: top }) => path.slice(top.length).replace(/^\/+/, ""),
     s: ({ stat }) => stat.size,
-    u: ({ stat }) => nameIn(users, stat.uid) ?? stat.uid,
+    u: ({ stat }) => lookUpName(users, stat.uid) ?? stat.uid,
     U: ({ stat }) => stat.uid,
     y: ({ stat }) => LETTERS[stat.kind],
     Y: ({ path, stat }) =>
@@ -81,7 +81,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
 /** Compiles `-ls`, using the column widths of findutils' lib/listfile.c. */
 export function compileLs(process: Process): (file: FindEntry) => string {
   const print = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
-  const zone = zoneOf(process.env.get("TZ"));
+  const zone = parseTimeZone(process.env.get("TZ"));
   return (file) => {
     const { stat, path } = file;
     const isNew = Math.abs(process.now() - stat.modified) < HALF_A_YEAR;

@@ -1,4 +1,4 @@
-import { fromWord } from "../../text/bytes.js";
+import { toBinaryString } from "../../text/bytes.js";
 import { Regex } from "../../text/regex.js";
 
 /**
@@ -20,10 +20,10 @@ interface RegexOptions {
 /** Compiles an expression into a predicate that must match the entire path. Throws RegexError. */
 export function compilePathRegex(source: string, { ignoreCase, type, isGnu }: RegexOptions): (path: string) => boolean {
   const isEmacs = isGnu && (type === undefined || type === "emacs" || type === "findutils-default");
-  const regex = new Regex(isEmacs ? emacsToExtended(fromWord(source)) : fromWord(source), {
+  const regex = new Regex(isEmacs ? emacsToExtended(toBinaryString(source)) : toBinaryString(source), {
     extended: isEmacs || /extended|egrep|awk/.test(type ?? ""),
     ignoreCase,
     whole: "text",
   });
-  return (path) => regex.test(fromWord(path));
+  return (path) => regex.test(toBinaryString(path));
 }

@@ -1,11 +1,11 @@
 /** The tests of `find`, which have no side effects. */
 import type { Stat } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
-import { zoneOf } from "../../dates.js";
+import { parseTimeZone } from "../../dates.js";
 import { changedMode } from "../../modes.js";
 import { UsageError } from "../../options.js";
 import { parseDate } from "../../parse-date.js";
-import { groupsOf, idIn, isGnu, nameIn, usersOf } from "../../users.js";
+import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../users.js";
 import { wildcard } from "../../wildcard.js";
 import { baseName } from "../copying.js";
 
@@ -14,7 +14,7 @@ export interface FindEntry {
   readonly stat: Stat;
   readonly depth: number;
   /** The starting point given on the command line. */
-  readonly top: string;
+  readonly startPath: string;
 }
 
 type FindTest = (file: FindEntry) => boolean;
@@ -35,11 +35,11 @@ function bySize(text: string, { files }: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
   if (!isGnu(files)) {
-    const fits = parseComparison(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
-    return ({ stat }) => fits(stat.size);
+    const matches = parseComparison(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
+    return ({ stat }) => matches(stat.size);
   }
-  const fits = parseComparison(sign + digits, "-size");
-  return ({ stat }) => fits(Math.ceil(stat.size / SIZES[unit]));
+  const matches = parseComparison(sign + digits, "-size");
+  return ({ stat }) => matches(Math.ceil(stat.size / SIZES[unit]));
 }
 
 function byPermissions(text: string): FindTest {
@@ -55,14 +55,14 @@ type ValuedTest = (text: string, process: Process) => FindTest;
 const patternTest =
   (textOf: (path: string) => string, ignoreCase: boolean): ValuedTest =>
   (text) => {
-    const fits = wildcard(text, { ignoreCase });
-    return ({ path }) => fits(textOf(path));
+    const matches = wildcard(text, { ignoreCase });
+    return ({ path }) => matches(textOf(path));
   };
 const numericTest =
   (option: string, numberOf: (stat: Stat, process: Process) => number): ValuedTest =>
   (text, process) => {
-    const fits = parseComparison(text, option);
-    return ({ stat }) => fits(numberOf(stat, process));
+    const matches = parseComparison(text, option);
+    return ({ stat }) => matches(numberOf(stat, process));
   };
 const wholePath = (path: string): string => path;
 
@@ -90,17 +90,17 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, ValuedTest>> = {
     return ({ stat }) => stat.modified > modified;
   },
   newermt: (text, process) => {
-    const time = parseDate(text, process.now(), zoneOf(process.env.get("TZ")));
+    const time = parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
     if (time === undefined) throw new UsageError(`I cannot figure out how to interpret '${text}' as a date or time`);
     return ({ stat }) => stat.modified > time;
   },
   user: (text, { files }) => {
-    const uid = idIn(usersOf(files), text);
+    const uid = lookUpId(readUsers(files), text);
     if (uid === undefined) throw new UsageError(`unknown user ${text}`);
     return ({ stat }) => stat.uid === uid;
   },
   group: (text, { files }) => {
-    const gid = idIn(groupsOf(files), text);
+    const gid = lookUpId(readGroups(files), text);
     if (gid === undefined) throw new UsageError(`unknown group ${text}`);
     return ({ stat }) => stat.gid === gid;
   },
@@ -122,7 +122,7 @@ const accessTest =
   ({ path }) =>
     files.may(path, right);
 
-const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
+const TESTS_WITHOUT_ARGUMENT: Readonly<Record<string, (process: Process) => FindTest>> = {
   empty:
     ({ files }) =>
     ({ stat, path }) =>
@@ -133,19 +133,21 @@ const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
   readable: accessTest("read"),
   writable: accessTest("write"),
   nouser: ({ files }) => {
-    const users = usersOf(files);
-    return ({ stat }) => nameIn(users, stat.uid) === undefined;
+    const users = readUsers(files);
+    return ({ stat }) => lookUpName(users, stat.uid) === undefined;
   },
   nogroup: ({ files }) => {
-    const groups = groupsOf(files);
-    return ({ stat }) => nameIn(groups, stat.gid) === undefined;
+    const groups = readGroups(files);
+    return ({ stat }) => lookUpName(groups, stat.gid) === undefined;
   },
 };
 
 /** Compiles a test, calling `value` for its argument if it takes one. Returns undefined for an unknown test. */
-export function testOf(process: Process, word: string, value: () => string): FindTest | undefined {
+export function compileTest(process: Process, word: string, value: () => string): FindTest | undefined {
   const name = word.slice(1);
-  const known = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;
-  if (Object.hasOwn(TESTS_WITH_ARGUMENT, known)) return TESTS_WITH_ARGUMENT[known](value(), process);
-  return Object.hasOwn(PLAIN, known) ? PLAIN[known](process) : undefined;
+  const canonicalName = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;
+  if (Object.hasOwn(TESTS_WITH_ARGUMENT, canonicalName)) return TESTS_WITH_ARGUMENT[canonicalName](value(), process);
+  return Object.hasOwn(TESTS_WITHOUT_ARGUMENT, canonicalName)
+    ? TESTS_WITHOUT_ARGUMENT[canonicalName](process)
+    : undefined;
 }

@@ -1,5 +1,5 @@
 /** Commands that run inside the shell. */
-import { inColumns } from "../../files/columns.js";
+import { formatColumns } from "../../files/columns.js";
 import { decode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
 import { unsimulatedError } from "../errors.js";
@@ -48,7 +48,7 @@ const help: ShellBuiltin = async ({ process, dialect }, args) => {
   if (args.length > 1) throw unsimulatedError("help for single commands");
   const names = builtinNames(dialect).sort();
   const width = process.descriptors.get(1)?.terminal?.columns ?? 80;
-  const list = inColumns(
+  const list = formatColumns(
     names,
     names.map((name) => name.length),
     { width: Math.max(width, 20), isByRow: false, isGnu: false },

@@ -1,5 +1,5 @@
 import type { Process } from "../../../program.js";
-import { strftime, zoneOf } from "../../dates.js";
+import { parseTimeZone, strftime } from "../../dates.js";
 import { formatNumber, MAX_WIDTH } from "../../text/format.js";
 import { encode } from "../bytes.js";
 import type { Dialect, PerDialect } from "../dialect.js";
@@ -48,7 +48,7 @@ type PrintfContext = Pick<Process, "now" | "env">;
 /** Bash's `%(%F)T`: seconds since 1970. Without a number, or with a negative one, the time is now. */
 function formatDate(format: string, value: string | undefined, process: PrintfContext): string {
   const seconds = Number(value ?? "-1") || 0;
-  return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, zoneOf(process.env.get("TZ")));
+  return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, parseTimeZone(process.env.get("TZ")));
 }
 
 export function formatPrintf(

@@ -1,5 +1,5 @@
 /** TAB: completes the word at the cursor, or lists the candidates. */
-import { inColumns } from "../../files/columns.js";
+import { formatColumns } from "../../files/columns.js";
 import type { LineEditor } from "../../terminal/line.js";
 import { prefixWithin, textWidth } from "../../terminal/width.js";
 import type { Shell } from "../shell.js";
@@ -22,7 +22,7 @@ function commonPrefix(words: readonly string[]): string {
 function formatCandidates(found: readonly Suggestion[], columns: number): string {
   const names = found.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
   if (!found.some(({ about }) => about))
-    return inColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
+    return formatColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
   const widest = Math.max(...names.map(textWidth));
   return found
     .map(
@@ -34,7 +34,7 @@ function formatCandidates(found: readonly Suggestion[], columns: number): string
 
 /** Changes the line, and returns the text for the terminal. */
 export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi): Promise<string> {
-  const { before } = line;
+  const { textBeforeCursor: before } = line;
   const typed = typedWords(before);
   const { quote } = typed;
   const word = typed.words.at(-1) ?? "";
@@ -44,7 +44,7 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   if (all.length === 0) return "\x07";
   const full = commonPrefix(all.map(({ text }) => text));
   const isOnly = all.length === 1;
-  const space = line.near(1) === " " ? "" : " ";
+  const space = line.textNearCursor(1) === " " ? "" : " ";
   const end = isOnly && !full.endsWith("/") && !isOpen ? quote + space : "";
   const rest = full.slice(start.length);
   const more = (quote !== "" || full.startsWith("$") ? rest : escaped(rest)) + end;

@@ -10,14 +10,14 @@ import { CommandHistory } from "./history.js";
 
 /** Keys that move in a line or change it. */
 const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
-  left: (line) => line.step(-1),
-  "^B": (line) => line.step(-1),
-  right: (line) => line.step(1),
-  "^F": (line) => line.step(1),
-  "word left": (line) => line.step(-line.word(false)),
-  "Alt+b": (line) => line.step(-line.word(false)),
-  "word right": (line) => line.step(line.word(true)),
-  "Alt+f": (line) => line.step(line.word(true)),
+  left: (line) => line.moveBy(-1),
+  "^B": (line) => line.moveBy(-1),
+  right: (line) => line.moveBy(1),
+  "^F": (line) => line.moveBy(1),
+  "word left": (line) => line.moveBy(-line.wordLength(false)),
+  "Alt+b": (line) => line.moveBy(-line.wordLength(false)),
+  "word right": (line) => line.moveBy(line.wordLength(true)),
+  "Alt+f": (line) => line.moveBy(line.wordLength(true)),
   home: (line) => line.move(0),
   "^A": (line) => line.move(0),
   end: (line) => line.toEnd(),
@@ -25,7 +25,7 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   backspace: (line) => line.replace(-1),
   delete: (line) => line.replace(1),
   "^D": (line) => line.replace(1),
-  "^T": (line) => line.swap(),
+  "^T": (line) => line.transposeChars(),
   "^L": (line) => `\x1b[H\x1b[J${line.draw()}`,
   "Alt+u": (line) => recase(line, (word) => word.toUpperCase()),
   "Alt+l": (line) => recase(line, (word) => word.toLowerCase()),
@@ -35,14 +35,14 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
 const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
-  "^W": (line) => -line.word(false, true),
-  "Alt+backspace": (line) => -line.word(false),
-  "Alt+d": (line) => line.word(true),
+  "^W": (line) => -line.wordLength(false, true),
+  "Alt+backspace": (line) => -line.wordLength(false),
+  "Alt+d": (line) => line.wordLength(true),
 };
 
 function recase(line: LineEditor, change: (word: string) => string): string {
-  const length = line.word(true);
-  return line.replace(length, change(line.near(length)));
+  const length = line.wordLength(true);
+  return line.replace(length, change(line.textNearCursor(length)));
 }
 
 /** What completion can do besides changing the line. */
@@ -171,7 +171,7 @@ export class Editor {
     if (name === "tab") return this.complete(typing);
     if (Object.hasOwn(KILL_KEYS, name)) {
       const count = KILL_KEYS[name](line);
-      const gone = line.near(count);
+      const gone = line.textNearCursor(count);
       const isNext = Object.hasOwn(KILL_KEYS, typing.last);
       this.killBuffer = !isNext ? gone : count < 0 ? gone + this.killBuffer : this.killBuffer + gone;
       return line.replace(count);
@@ -180,9 +180,9 @@ export class Editor {
     if (!isTyped({ name })) return "";
     let text = name;
     // buffered characters are echoed in one write
-    for (let next = keys.ahead; next && isTyped(next); next = keys.ahead) {
+    for (let next = keys.bufferedKey; next && isTyped(next); next = keys.bufferedKey) {
       text += next.name;
-      keys.skip(next);
+      keys.consume(next);
     }
     return line.insert(text);
   }
@@ -221,7 +221,7 @@ export class Editor {
         }
         return false;
       },
-      interruptible: (promise) => keys.interruptible(promise),
+      interruptible: (promise) => keys.waitUnlessInterrupted(promise),
     };
     const shown = (await this.options.complete?.(line, ui)) ?? "";
     typing.hasCompleted = line.text !== text;
@@ -258,10 +258,10 @@ export class Editor {
       else if (key.name === "backspace") wanted = wanted.slice(0, -1);
       else if (isTyped(key)) wanted += key.name;
       else {
-        if (key.name === "^G") keys.skip(key);
+        if (key.name === "^G") keys.consume(key);
         return this.show(line.set(key.name === "^G" ? before : (hit ?? before)));
       }
-      keys.skip(key);
+      keys.consume(key);
     }
   }
 

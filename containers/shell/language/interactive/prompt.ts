@@ -1,5 +1,5 @@
 /** The prompts of shells. */
-import { strftime, zoneOf } from "../../dates.js";
+import { parseTimeZone, strftime } from "../../dates.js";
 import { folderOf } from "../builtins/folders.js";
 import { forDialect } from "../dialect.js";
 import { joinedOf } from "../expansion.js";
@@ -16,7 +16,7 @@ export async function promptOf(shell: Shell, name: "PS1" | "PS2"): Promise<strin
     const [home, at] = [shell.get("HOME") ?? "", folderOf(shell)];
     return home.length > 1 && (at === home || at.startsWith(`${home}/`)) ? `~${at.slice(home.length)}` : at;
   };
-  const date = (format: string) => (): string => strftime(format, shell.process.now(), zoneOf(shell.get("TZ")));
+  const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
   const values: Readonly<Record<string, () => string>> = {
     "!": () => String((shell.history?.first ?? 1) + (shell.history?.lines.length ?? 0)),
     $: () => (isRoot ? "#" : "$"),

@@ -5,8 +5,8 @@ import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
 import { CommandError, readOptions } from "../../options.js";
 import { inputOf, outputOf, readAll } from "../../streams.js";
-import { usersOf } from "../../users.js";
-import { accountNamed, runAs } from "../su.js";
+import { readUsers } from "../../users.js";
+import { findAccount, runAs } from "../su.js";
 import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js";
 
 const FOLDER = "/var/spool/cron/crontabs";
@@ -33,7 +33,7 @@ class Crond {
   /** The current jobs of all users. */
   async read(): Promise<readonly UserJob[]> {
     const { files } = this.process;
-    const users = new Set(usersOf(files).map(({ name }) => name));
+    const users = new Set(readUsers(files).map(({ name }) => name));
     const jobs: UserJob[] = [];
     for (const user of files.names(this.folder).filter((name) => users.has(name))) {
       const path = `${this.folder}/${user}`;
@@ -50,7 +50,7 @@ class Crond {
     const { user, command } = job;
     const key = `${user} ${command}`;
     if (running.has(key)) return this.log(`user ${user}: process already running: ${command}`);
-    const account = accountNamed(process, user);
+    const account = findAccount(process, user);
     if (!account) return;
     if (process.files.user.uid !== 0) return this.log("can't set groups: Operation not permitted");
     const shell = job.shell ?? this.shell;
@@ -118,8 +118,8 @@ export const crontab: Program = async (process) => {
   const options = readOptions(process.args, "u: c: l e r d");
   const { files, stdout } = process;
   if (files.user.uid !== 0 && (options.has("u") || options.has("c"))) throw new CommandError("you must be root");
-  const user = options.value("u") ?? usersOf(files).find(({ id }) => id === files.user.uid)?.name;
-  if (user === undefined || !accountNamed(process, user))
+  const user = options.value("u") ?? readUsers(files).find(({ id }) => id === files.user.uid)?.name;
+  if (user === undefined || !findAccount(process, user))
     throw new CommandError(`unknown ${user === undefined ? `uid ${files.user.uid}` : `user ${user}`}`);
   const folder = options.value("c") ?? FOLDER;
   if (files.kind(folder) !== "directory")

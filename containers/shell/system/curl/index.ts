@@ -6,7 +6,7 @@ import type { CommandOptions } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../connection.js";
 import { HttpProtocolError, type HttpRequest, type HttpResponse, portOf, sendRequest } from "../http.js";
-import { durationOf } from "../sleep.js";
+import { parseDuration } from "../sleep.js";
 import { buildRequest, CurlError, readCurl } from "./options.js";
 import { type Transfer, writeOut } from "./write-out.js";
 
@@ -180,7 +180,7 @@ async function get(process: Process, options: CommandOptions, request: HttpReque
   const curl = new Curl(process, options, request);
   const from = process.now();
   const limit = options.value("m") ?? options.value("connect-timeout");
-  const ms = limit === undefined ? undefined : durationOf(limit);
+  const ms = limit === undefined ? undefined : parseDuration(limit);
   let failure: CurlError | undefined;
   try {
     await withTimeout(process, ms, curl.transfer());

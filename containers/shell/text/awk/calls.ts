@@ -6,9 +6,9 @@ import { replace } from "../sed/replace.js";
 import type { ReplacementPart } from "../sed/script.js";
 import type { ExpressionCompiler } from "./compiler.js";
 import { BUILTINS } from "./functions.js";
-import { partsOf } from "./record.js";
+import { splitFields } from "./record.js";
 import type { AwkExpression, AwkTarget } from "./tree.js";
-import { type AwkValue, arrayOf, InputText, scalarOf } from "./values.js";
+import { type AwkValue, InputText, requireArray, requireScalar } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 const RECORD: AwkTarget = { kind: "field", of: { kind: "constant", value: 0 } };
@@ -26,25 +26,25 @@ interface SpecialCall {
   compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
 }
 const SPECIAL: Readonly<Record<string, SpecialCall>> = {
-  length: { min: 0, max: 1, compile: length },
-  split: { min: 2, max: 3, compile: split },
-  match: { min: 2, max: 2, compile: match },
-  sub: { min: 2, max: 3, compile: (compiler, args) => substitute(compiler, args, false) },
-  gsub: { min: 2, max: 3, compile: (compiler, args) => substitute(compiler, args, true) },
+  length: { min: 0, max: 1, compile: compileLength },
+  split: { min: 2, max: 3, compile: compileSplit },
+  match: { min: 2, max: 2, compile: compileMatch },
+  sub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, false) },
+  gsub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, true) },
 };
 
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
   const special = Object.hasOwn(SPECIAL, name) ? SPECIAL[name] : undefined;
-  const counts = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
-  if (!counts) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
-  if (args.length < counts.min) throw new CommandError(`cmd. line:${line}: Too few arguments`);
-  if (args.length > counts.max) throw new CommandError(`cmd. line:${line}: Too many arguments`);
+  const arity = special ?? (Object.hasOwn(BUILTINS, name) ? BUILTINS[name] : undefined);
+  if (!arity) throw new CommandError(`cmd. line:${line}: ${unsimulatedOrUnknown(`the function ${name}`)}`);
+  if (args.length < arity.min) throw new CommandError(`cmd. line:${line}: Too few arguments`);
+  if (args.length > arity.max) throw new CommandError(`cmd. line:${line}: Too many arguments`);
   if (special) {
     special.compile(compiler, args);
     return;
   }
   const { run } = BUILTINS[name];
-  compiler.expressions(args);
+  compiler.compileExpressions(args);
   const count = args.length;
   compiler.emit((machine) => {
     const result = run(machine, count > 0 ? (machine.stack.splice(-count) as AwkValue[]) : []);
@@ -53,47 +53,47 @@ export function compileCall(compiler: ExpressionCompiler, { name, args, line }: 
   });
 }
 
-function length(compiler: ExpressionCompiler, [of = RECORD]: readonly AwkExpression[]): void {
+function compileLength(compiler: ExpressionCompiler, [of = RECORD]: readonly AwkExpression[]): void {
   if (of.kind === "name") {
-    const cell = compiler.cellOf(of.name);
+    const cell = compiler.resolveVariable(of.name);
     compiler.emit((machine) => {
       const variable = cell(machine);
-      machine.push(variable.value instanceof Map ? variable.value.size : machine.text(scalarOf(variable)).length);
+      machine.push(variable.value instanceof Map ? variable.value.size : machine.text(requireScalar(variable)).length);
     });
     return;
   }
-  compiler.expression(of);
+  compiler.compileExpression(of);
   compiler.emit((machine) => machine.push(machine.popText().length));
 }
 
-function split(compiler: ExpressionCompiler, [text, into, separator]: readonly AwkExpression[]): void {
+function compileSplit(compiler: ExpressionCompiler, [text, into, separator]: readonly AwkExpression[]): void {
   if (into.kind !== "name") throw new CommandError("split: second argument is no array");
-  const cell = compiler.cellOf(into.name);
-  compiler.expression(text);
-  if (separator) compiler.pattern(separator);
+  const cell = compiler.resolveVariable(into.name);
+  compiler.compileExpression(text);
+  if (separator) compiler.compilePattern(separator);
   compiler.emit((machine) => {
-    const by = separator ? machine.stack.pop() : machine.cell("FS").value;
-    const parts = partsOf(machine.popText(), by instanceof Regex ? by : machine.text(by as AwkValue));
-    const array = arrayOf(cell(machine));
+    const by = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
+    const parts = splitFields(machine.popText(), by instanceof Regex ? by : machine.text(by as AwkValue));
+    const array = requireArray(cell(machine));
     array.clear();
-    for (const [i, part] of parts.entries()) machine.put(array, String(i + 1), new InputText(part));
+    for (const [i, part] of parts.entries()) machine.setElement(array, String(i + 1), new InputText(part));
     machine.push(parts.length);
   });
 }
 
-function match(compiler: ExpressionCompiler, [text, pattern]: readonly AwkExpression[]): void {
-  compiler.expression(text);
-  compiler.pattern(pattern);
+function compileMatch(compiler: ExpressionCompiler, [text, pattern]: readonly AwkExpression[]): void {
+  compiler.compileExpression(text);
+  compiler.compilePattern(pattern);
   compiler.emit((machine) => {
     const regex = machine.regex(machine.stack.pop());
     const found = regex.find(machine.popText());
-    machine.cell("RSTART").value = found ? found.start + 1 : 0;
-    machine.cell("RLENGTH").value = found ? found.end - found.start : -1;
+    machine.globalVariable("RSTART").value = found ? found.start + 1 : 0;
+    machine.globalVariable("RLENGTH").value = found ? found.end - found.start : -1;
     machine.push(found ? found.start + 1 : 0);
   });
 }
 
-function substitute(
+function compileSubstitute(
   compiler: ExpressionCompiler,
   [pattern, text, target = RECORD]: readonly AwkExpression[],
   isGlobal: boolean,
@@ -101,9 +101,9 @@ function substitute(
   const isTarget = target.kind === "name" || target.kind === "element" || target.kind === "field";
   // If the target is not assignable, the substitution only returns its count.
   const storage = isTarget ? compiler.compileTarget(target) : undefined;
-  if (!storage) compiler.expression(target);
-  compiler.pattern(pattern);
-  compiler.expression(text);
+  if (!storage) compiler.compileExpression(target);
+  compiler.compilePattern(pattern);
+  compiler.compileExpression(text);
   compiler.emit((machine) => {
     const parts = parseReplacement(machine.popText());
     const regex = machine.regex(machine.stack.pop());

@@ -2,15 +2,15 @@ import { CommandError } from "../../options.js";
 import { compileCall } from "./calls.js";
 import type { AwkInstruction, AwkMachine } from "./machine.js";
 import { binary, unary } from "./operators.js";
-import { indexOf } from "./record.js";
+import { toFieldIndex } from "./record.js";
 import type { AwkExpression, AwkFunction, AwkTarget } from "./tree.js";
 import {
   type AwkValue,
   type AwkVariable,
-  arrayOf,
   type InputText,
   isTrue,
-  scalarOf,
+  requireArray,
+  requireScalar,
   toNumber,
   Untyped,
 } from "./values.js";
@@ -30,55 +30,55 @@ interface AwkStorage {
 
 /** Compiles expressions into instructions. Each expression leaves its value on the stack. */
 export class ExpressionCompiler {
-  readonly steps: AwkInstruction[] = [];
+  readonly instructions: AwkInstruction[] = [];
   /** The entry address and frame size of each user-defined function. */
-  readonly entries = new Map<string, Label & { readonly size: Label }>();
+  readonly functionEntries = new Map<string, Label & { readonly frameSize: Label }>();
   /** The local variable names of the function being compiled. */
   protected locals: string[] = [];
-  protected size: Label | undefined;
+  protected frameSize: Label | undefined;
 
   constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
-    for (const name of functions.keys()) this.entries.set(name, { at: 0, size: { at: 0 } });
+    for (const name of functions.keys()) this.functionEntries.set(name, { at: 0, frameSize: { at: 0 } });
   }
 
   emit(step: AwkInstruction): void {
-    this.steps.push(step);
+    this.instructions.push(step);
   }
 
   jump(to: Label): void {
     this.emit((machine) => {
-      machine.at = to.at;
+      machine.programCounter = to.at;
     });
   }
 
-  /** Emits a jump that is taken if the truth of the popped value equals `is`. */
-  jumpIf(is: boolean, to: Label): void {
+  /** Emits a jump that is taken if the truth of the popped value equals `condition`. */
+  jumpIf(condition: boolean, to: Label): void {
     this.emit((machine) => {
-      if (isTrue(machine.pop()) === is) machine.at = to.at;
+      if (isTrue(machine.pop()) === condition) machine.programCounter = to.at;
     });
   }
 
-  mark(label: Label): void {
-    label.at = this.steps.length;
+  bindLabel(label: Label): void {
+    label.at = this.instructions.length;
   }
 
   /** Returns an accessor for a variable, preferring a local over a global. */
-  cellOf(name: string): (machine: AwkMachine) => AwkVariable {
+  resolveVariable(name: string): (machine: AwkMachine) => AwkVariable {
     const index = this.locals.indexOf(name);
-    if (index >= 0) return (machine) => machine.cells[index];
+    if (index >= 0) return (machine) => machine.locals[index];
     if (this.functions.has(name)) throw new CommandError(`function name '${name}' used as a variable`);
     let cell: AwkVariable | undefined;
     return (machine) => {
-      cell ??= machine.cell(name);
+      cell ??= machine.globalVariable(name);
       return cell;
     };
   }
 
-  expressions(nodes: readonly AwkExpression[]): void {
-    for (const node of nodes) this.expression(node);
+  compileExpressions(nodes: readonly AwkExpression[]): void {
+    for (const node of nodes) this.compileExpression(node);
   }
 
-  expression(node: AwkExpression): void {
+  compileExpression(node: AwkExpression): void {
     switch (node.kind) {
       case "constant":
         this.emit((machine) => machine.push(node.value));
@@ -87,85 +87,85 @@ export class ExpressionCompiler {
         this.emit((machine) => machine.push(node.regex.test(machine.record.recordText()) ? 1 : 0));
         return;
       case "name": {
-        const cell = this.cellOf(node.name);
-        this.emit((machine) => machine.push(scalarOf(cell(machine))));
+        const cell = this.resolveVariable(node.name);
+        this.emit((machine) => machine.push(requireScalar(cell(machine))));
         return;
       }
       case "element":
       case "field": {
-        const compileTarget = this.compileTarget(node);
+        const storage = this.compileTarget(node);
         this.emit((machine) => {
-          const value = compileTarget.load(machine);
+          const value = storage.load(machine);
           machine.stack[machine.stack.length - 1] = value;
         });
         return;
       }
       case "assign":
-        this.assign(node);
+        this.compileAssignment(node);
         return;
       case "step": {
-        const compileTarget = this.compileTarget(node.to);
+        const storage = this.compileTarget(node.to);
         this.emit((machine) => {
-          const before = toNumber(compileTarget.load(machine));
-          compileTarget.store(machine, before + node.by);
+          const before = toNumber(storage.load(machine));
+          storage.store(machine, before + node.by);
           machine.push(node.isBefore ? before + node.by : before);
         });
         return;
       }
       case "choice": {
         const [no, end] = [{ at: 0 }, { at: 0 }];
-        this.expression(node.condition);
+        this.compileExpression(node.condition);
         this.jumpIf(false, no);
-        this.expression(node.yes);
+        this.compileExpression(node.yes);
         this.jump(end);
-        this.mark(no);
-        this.expression(node.no);
-        this.mark(end);
+        this.bindLabel(no);
+        this.compileExpression(node.no);
+        this.bindLabel(end);
         return;
       }
       case "and":
       case "or": {
         const [short, end] = [{ at: 0 }, { at: 0 }];
         const shortcut = node.kind === "or";
-        this.expression(node.left);
+        this.compileExpression(node.left);
         this.jumpIf(shortcut, short);
-        this.expression(node.right);
+        this.compileExpression(node.right);
         this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
         this.jump(end);
-        this.mark(short);
+        this.bindLabel(short);
         this.emit((machine) => machine.push(shortcut ? 1 : 0));
-        this.mark(end);
+        this.bindLabel(end);
         return;
       }
       case "binary": {
-        this.expression(node.left);
-        this.expression(node.right);
+        this.compileExpression(node.left);
+        this.compileExpression(node.right);
         this.emit(binary(node.operator));
         return;
       }
       case "unary":
-        this.expression(node.of);
+        this.compileExpression(node.of);
         this.emit(unary(node.operator));
         return;
       case "match":
-        this.expression(node.text);
-        this.pattern(node.pattern);
+        this.compileExpression(node.text);
+        this.compilePattern(node.pattern);
         this.emit((machine) => {
           const regex = machine.regex(machine.pop());
           machine.push(regex.test(machine.popText()) ? 1 : 0);
         });
         return;
       case "in": {
-        const cell = this.cellOf(node.name);
-        this.expressions(node.keys);
-        this.emit((machine) => machine.push(arrayOf(cell(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0));
+        const cell = this.resolveVariable(node.name);
+        this.compileExpressions(node.keys);
+        this.emit((machine) => machine.push(requireArray(cell(machine)).has(machine.popKey(node.keys.length)) ? 1 : 0));
         return;
       }
       case "getline":
-        this.getline(node);
+        this.compileGetline(node);
         return;
       case "call":
-        this.call(node);
+        this.compileFunctionCall(node);
         return;
       case "list":
         throw new CommandError("cmd. line:1: Unexpected token");
@@ -173,89 +173,89 @@ export class ExpressionCompiler {
   }
 
   /** Compiles a regular expression as a value, without matching the record. */
-  pattern(node: AwkExpression): void {
+  compilePattern(node: AwkExpression): void {
     if (node.kind === "regex") this.emit((machine) => machine.push(node.regex));
-    else this.expression(node);
+    else this.compileExpression(node);
   }
 
   compileTarget(node: AwkTarget): AwkStorage {
     if (node.kind === "name") {
-      const cell = this.cellOf(node.name);
+      const cell = this.resolveVariable(node.name);
       return {
-        load: (machine) => scalarOf(cell(machine)),
+        load: (machine) => requireScalar(cell(machine)),
         store(machine, value) {
           const target = cell(machine);
-          scalarOf(target);
+          requireScalar(target);
           target.value = value;
         },
       };
     }
     if (node.kind === "field") {
-      this.expression(node.of);
-      this.emit((machine) => machine.push(indexOf(machine.pop())));
+      this.compileExpression(node.of);
+      this.emit((machine) => machine.push(toFieldIndex(machine.pop())));
       return {
         load: (machine) => machine.record.get(machine.stack.at(-1) as number),
-        store: (machine, value) => machine.record.put(machine.pop() as number, value),
+        store: (machine, value) => machine.record.setField(machine.pop() as number, value),
       };
     }
-    const cell = this.cellOf(node.name);
-    this.expressions(node.keys);
+    const cell = this.resolveVariable(node.name);
+    this.compileExpressions(node.keys);
     this.emit((machine) => machine.push(machine.popKey(node.keys.length)));
     return {
       load(machine) {
-        const [array, key] = [arrayOf(cell(machine)), machine.stack.at(-1) as string];
+        const [array, key] = [requireArray(cell(machine)), machine.stack.at(-1) as string];
         const value = array.get(key);
         // in awk, reading an element creates it
-        if (value === undefined && !array.has(key)) machine.put(array, key, undefined);
+        if (value === undefined && !array.has(key)) machine.setElement(array, key, undefined);
         return value;
       },
-      store: (machine, value) => machine.put(arrayOf(cell(machine)), machine.pop() as string, value),
+      store: (machine, value) => machine.setElement(requireArray(cell(machine)), machine.pop() as string, value),
     };
   }
 
-  private assign({ operator, to, value }: Extract<AwkExpression, { kind: "assign" }>): void {
-    const compileTarget = this.compileTarget(to);
-    if (operator !== "=") this.emit((machine) => machine.push(compileTarget.load(machine)));
-    this.expression(value);
+  private compileAssignment({ operator, to, value }: Extract<AwkExpression, { kind: "assign" }>): void {
+    const storage = this.compileTarget(to);
+    if (operator !== "=") this.emit((machine) => machine.push(storage.load(machine)));
+    this.compileExpression(value);
     if (operator !== "=") this.emit(binary(operator.slice(0, -1)));
     this.emit((machine) => {
       const result = machine.pop();
-      compileTarget.store(machine, result);
+      storage.store(machine, result);
       machine.push(result);
     });
   }
 
-  private getline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
-    const compileTarget: AwkStorage = to
+  private compileGetline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
+    const storage: AwkStorage = to
       ? this.compileTarget(to)
       : {
           load: (machine) => machine.record.recordText(),
           store: (machine, value) => machine.record.set(machine.text(value)),
         };
-    const drop = to !== undefined && to.kind !== "name";
-    if (from) this.expression(from.source);
+    const hasKeyOnStack = to !== undefined && to.kind !== "name";
+    if (from) this.compileExpression(from.source);
     this.emit(async (machine) => {
       const line = await machine.readLine(from?.kind ?? "main", from ? machine.popText() : "");
-      if (typeof line === "object") compileTarget.store(machine, line as InputText);
-      else if (drop) machine.pop();
+      if (typeof line === "object") storage.store(machine, line as InputText);
+      else if (hasKeyOnStack) machine.pop();
       machine.push(typeof line === "object" ? 1 : line);
     });
   }
 
-  private call(node: Extract<AwkExpression, { kind: "call" }>): void {
-    const called = this.functions.get(node.name);
-    if (!called) {
+  private compileFunctionCall(node: Extract<AwkExpression, { kind: "call" }>): void {
+    const callee = this.functions.get(node.name);
+    if (!callee) {
       compileCall(this, node);
       return;
     }
-    if (node.args.length > called.parameters.length)
+    if (node.args.length > callee.parameters.length)
       throw new CommandError(`cmd. line:${node.line}: Too many arguments for '${node.name}'`);
-    const entry = this.entries.get(node.name) as Label & { readonly size: Label };
+    const entry = this.functionEntries.get(node.name) as Label & { readonly frameSize: Label };
     for (const arg of node.args) {
-      if (arg.kind !== "name") this.expression(arg);
+      if (arg.kind !== "name") this.compileExpression(arg);
       else {
         // arrays, and variables that may become one, are passed by reference
-        const cell = this.cellOf(arg.name);
+        const cell = this.resolveVariable(arg.name);
         this.emit((machine) => {
           const variable = cell(machine);
           machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
@@ -266,7 +266,7 @@ export class ExpressionCompiler {
     this.emit((machine) => {
       const cells: AwkVariable[] =
         count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
-      while (cells.length < entry.size.at) cells.push({ value: undefined });
+      while (cells.length < entry.frameSize.at) cells.push({ value: undefined });
       machine.call(entry.at, cells);
     });
   }

@@ -1,16 +1,16 @@
 import { SystemError } from "../../../errors.js";
 import type { Program } from "../../../program.js";
-import { attempt, failingWith, printError } from "../../complain.js";
+import { printError, tryOrReport, withErrorExitCode } from "../../complain.js";
 import { readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { fromWord, readProgram } from "../bytes.js";
+import { readProgram, toBinaryString } from "../bytes.js";
 import { AwkMachine, type MainInput } from "./machine.js";
 import { AwkParser } from "./parse.js";
 import { RecordReader } from "./reader.js";
 import { type AwkEntryPoints, Compiler } from "./statements.js";
 import { AwkStreams } from "./streams.js";
-import { unescaped } from "./tokens.js";
+import { decodeAwkEscapes } from "./tokens.js";
 import { type AwkValue, InputText, toNumber } from "./values.js";
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)=([\s\S]*)$/;
@@ -27,7 +27,7 @@ class Operands implements MainInput {
 
   /** The next record, if it is already buffered. */
   take(): string | undefined {
-    return this.countRecord(this.reader?.take(this.separator));
+    return this.countRecord(this.reader?.takeBuffered(this.separator));
   }
 
   async next(): Promise<string | undefined> {
@@ -56,7 +56,7 @@ class Operands implements MainInput {
   }
 
   private get separator(): string {
-    return this.machine.text(this.machine.cell("RS").value as AwkValue);
+    return this.machine.text(this.machine.globalVariable("RS").value as AwkValue);
   }
 
   private countRecord(record: string | undefined): string | undefined {
@@ -68,8 +68,8 @@ class Operands implements MainInput {
 
   private async open(): Promise<boolean> {
     const { machine } = this;
-    const words = machine.cell("ARGV").value as Map<string, AwkValue>;
-    while (this.argIndex < toNumber(machine.cell("ARGC").value as AwkValue)) {
+    const words = machine.globalVariable("ARGV").value as Map<string, AwkValue>;
+    while (this.argIndex < toNumber(machine.globalVariable("ARGC").value as AwkValue)) {
       const word = machine.text(words.get(String(this.argIndex++)));
       if (word === "") continue;
       if (assign(machine, word)) continue;
@@ -82,13 +82,13 @@ class Operands implements MainInput {
   }
 
   private async openFile(path: string): Promise<boolean> {
-    const input = await attempt(this.machine.process, path, () => inputOf(this.machine.process, path));
+    const input = await tryOrReport(this.machine.process, path, () => inputOf(this.machine.process, path));
     this.hasFailed ||= !input;
     if (!input) return false;
     this.reader = new RecordReader(this.machine.process, input);
     this.close = input.close;
-    this.machine.cell("FILENAME").value = path === "-" ? "" : fromWord(path);
-    this.machine.cell("FNR").value = 0;
+    this.machine.globalVariable("FILENAME").value = path === "-" ? "" : toBinaryString(path);
+    this.machine.globalVariable("FNR").value = 0;
     return true;
   }
 }
@@ -96,12 +96,12 @@ class Operands implements MainInput {
 function assign(machine: AwkMachine, word: string): boolean {
   const [, name, value] = ASSIGNMENT.exec(word) ?? [];
   if (name === undefined) return false;
-  machine.cell(name).value = new InputText(unescaped(value));
+  machine.globalVariable(name).value = new InputText(decodeAwkEscapes(value));
   return true;
 }
 
 async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Operands): Promise<number> {
-  const ended = (): boolean => machine.ending === "exit";
+  const ended = (): boolean => machine.stopReason === "exit";
   if (entries.begin !== undefined) await machine.run(entries.begin);
   if (!ended() && (entries.rules !== undefined || entries.end !== undefined))
     for (let record = await input.next(); record !== undefined; record = input.take() ?? (await input.next())) {
@@ -110,29 +110,30 @@ async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Oper
       const wait = machine.run(entries.rules);
       if (wait) await wait;
       if (ended()) break;
-      if (machine.ending === "nextfile") input.skip();
+      if (machine.stopReason === "nextfile") input.skip();
     }
   // `exit` jumps to END; within END, it ends the program
   if (entries.end !== undefined) await machine.run(entries.end);
   await machine.streams.closeAll();
-  return machine.code || (input.hasFailed ? (isGnu(machine.process.files) ? 2 : 1) : 0);
+  return machine.exitCode || (input.hasFailed ? (isGnu(machine.process.files) ? 2 : 1) : 0);
 }
 
-export const awk: Program = failingWith([1, 2], async (process) => {
+export const awk: Program = withErrorExitCode([1, 2], async (process) => {
   const options = readOptions(process.args, "+ F,field-separator: v,assign: f,file: e,source:");
   const { lines, words } = await readProgram(process, options, "no program");
   const program = new AwkParser(lines.join("\n")).parse();
   const compiler = new Compiler(program.functions);
   const entries = compiler.program(program);
-  const machine = new AwkMachine(process, new AwkStreams(process), compiler.steps);
+  const machine = new AwkMachine(process, new AwkStreams(process), compiler.instructions);
   const separator = options.value("F");
   // POSIX: a single `t` means a tab
-  if (separator !== undefined) machine.cell("FS").value = separator === "t" ? "\t" : unescaped(fromWord(separator));
+  if (separator !== undefined)
+    machine.globalVariable("FS").value = separator === "t" ? "\t" : decodeAwkEscapes(toBinaryString(separator));
   for (const word of options.values("v"))
-    if (!assign(machine, fromWord(word))) throw new UsageError(`invalid -v argument '${word}'`);
-  machine.cell("ARGC").value = words.length + 1;
-  machine.cell("ARGV").value = new Map(
-    ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(fromWord(word))]),
+    if (!assign(machine, toBinaryString(word))) throw new UsageError(`invalid -v argument '${word}'`);
+  machine.globalVariable("ARGC").value = words.length + 1;
+  machine.globalVariable("ARGV").value = new Map(
+    ["awk", ...words].map((word, i): [string, AwkValue] => [String(i), new InputText(toBinaryString(word))]),
   );
   machine.main = new Operands(machine);
   return execute(machine, entries, machine.main as Operands);

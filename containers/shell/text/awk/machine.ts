@@ -2,7 +2,7 @@ import { SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { ENTRY_OVERHEAD, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
-import { fromWord, toWord } from "../bytes.js";
+import { fromBinaryString, toBinaryString } from "../bytes.js";
 import { Regex } from "../regex.js";
 import { RecordFields } from "./record.js";
 import type { AwkStreams } from "./streams.js";
@@ -10,8 +10,8 @@ import {
   type AwkArray,
   type AwkValue,
   type AwkVariable,
+  estimateSize,
   InputText,
-  sizeOf,
   toNumber,
   toRegex,
   toText,
@@ -21,7 +21,7 @@ import {
 export type AwkInstruction = (machine: AwkMachine) => void | Promise<void>;
 
 interface AwkFrame {
-  readonly cells: AwkVariable[];
+  readonly locals: AwkVariable[];
   readonly from: number;
 }
 
@@ -29,7 +29,7 @@ export type AwkJump = "next" | "nextfile" | "exit";
 
 const MAX_FRAMES = 20_000;
 /** How many instructions run between checks for whether to yield to the event loop. */
-const STEPS = 2000;
+const STEPS_PER_YIELD = 2000;
 
 /** The main input, which `getline` reads too. */
 export interface MainInput {
@@ -45,11 +45,11 @@ export class AwkMachine {
   readonly stack: unknown[] = [];
   readonly globals = new Map<string, AwkVariable>();
   readonly record: RecordFields;
-  cells: AwkVariable[] = [];
-  at = 0;
+  locals: AwkVariable[] = [];
+  programCounter = 0;
   /** Why the program stopped before its end. */
-  ending: AwkJump | undefined;
-  code = 0;
+  stopReason: AwkJump | undefined;
+  exitCode = 0;
   main: MainInput | undefined;
   seed = 0;
   random = 0;
@@ -57,14 +57,14 @@ export class AwkMachine {
   private readonly subsep: AwkVariable;
   private readonly frames: AwkFrame[] = [];
   readonly memory: VariableMemory;
-  private stepsLeft = STEPS;
+  private stepsLeft = STEPS_PER_YIELD;
 
   constructor(
     readonly process: Process,
     readonly streams: AwkStreams,
-    private readonly steps: readonly AwkInstruction[],
+    private readonly instructions: readonly AwkInstruction[],
   ) {
-    this.memory = new VariableMemory(process, () => this.measure());
+    this.memory = new VariableMemory(process, () => this.measureMemory());
     const initial = {
       FS: " ",
       OFS: " ",
@@ -79,13 +79,13 @@ export class AwkMachine {
       RLENGTH: -1,
       FILENAME: "",
     };
-    for (const [name, value] of Object.entries(initial)) this.cell(name).value = value;
-    [this.convfmt, this.subsep] = [this.cell("CONVFMT"), this.cell("SUBSEP")];
+    for (const [name, value] of Object.entries(initial)) this.globalVariable(name).value = value;
+    [this.convfmt, this.subsep] = [this.globalVariable("CONVFMT"), this.globalVariable("SUBSEP")];
     const record = new RecordFields({
-      FS: this.cell("FS"),
-      OFS: this.cell("OFS"),
+      FS: this.globalVariable("FS"),
+      OFS: this.globalVariable("OFS"),
       CONVFMT: this.convfmt,
-      RS: this.cell("RS"),
+      RS: this.globalVariable("RS"),
     });
     this.record = record;
     this.globals.set("NF", {
@@ -97,57 +97,57 @@ export class AwkMachine {
       },
     });
     const environment = [...process.env].map(([name, value]): [string, AwkValue] => [
-      fromWord(name),
-      new InputText(fromWord(value)),
+      toBinaryString(name),
+      new InputText(toBinaryString(value)),
     ]);
-    this.cell("ENVIRON").value = new Map(environment);
+    this.globalVariable("ENVIRON").value = new Map(environment);
   }
 
-  cell(name: string): AwkVariable {
-    const known = this.globals.get(name);
-    if (known) return known;
-    const cell: AwkVariable = { value: undefined };
-    this.globals.set(name, cell);
-    return cell;
+  globalVariable(name: string): AwkVariable {
+    const existing = this.globals.get(name);
+    if (existing) return existing;
+    const globalVariable: AwkVariable = { value: undefined };
+    this.globals.set(name, globalVariable);
+    return globalVariable;
   }
 
-  put(array: AwkArray, key: string, value: AwkValue): void {
+  setElement(array: AwkArray, key: string, value: AwkValue): void {
     array.set(key, value);
-    this.memory.wrote(ENTRY_OVERHEAD + key.length + sizeOf(value));
+    this.memory.wrote(ENTRY_OVERHEAD + key.length + estimateSize(value));
   }
 
-  private measure(): number {
-    const cells = [...this.globals.values(), ...this.cells, ...this.frames.flatMap((frame) => frame.cells)];
+  private measureMemory(): number {
+    const locals = [...this.globals.values(), ...this.locals, ...this.frames.flatMap((frame) => frame.locals)];
     // Count each array once, although passing it to a function puts it in several variables.
-    return [...new Set(cells.map(({ value }) => value))].reduce((sum: number, value) => sum + sizeOf(value), 0);
+    return [...new Set(locals.map(({ value }) => value))].reduce((sum: number, value) => sum + estimateSize(value), 0);
   }
 
   /** Runs from a step until the program ends or stops. Returns a promise only when it must wait. */
   run(from: number): Promise<void> | undefined {
-    this.at = from;
+    this.programCounter = from;
     this.stack.length = 0;
     this.frames.length = 0;
     const wait = this.runUntilBlocked();
     return wait && this.resume(wait);
   }
 
-  stop(ending?: AwkJump): void {
-    this.ending = ending;
-    this.at = -1;
+  stop(stopReason?: AwkJump): void {
+    this.stopReason = stopReason;
+    this.programCounter = -1;
   }
 
-  call(from: number, cells: AwkVariable[]): void {
+  call(from: number, locals: AwkVariable[]): void {
     if (this.frames.length >= MAX_FRAMES) throw new CommandError("Too many calls within calls");
-    this.frames.push({ cells: this.cells, from: this.at });
-    this.cells = cells;
-    this.at = from;
+    this.frames.push({ locals: this.locals, from: this.programCounter });
+    this.locals = locals;
+    this.programCounter = from;
   }
 
   popFrame(): void {
     const frame = this.frames.pop();
     if (!frame) throw new CommandError("return outside of a function");
-    this.cells = frame.cells;
-    this.at = frame.from;
+    this.locals = frame.locals;
+    this.programCounter = frame.from;
   }
 
   /** The format for converting numbers to strings (CONVFMT). */
@@ -193,7 +193,7 @@ export class AwkMachine {
         await this.streams.flush();
         const reader = this.streams.input(from, name);
         if (!reader) return -1;
-        line = await reader.next(this.text(this.cell("RS").value as AwkValue));
+        line = await reader.next(this.text(this.globalVariable("RS").value as AwkValue));
         if (line !== undefined && from === "command") this.count("NR");
       }
     } catch (error) {
@@ -204,12 +204,12 @@ export class AwkMachine {
   }
 
   count(name: "NR" | "FNR"): void {
-    const cell = this.cell(name);
-    cell.value = toNumber(cell.value as AwkValue) + 1;
+    const globalVariable = this.globalVariable(name);
+    globalVariable.value = toNumber(globalVariable.value as AwkValue) + 1;
   }
 
   fail(text: string): never {
-    throw new CommandError(toWord(text));
+    throw new CommandError(fromBinaryString(text));
   }
 
   private async resume(first: Promise<void>): Promise<void> {
@@ -217,11 +217,11 @@ export class AwkMachine {
   }
 
   private runUntilBlocked(): Promise<void> | undefined {
-    while (this.at >= 0) {
-      const wait = this.steps[this.at++](this);
+    while (this.programCounter >= 0) {
+      const wait = this.instructions[this.programCounter++](this);
       if (wait) return wait;
       if (--this.stepsLeft > 0) continue;
-      this.stepsLeft = STEPS;
+      this.stepsLeft = STEPS_PER_YIELD;
       const turn = this.process.turn();
       if (turn) return turn;
     }

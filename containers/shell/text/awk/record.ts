@@ -7,7 +7,7 @@ import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText }
 const MAX_FIELDS = 1_000_000;
 
 /** Splits a string by FS, or by the third argument of `split`. */
-export function partsOf(
+export function splitFields(
   text: string,
   separator: string | { find(text: string, from?: number): { start: number; end: number } | undefined },
 ): string[] {
@@ -65,7 +65,7 @@ export class RecordFields {
     return index === 0 ? new InputText(this.recordText()) : this.split()[index - 1];
   }
 
-  put(index: number, value: AwkValue): void {
+  setField(index: number, value: AwkValue): void {
     if (index === 0) {
       this.set(toText(value, toText(this.variables.CONVFMT.value as AwkValue, "")));
       return;
@@ -94,7 +94,7 @@ export class RecordFields {
       const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
       // in paragraph mode, a newline always separates fields too
       const isParagraph = this.variables.RS.value === "" && separator !== " ";
-      const parts = partsOf(
+      const parts = splitFields(
         this.text,
         isParagraph ? toRegex(`${separator.length === 1 ? `[${separator}]` : separator}|\n`) : separator,
       );
@@ -105,7 +105,7 @@ export class RecordFields {
 }
 
 /** Converts a value to a field number. Throws CommandError if it is out of range. */
-export function indexOf(value: AwkValue): number {
+export function toFieldIndex(value: AwkValue): number {
   const index = Math.trunc(toNumber(value));
   if (!(index >= 0 && index <= MAX_FIELDS)) throw new CommandError("Access to negative field");
   return index;

@@ -3,7 +3,7 @@ import { ExpressionCompiler, type Label } from "./compiler.js";
 import type { AwkJump, AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
 import type { AwkProgram, AwkRule, AwkStatement } from "./tree.js";
-import { type AwkValue, type AwkVariable, arrayOf, isTrue, toText } from "./values.js";
+import { type AwkValue, type AwkVariable, isTrue, requireArray, toText } from "./values.js";
 
 interface AwkLoop {
   readonly out: Label;
@@ -20,39 +20,39 @@ export interface AwkEntryPoints {
 /** Compiles a program into steps. */
 export class Compiler extends ExpressionCompiler {
   private readonly loops: AwkLoop[] = [];
-  private ranges = 0;
+  private hiddenVariableCount = 0;
 
   program(program: AwkProgram): AwkEntryPoints {
     for (const [name, { parameters, body }] of program.functions) {
-      const entry = this.entries.get(name) as Label & { readonly size: Label };
-      this.mark(entry);
+      const entry = this.functionEntries.get(name) as Label & { readonly size: Label };
+      this.bindLabel(entry);
       this.locals = [...parameters];
-      this.size = entry.size;
-      this.size.at = parameters.length;
-      this.statement(body);
+      this.frameSize = entry.size;
+      this.frameSize.at = parameters.length;
+      this.compileStatement(body);
       this.emit((machine) => {
         machine.popFrame();
         machine.push(undefined);
       });
     }
     this.locals = [];
-    this.size = undefined;
-    const part = (compile: () => void): number => {
-      const at = this.steps.length;
+    this.frameSize = undefined;
+    const compileSection = (compile: () => void): number => {
+      const at = this.instructions.length;
       compile();
       this.emit((machine) => machine.stop());
       return at;
     };
-    const all = (statements: readonly AwkStatement[]) => () => {
-      for (const statement of statements) this.statement(statement);
+    const compileAll = (statements: readonly AwkStatement[]) => () => {
+      for (const child of statements) this.compileStatement(child);
     };
     const rules = (): void => {
       for (const rule of program.rules) this.rule(rule);
     };
     return {
-      begin: program.begin.length > 0 ? part(all(program.begin)) : undefined,
-      rules: program.rules.length > 0 ? part(rules) : undefined,
-      end: program.end.length > 0 ? part(all(program.end)) : undefined,
+      begin: program.begin.length > 0 ? compileSection(compileAll(program.begin)) : undefined,
+      rules: program.rules.length > 0 ? compileSection(rules) : undefined,
+      end: program.end.length > 0 ? compileSection(compileAll(program.end)) : undefined,
     };
   }
 
@@ -60,33 +60,33 @@ export class Compiler extends ExpressionCompiler {
     const [inside, past] = [{ at: 0 }, { at: 0 }];
     // A hidden variable records whether the range is active. The space in its name prevents clashes with user
     // variables.
-    const state = this.cellOf(`range ${this.ranges++}`);
+    const state = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
     if (to)
       this.emit((machine) => {
-        if (state(machine).value) machine.at = inside.at;
+        if (state(machine).value) machine.programCounter = inside.at;
       });
     if (from) {
-      this.expression(from);
+      this.compileExpression(from);
       this.jumpIf(false, past);
     }
     if (to) {
-      this.mark(inside);
-      this.expression(to);
+      this.bindLabel(inside);
+      this.compileExpression(to);
       this.emit((machine) => {
         state(machine).value = isTrue(machine.pop()) ? 0 : 1;
       });
     }
-    this.statement(body);
-    this.mark(past);
+    this.compileStatement(body);
+    this.bindLabel(past);
   }
 
-  private statement(node: AwkStatement): void {
+  private compileStatement(node: AwkStatement): void {
     switch (node.kind) {
       case "block":
-        for (const statement of node.statements) this.statement(statement);
+        for (const child of node.statements) this.compileStatement(child);
         return;
       case "expression":
-        this.expression(node.of);
+        this.compileExpression(node.of);
         this.emit((machine) => void machine.pop());
         return;
       case "print":
@@ -95,13 +95,13 @@ export class Compiler extends ExpressionCompiler {
         return;
       case "if": {
         const [no, end] = [{ at: 0 }, { at: 0 }];
-        this.expression(node.condition);
+        this.compileExpression(node.condition);
         this.jumpIf(false, no);
-        this.statement(node.yes);
+        this.compileStatement(node.yes);
         if (node.no) this.jump(end);
-        this.mark(no);
-        if (node.no) this.statement(node.no);
-        this.mark(end);
+        this.bindLabel(no);
+        if (node.no) this.compileStatement(node.no);
+        this.bindLabel(end);
         return;
       }
       case "loop":
@@ -111,25 +111,25 @@ export class Compiler extends ExpressionCompiler {
         this.compileForIn(node);
         return;
       case "delete": {
-        const cell = this.cellOf(node.name);
+        const cell = this.resolveVariable(node.name);
         const { keys } = node;
         if (!keys) {
-          this.emit((machine) => arrayOf(cell(machine)).clear());
+          this.emit((machine) => requireArray(cell(machine)).clear());
           return;
         }
-        this.expressions(keys);
-        this.emit((machine) => void arrayOf(cell(machine)).delete(machine.popKey(keys.length)));
+        this.compileExpressions(keys);
+        this.emit((machine) => void requireArray(cell(machine)).delete(machine.popKey(keys.length)));
         return;
       }
       case "return":
-        if (node.value) this.expression(node.value);
+        if (node.value) this.compileExpression(node.value);
         else this.emit((machine) => machine.push(undefined));
         this.emit((machine) => machine.popFrame());
         return;
       case "exit":
-        if (node.value) this.expression(node.value);
+        if (node.value) this.compileExpression(node.value);
         this.emit((machine) => {
-          if (node.value) machine.code = Number(toText(machine.pop(), "%d")) & 255;
+          if (node.value) machine.exitCode = Number(toText(machine.pop(), "%d")) & 255;
           machine.stop("exit");
         });
         return;
@@ -151,58 +151,58 @@ export class Compiler extends ExpressionCompiler {
 
   private loop({ first, condition, step, body, isAfter }: Extract<AwkStatement, { kind: "loop" }>): void {
     const [top, again, out] = [{ at: 0 }, { at: 0 }, { at: 0 }];
-    if (first) this.statement(first);
-    this.mark(top);
+    if (first) this.compileStatement(first);
+    this.bindLabel(top);
     if (condition && !isAfter) {
-      this.expression(condition);
+      this.compileExpression(condition);
       this.jumpIf(false, out);
     }
-    this.inLoop({ again, out }, body);
-    this.mark(again);
-    if (step) this.statement(step);
+    this.compileLoopBody({ again, out }, body);
+    this.bindLabel(again);
+    if (step) this.compileStatement(step);
     if (condition && isAfter) {
-      this.expression(condition);
+      this.compileExpression(condition);
       this.jumpIf(true, top);
     } else this.jump(top);
-    this.mark(out);
+    this.bindLabel(out);
   }
 
   /** Iterates over the keys that exist at the start. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
     const [again, out] = [{ at: 0 }, { at: 0 }];
-    const [cell, source] = [this.cellOf(name), this.cellOf(array)];
+    const [cell, source] = [this.resolveVariable(name), this.resolveVariable(array)];
     const keys = this.temporaryVariable();
     this.emit((machine) => {
-      keys(machine).value = [...arrayOf(source(machine)).keys()].reverse() as unknown as AwkValue;
+      keys(machine).value = [...requireArray(source(machine)).keys()].reverse() as unknown as AwkValue;
     });
-    this.mark(again);
+    this.bindLabel(again);
     this.emit((machine) => {
       const left = keys(machine).value as unknown as string[];
       const key = left.pop();
-      if (key === undefined) machine.at = out.at;
+      if (key === undefined) machine.programCounter = out.at;
       else cell(machine).value = key;
     });
-    this.inLoop({ again, out }, body);
+    this.compileLoopBody({ again, out }, body);
     this.jump(again);
-    this.mark(out);
+    this.bindLabel(out);
   }
 
   /** Allocates an anonymous temporary variable. */
   private temporaryVariable(): (machine: AwkMachine) => AwkVariable {
-    if (this.size === undefined) return this.cellOf(`keys ${this.ranges++}`);
-    const index = this.size.at++;
-    return (machine) => machine.cells[index];
+    if (this.frameSize === undefined) return this.resolveVariable(`keys ${this.hiddenVariableCount++}`);
+    const index = this.frameSize.at++;
+    return (machine) => machine.locals[index];
   }
 
-  private inLoop(loop: AwkLoop, body: AwkStatement): void {
+  private compileLoopBody(loop: AwkLoop, body: AwkStatement): void {
     this.loops.push(loop);
-    this.statement(body);
+    this.compileStatement(body);
     this.loops.pop();
   }
 
   private print({ kind, items, to }: Extract<AwkStatement, { kind: "print" | "printf" }>): void {
-    this.expressions(items);
-    if (to) this.expression(to.target);
+    this.compileExpressions(items);
+    if (to) this.compileExpression(to.target);
     const count = items.length;
     this.emit((machine) => {
       const out = to ? machine.streams.output(to.how, machine.popText()) : machine.streams.stdout;
@@ -210,7 +210,7 @@ export class Compiler extends ExpressionCompiler {
       if (kind === "printf")
         return out.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
       const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) =>
-        machine.text(machine.cell(name).value as AwkValue),
+        machine.text(machine.globalVariable(name).value as AwkValue),
       );
       const text =
         count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(between);

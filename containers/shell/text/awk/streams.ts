@@ -3,7 +3,7 @@ import { pipe } from "../../../kernel/pipe.js";
 import type { Child, Process } from "../../../program.js";
 import { tryCall } from "../../complain.js";
 import { inputOf, outputOf, readerOf } from "../../streams.js";
-import { BufferedOutput, toWord } from "../bytes.js";
+import { BufferedOutput, fromBinaryString } from "../bytes.js";
 import { RecordReader } from "./reader.js";
 
 interface OpenStream<T> {
@@ -67,11 +67,11 @@ export class AwkStreams {
   private start(command: string, replaced: Readonly<Record<number, Descriptor>>): Child {
     const descriptors = new Map(this.process.descriptors);
     for (const [number, descriptor] of Object.entries(replaced)) descriptors.set(Number(number), descriptor);
-    return this.process.run({ args: ["sh", "-c", toWord(command)], descriptors });
+    return this.process.run({ args: ["sh", "-c", fromBinaryString(command)], descriptors });
   }
 
   private fileToWrite(name: string, appends: boolean): OpenStream<BufferedOutput> {
-    const file = outputOf(this.process, toWord(name), appends);
+    const file = outputOf(this.process, fromBinaryString(name), appends);
     const writer = new BufferedOutput(file);
     return {
       end: writer,
@@ -84,7 +84,7 @@ export class AwkStreams {
   }
 
   private fileToRead(name: string): OpenStream<RecordReader> {
-    const file = inputOf(this.process, toWord(name));
+    const file = inputOf(this.process, fromBinaryString(name));
     return {
       end: new RecordReader(this.process, file),
       async close() {

@@ -10,12 +10,12 @@ export interface AwkToken {
   readonly line: number;
 }
 
-const WORDS = new Set(
+const KEYWORDS = new Set(
   "BEGIN END function func if else while for do break continue next nextfile exit return delete in getline print printf switch case default".split(
     " ",
   ),
 );
-const MARKS = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
+const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
 const CHARS: Readonly<Record<string, string>> = {
   n: "\n",
   t: "\t",
@@ -33,7 +33,7 @@ const CHARS: Readonly<Record<string, string>> = {
  * Decodes escape sequences. Unknown escapes keep their backslash, because the string may be used as a regular
  * expression.
  */
-export const unescaped = (text: string): string =>
+export const decodeAwkEscapes = (text: string): string =>
   text.replace(/\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g, (all, octal?: string, hex?: string, char = "") => {
     if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
     if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
@@ -53,35 +53,35 @@ export class AwkLexer extends TextScanner {
 
   next(): AwkToken {
     this.match(/(?:[ \t\r]|\\\r?\n|#[^\n]*)*/y);
-    const { source, at, line } = this;
+    const { source, position: at, line } = this;
     const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, at, line });
     if (at >= source.length) return token("end", "");
     if (this.match(/\n/y)) return token("newline", "\n");
     const number = this.match(/0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y);
     if (number) return token("number", number);
     const name = this.match(/[A-Za-z_]\w*/y);
-    if (name) return token(WORDS.has(name) ? "word" : source[this.at] === "(" ? "function" : "name", name);
+    if (name) return token(KEYWORDS.has(name) ? "word" : source[this.position] === "(" ? "function" : "name", name);
     if (source[at] === '"') {
       const text = this.match(/"(?:[^"\\\n]|\\[\s\S])*"/y);
       if (!text) this.fail("Unexpected end of string");
-      return token("string", unescaped(text.slice(1, -1)));
+      return token("string", decodeAwkEscapes(text.slice(1, -1)));
     }
-    const mark = this.match(MARKS);
+    const mark = this.match(PUNCTUATION);
     if (!mark) this.fail("Unexpected token");
     return token("mark", mark === "**" ? "^" : mark === "**=" ? "^=" : mark);
   }
 
   /** Reads a regular expression, up to the next slash. */
   regex(slash: AwkToken): string {
-    this.at = slash.at + 1;
+    this.position = slash.at + 1;
     const text = this.match(/(?:[^\\\n[/]|\\[^\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y);
-    if (this.source[this.at] !== "/") this.fail("Unexpected end of string");
-    this.at++;
+    if (this.source[this.position] !== "/") this.fail("Unexpected end of string");
+    this.position++;
     return text;
   }
 
   follows(pattern: RegExp): boolean {
-    pattern.lastIndex = this.at;
+    pattern.lastIndex = this.position;
     return pattern.test(this.source);
   }
 

@@ -53,26 +53,27 @@ export function compare(a: AwkValue, b: AwkValue, format: string): number {
   return compareValues(toText(a, format), toText(b, format));
 }
 
-export function scalarOf({ value }: AwkVariable): AwkValue {
+export function requireScalar({ value }: AwkVariable): AwkValue {
   if (value instanceof Map) throw new CommandError("array used in scalar context");
   return value instanceof Untyped ? undefined : value;
 }
 
-export function arrayOf(cell: AwkVariable): AwkArray {
+export function requireArray(cell: AwkVariable): AwkArray {
   const { value } = cell;
   if (value instanceof Map) return value;
   if (value !== undefined && !(value instanceof Untyped)) throw new CommandError("scalar used in array context");
-  const array: AwkArray = value ? arrayOf(value.cell) : new Map();
+  const array: AwkArray = value ? requireArray(value.cell) : new Map();
   cell.value = array;
   return array;
 }
 
 /** Estimates the memory that a value or array uses, in bytes. */
-export function sizeOf(value: AwkVariable["value"]): number {
+export function estimateSize(value: AwkVariable["value"]): number {
   if (typeof value === "string") return textSize(value);
   if (value instanceof InputText) return value.text.length + STRING_OVERHEAD;
   let size = 0;
-  if (value instanceof Map) for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + sizeOf(element);
+  if (value instanceof Map)
+    for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + estimateSize(element);
   return size;
 }
 

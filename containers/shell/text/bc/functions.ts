@@ -2,14 +2,14 @@
  * The functions of `bc -l`, computed as power series in fixed point: values are multiplied by `unit`, which has more
  * digits than the result.
  */
-import { type Decimal, fromInteger, integerRoot, rescaled } from "./number.js";
+import { type Decimal, fromInteger, integerRoot, rescale } from "./number.js";
 
 type Series = (x: bigint, unit: bigint) => bigint;
 const GUARD_DIGITS = 20;
 const MAX_TERMS = 100_000n;
 
 /** Sums a series until its terms round to 0. */
-function sum(
+function sumSeries(
   first: bigint,
   next: (term: bigint, i: bigint) => bigint,
   part = (term: bigint, _: bigint): bigint => term,
@@ -24,7 +24,7 @@ function sum(
 
 /** Sums the odd terms of a power series, each divided by its exponent. */
 const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
-  sum(
+  sumSeries(
     x,
     (term) => (term * square) / unit,
     (term, i) => term / (2n * i + 1n),
@@ -34,22 +34,22 @@ const exponential: Series = (x, unit) => {
   // halve the argument until it is small, then square the result as many times
   let halves = 0n;
   while ((x < 0n ? -x : x) >> halves > unit) halves++;
-  let result = sum(unit, (term, i) => (term * x) / ((unit * i) << halves));
+  let result = sumSeries(unit, (term, i) => (term * x) / ((unit * i) << halves));
   for (let i = 0n; i < halves; i++) result = (result * result) / unit;
   return result;
 };
 
 const arctangent: Series = (x, unit) => {
-  let [doubles, small] = [0n, x];
-  for (; small > unit / 5n || small < -unit / 5n; doubles++)
-    small = (small * unit) / (unit + integerRoot(unit * unit + small * small));
-  return oddSum(small, (-small * small) / unit, unit) << doubles;
+  let [doubles, reduced] = [0n, x];
+  for (; reduced > unit / 5n || reduced < -unit / 5n; doubles++)
+    reduced = (reduced * unit) / (unit + integerRoot(unit * unit + reduced * reduced));
+  return oddSum(reduced, (-reduced * reduced) / unit, unit) << doubles;
 };
 
 const logarithm: Series = (x, unit) => {
-  let [doubles, small] = [1n, x];
-  for (; small > 2n * unit || 2n * small < unit; doubles++) small = integerRoot(small * unit);
-  const part = ((small - unit) * unit) / (small + unit);
+  let [doubles, reduced] = [1n, x];
+  for (; reduced > 2n * unit || 2n * reduced < unit; doubles++) reduced = integerRoot(reduced * unit);
+  const part = ((reduced - unit) * unit) / (reduced + unit);
   return oddSum(part, (part * part) / unit, unit) << doubles;
 };
 
@@ -57,23 +57,28 @@ const logarithm: Series = (x, unit) => {
 const sineOrCosine =
   (isSine: boolean): Series =>
   (x, unit) => {
-    const small = x % (8n * arctangent(unit, unit));
-    const square = (-small * small) / unit;
-    return sum(isSine ? small : unit, (term, i) => (term * square) / unit / (2n * i * (2n * i + (isSine ? 1n : -1n))));
+    const reduced = x % (8n * arctangent(unit, unit));
+    const square = (-reduced * reduced) / unit;
+    return sumSeries(
+      isSine ? reduced : unit,
+      (term, i) => (term * square) / unit / (2n * i * (2n * i + (isSine ? 1n : -1n))),
+    );
   };
 
-const precisely =
+const withGuardDigits =
   (series: Series) =>
   (value: Decimal, scale: number): Decimal => {
     const places = scale + GUARD_DIGITS;
-    return rescaled({ digits: series(rescaled(value, places).digits, 10n ** BigInt(places)), scale: places }, scale);
+    return rescale({ digits: series(rescale(value, places).digits, 10n ** BigInt(places)), scale: places }, scale);
   };
 
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
-  e: precisely(exponential),
+  e: withGuardDigits(exponential),
   l: (value, scale) =>
-    value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(fromInteger(1n - 10n ** BigInt(scale)), scale),
-  s: precisely(sineOrCosine(true)),
-  c: precisely(sineOrCosine(false)),
-  a: precisely(arctangent),
+    value.digits > 0n
+      ? withGuardDigits(logarithm)(value, scale)
+      : rescale(fromInteger(1n - 10n ** BigInt(scale)), scale),
+  s: withGuardDigits(sineOrCosine(true)),
+  c: withGuardDigits(sineOrCosine(false)),
+  a: withGuardDigits(arctangent),
 };

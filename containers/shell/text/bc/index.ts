@@ -1,5 +1,5 @@
 import type { Process, Program } from "../../../program.js";
-import { failingWith } from "../../complain.js";
+import { withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
 import { readAll } from "../../streams.js";
 import { requireInput, toBytes } from "../bytes.js";
@@ -48,7 +48,7 @@ class Bc {
     return toNumber(this.variables.get(name) ?? fromInteger(otherwise));
   }
 
-  private show(value: Decimal): string {
+  private formatValue(value: Decimal): string {
     return formatDecimal(value, Math.min(16, Math.max(2, this.setting("obase", 10))));
   }
 
@@ -63,17 +63,17 @@ class Bc {
         const value = await this.value(node.of);
         if (node.of.kind === "assign") return undefined;
         this.variables.set("last", value);
-        await this.write(`${this.show(value)}\n`);
+        await this.write(`${this.formatValue(value)}\n`);
         return undefined;
       }
       case "print":
         for (const item of node.items)
-          await this.write(typeof item === "string" ? item : this.show(await this.value(item)));
+          await this.write(typeof item === "string" ? item : this.formatValue(await this.value(item)));
         return undefined;
       case "block":
         for (const statement of node.statements) {
-          const ending = await this.execute(statement);
-          if (ending) return ending;
+          const jump = await this.execute(statement);
+          if (jump) return jump;
         }
         return undefined;
       case "if":
@@ -82,9 +82,9 @@ class Bc {
       case "loop":
         if (node.first) await this.value(node.first);
         while (!node.condition || isTrue(await this.value(node.condition))) {
-          const ending = await this.execute(node.body);
-          if (ending === "break") break;
-          if (ending && ending !== "continue") return ending;
+          const jump = await this.execute(node.body);
+          if (jump === "break") break;
+          if (jump && jump !== "continue") return jump;
           if (node.step) await this.value(node.step);
         }
         return undefined;
@@ -98,7 +98,7 @@ class Bc {
     }
   }
 
-  private async keyOf({ name, index }: BcVariable): Promise<string> {
+  private async variableKey({ name, index }: BcVariable): Promise<string> {
     return index ? `${name}[${toNumber(await this.value(index))}]` : name;
   }
 
@@ -108,9 +108,9 @@ class Bc {
       case "number":
         return parseDecimal(node.text, this.setting("ibase", 10));
       case "name":
-        return this.variables.get(await this.keyOf(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
+        return this.variables.get(await this.variableKey(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
       case "assign": {
-        const key = await this.keyOf(node.to);
+        const key = await this.variableKey(node.to);
         const right = await this.value(node.value);
         const value =
           node.operator === "=" ? right : calculate(node.operator[0], this.variables.get(key) ?? ZERO, right, scale);
@@ -118,7 +118,7 @@ class Bc {
         return value;
       }
       case "step": {
-        const key = await this.keyOf(node.to);
+        const key = await this.variableKey(node.to);
         const before = this.variables.get(key) ?? ZERO;
         const after = calculate("+", before, fromInteger(node.by), scale);
         this.variables.set(key, after);
@@ -131,11 +131,11 @@ class Bc {
       case "binary":
         return this.binary(node.operator, await this.value(node.left), await this.value(node.right), scale);
       case "call":
-        return this.call(node.name, await this.all(node.args), scale);
+        return this.call(node.name, await this.evaluateAll(node.args), scale);
     }
   }
 
-  private async all(nodes: readonly BcExpression[]): Promise<Decimal[]> {
+  private async evaluateAll(nodes: readonly BcExpression[]): Promise<Decimal[]> {
     const values: Decimal[] = [];
     for (const node of nodes) values.push(await this.value(node));
     return values;
@@ -150,32 +150,32 @@ class Bc {
 
   private async call(name: string, args: readonly Decimal[], scale: number): Promise<Decimal> {
     const [first = ZERO] = args;
-    const called = this.functions.get(name);
-    if (!called) {
+    const callee = this.functions.get(name);
+    if (!callee) {
       if (name === "sqrt") return squareRoot(first, scale);
       if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
       if (name === "scale") return fromInteger(first.scale);
       if (this.hasLibrary && Object.hasOwn(LIBRARY, name)) return LIBRARY[name](first, scale);
       throw new CommandError("undefined function");
     }
-    if (called.parameters.length !== args.length) throw new CommandError("mismatched parameters");
+    if (callee.parameters.length !== args.length) throw new CommandError("mismatched parameters");
     if (++this.calls > MAX_CALLS) throw new CommandError("too many calls within calls");
     // the function's local names get their old values back when it returns
-    const locals = [...called.parameters, ...called.own];
+    const locals = [...callee.parameters, ...callee.locals];
     const before = locals.map((local) => this.variables.get(local));
     for (const [i, local] of locals.entries()) this.variables.set(local, args[i] ?? ZERO);
-    const ending = await this.execute(called.body);
+    const jump = await this.execute(callee.body);
     for (const [i, local] of locals.entries()) this.variables.set(local, before[i] ?? ZERO);
     this.calls--;
-    return typeof ending === "object" ? ending.value : ZERO;
+    return typeof jump === "object" ? jump.value : ZERO;
   }
 }
 
-export const bc: Program = failingWith(1, async (process) => {
+export const bc: Program = withErrorExitCode(1, async (process) => {
   const options = readOptions(process.args, "q,quiet l,mathlib swi");
-  const work = new Bc(process, options.has("l"));
+  const interpreter = new Bc(process, options.has("l"));
   for (const path of options.rest)
-    if (await work.run((await readAll(process, requireInput(process, path))).toString("latin1"))) return 0;
-  await work.run((await readAll(process, process.stdin)).toString("latin1"));
+    if (await interpreter.run((await readAll(process, requireInput(process, path))).toString("latin1"))) return 0;
+  await interpreter.run((await readAll(process, process.stdin)).toString("latin1"));
   return 0;
 });

@@ -13,19 +13,19 @@ const MAX_DIGITS = 100_000;
 const powerOfTen = (count: number): bigint => 10n ** BigInt(count);
 export const fromInteger = (value: number | bigint): Decimal => ({ digits: BigInt(value), scale: 0 });
 
-export function rescaled({ digits, scale }: Decimal, to: number): Decimal {
+export function rescale({ digits, scale }: Decimal, to: number): Decimal {
   if (to > MAX_DIGITS) throw new CommandError("scale is too large");
   return { digits: to >= scale ? digits * powerOfTen(to - scale) : digits / powerOfTen(scale - to), scale: to };
 }
 
 /** Brings two numbers to a common scale. Returns their digits and that scale. */
-function aligned(left: Decimal, right: Decimal): [bigint, bigint, number] {
+function alignScales(left: Decimal, right: Decimal): [bigint, bigint, number] {
   const scale = Math.max(left.scale, right.scale);
-  return [rescaled(left, scale).digits, rescaled(right, scale).digits, scale];
+  return [rescale(left, scale).digits, rescale(right, scale).digits, scale];
 }
 
 export function compare(left: Decimal, right: Decimal): number {
-  const [a, b] = aligned(left, right);
+  const [a, b] = alignScales(left, right);
   return compareValues(a, b);
 }
 
@@ -33,25 +33,25 @@ export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / 
 
 /** Calculates with the number of decimal places that POSIX requires. */
 export function calculate(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
-  const [a, b, both] = aligned(left, right);
-  if (operator === "+") return { digits: a + b, scale: both };
-  if (operator === "-") return { digits: a - b, scale: both };
+  const [a, b, commonScale] = alignScales(left, right);
+  if (operator === "+") return { digits: a + b, scale: commonScale };
+  if (operator === "-") return { digits: a - b, scale: commonScale };
   if (operator === "*") {
     const places = Math.min(left.scale + right.scale, Math.max(scale, left.scale, right.scale));
-    return rescaled({ digits: left.digits * right.digits, scale: left.scale + right.scale }, places);
+    return rescale({ digits: left.digits * right.digits, scale: left.scale + right.scale }, places);
   }
   if (operator === "^") return power(left, right, scale);
   if (right.digits === 0n) throw new CommandError("divide by zero");
   const quotient: Decimal = {
     digits:
-      (rescaled(left, left.scale + right.scale + scale).digits * powerOfTen(right.scale)) /
+      (rescale(left, left.scale + right.scale + scale).digits * powerOfTen(right.scale)) /
       right.digits /
       powerOfTen(left.scale + right.scale),
     scale,
   };
   if (operator === "/") return quotient;
   const places = Math.max(scale + right.scale, left.scale);
-  return rescaled(
+  return rescale(
     calculate("-", left, { digits: quotient.digits * right.digits, scale: quotient.scale + right.scale }, scale),
     places,
   );
@@ -62,7 +62,7 @@ function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
   if (times * String(base.digits).length > MAX_DIGITS) throw new CommandError("exponent is too large");
   const result: Decimal = { digits: base.digits ** BigInt(times), scale: base.scale * times };
   if (exponent.digits < 0n) return calculate("/", fromInteger(1), result, scale);
-  return rescaled(result, Math.min(result.scale, Math.max(scale, base.scale)));
+  return rescale(result, Math.min(result.scale, Math.max(scale, base.scale)));
 }
 
 export function integerRoot(square: bigint): bigint {
@@ -75,18 +75,18 @@ export function integerRoot(square: bigint): bigint {
 export function squareRoot(value: Decimal, scale: number): Decimal {
   if (value.digits < 0n) throw new CommandError("negative number");
   const places = Math.max(scale, value.scale);
-  return { digits: integerRoot(rescaled(value, 2 * places).digits), scale: places };
+  return { digits: integerRoot(rescale(value, 2 * places).digits), scale: places };
 }
 
 /** Formats a number in a base up to 16. */
 export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;
-  const [front, behind] = [digits / powerOfTen(value.scale), digits % powerOfTen(value.scale)];
-  let fraction = value.scale === 0 ? "" : `.${behind.toString().padStart(value.scale, "0")}`;
+  const [integerPart, fractionPart] = [digits / powerOfTen(value.scale), digits % powerOfTen(value.scale)];
+  let fraction = value.scale === 0 ? "" : `.${fractionPart.toString().padStart(value.scale, "0")}`;
   if (base !== 10 && value.scale > 0) {
     fraction = ".";
-    let rest = behind;
+    let rest = fractionPart;
     for (let reached = 1n; reached < powerOfTen(value.scale); reached *= BigInt(base)) {
       rest *= BigInt(base);
       fraction += (rest / powerOfTen(value.scale)).toString(base).toUpperCase();
@@ -94,22 +94,29 @@ export function formatDecimal(value: Decimal, base: number): string {
     }
   }
   if (digits === 0n) return "0";
-  return `${sign}${front === 0n && fraction !== "" ? "" : front.toString(base).toUpperCase()}${fraction}`;
+  return `${sign}${integerPart === 0n && fraction !== "" ? "" : integerPart.toString(base).toUpperCase()}${fraction}`;
 }
 
 /** Reads a number such as `1F.8` in base 16. */
 export function parseDecimal(text: string, base: number): Decimal {
-  const [front, behind = ""] = text.split(".");
+  const [integerPart, fractionPart = ""] = text.split(".");
   let digits = 0n;
   // clamp a digit that is too large for the base
-  for (const char of front + behind)
+  for (const char of integerPart + fractionPart)
     digits =
       digits * BigInt(base) +
       BigInt(
-        front.length + behind.length === 1 ? Number.parseInt(char, 16) : Math.min(Number.parseInt(char, 16), base - 1),
+        integerPart.length + fractionPart.length === 1
+          ? Number.parseInt(char, 16)
+          : Math.min(Number.parseInt(char, 16), base - 1),
       );
-  if (behind === "") return fromInteger(digits);
+  if (fractionPart === "") return fromInteger(digits);
   return base === 10
-    ? { digits, scale: behind.length }
-    : calculate("/", fromInteger(digits), fromInteger(BigInt(base) ** BigInt(behind.length)), behind.length);
+    ? { digits, scale: fractionPart.length }
+    : calculate(
+        "/",
+        fromInteger(digits),
+        fromInteger(BigInt(base) ** BigInt(fractionPart.length)),
+        fractionPart.length,
+      );
 }

@@ -37,7 +37,7 @@ export type BcStatement =
       readonly kind: "define";
       readonly name: string;
       readonly parameters: readonly string[];
-      readonly own: readonly string[];
+      readonly locals: readonly string[];
       readonly body: BcStatement;
     }
   | { readonly kind: "return"; readonly value?: BcExpression }
@@ -75,9 +75,9 @@ export class BcParser extends TokenScanner {
 
   protected advance(): string {
     const { token } = this;
-    TOKEN.lastIndex = this.at;
+    TOKEN.lastIndex = this.position;
     this.token = TOKEN.exec(this.source)?.[1] ?? "";
-    this.at = TOKEN.lastIndex || this.source.length;
+    this.position = TOKEN.lastIndex || this.source.length;
     return token;
   }
 
@@ -164,8 +164,8 @@ export class BcParser extends TokenScanner {
     while (this.accept("\n"));
     this.expect("{");
     while (this.accept("\n", ";"));
-    const own = this.accept("auto") ? names(["\n", ";"]) : [];
-    return { kind: "define", name, parameters, own, body: this.block() };
+    const locals = this.accept("auto") ? names(["\n", ";"]) : [];
+    return { kind: "define", name, parameters, locals, body: this.block() };
   }
 
   private expression(): BcExpression {

@@ -1,16 +1,16 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
-import { failingWith } from "../../complain.js";
-import { strftime, zoneOf } from "../../dates.js";
+import { withErrorExitCode } from "../../complain.js";
+import { parseTimeZone, strftime } from "../../dates.js";
 import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { BufferedOutput, fromWord, type Lines, readLines } from "../bytes.js";
-import { count } from "../numbers.js";
-import { normal } from "./normal.js";
-import { changes } from "./script.js";
-import { unified } from "./unified.js";
+import { BufferedOutput, type Lines, readLines, toBinaryString } from "../bytes.js";
+import { parseCount } from "../numbers.js";
+import { formatNormalDiff } from "./normal.js";
+import { computeChanges } from "./script.js";
+import { formatUnifiedDiff } from "./unified.js";
 
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
@@ -57,20 +57,27 @@ class Diff {
     let isSame = true;
     const [first, second] = [files.names(leftPath), files.names(rightPath)];
     for (const name of [...new Set([...first, ...second])].sort()) {
-      const [here, there] = [`${leftPath}/${name}`, `${rightPath}/${name}`];
-      const isFolder = files.kind(here) === "directory" || files.kind(there) === "directory";
+      const [leftChild, rightChild] = [`${leftPath}/${name}`, `${rightPath}/${name}`];
+      const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
       if (first.includes(name) && second.includes(name)) {
-        if (files.kind(here) !== files.kind(there))
-          await this.out.add(`File ${here} is a ${files.kind(here)} while file ${there} is a ${files.kind(there)}\n`);
+        if (files.kind(leftChild) !== files.kind(rightChild))
+          await this.out.add(
+            `File ${leftChild} is a ${files.kind(leftChild)} while file ${rightChild} is a ${files.kind(rightChild)}\n`,
+          );
         else if (isFolder && !has("r")) {
-          await this.out.add(`Common subdirectories: ${here} and ${there}\n`);
+          await this.out.add(`Common subdirectories: ${leftChild} and ${rightChild}\n`);
           continue;
         } else if (
-          isFolder ? await this.compareFolders(here, there, `${inside}${name}/`) : await this.files(here, there, true)
+          isFolder
+            ? await this.compareFolders(leftChild, rightChild, `${inside}${name}/`)
+            : await this.files(leftChild, rightChild, true)
         )
           continue;
       } else if (has("N") && !isFolder)
-        await this.files(first.includes(name) ? here : "/dev/null", second.includes(name) ? there : "/dev/null");
+        await this.files(
+          first.includes(name) ? leftChild : "/dev/null",
+          second.includes(name) ? rightChild : "/dev/null",
+        );
       else {
         const folder = first.includes(name) ? leftPath : rightPath;
         // busybox's `-r` shows only files, with their relative paths
@@ -87,31 +94,36 @@ class Diff {
     const { has, value, values } = this.options;
     this.memory.free();
     const [first, second] = [await this.read(leftPath), await this.read(rightPath)];
-    const found = await changes(await this.keys(first), await this.keys(second), () => this.process.turn());
-    const isSame = found.length === 0;
+    const lineChanges = await computeChanges(await this.keys(first), await this.keys(second), () =>
+      this.process.turn(),
+    );
+    const isSame = lineChanges.length === 0;
     if (isSame && has("s")) await this.out.add(`Files ${leftPath} and ${rightPath} are identical\n`);
     if (isSame) return true;
     if (has("q")) await this.out.add(`Files ${leftPath} and ${rightPath} differ\n`);
     else {
       const labels = values("L");
-      if (isBelow && this.isGnu) await this.out.add(fromWord(`${this.command} ${leftPath} ${rightPath}\n`));
+      if (isBelow && this.isGnu) await this.out.add(toBinaryString(`${this.command} ${leftPath} ${rightPath}\n`));
       if (this.isGnu && !has("u") && !has("U")) {
-        for (const text of normal(first, second, found)) await this.out.add(text);
+        for (const text of formatNormalDiff(first, second, lineChanges)) await this.out.add(text);
         return false;
       }
       await this.out.add(
-        fromWord(`--- ${labels[0] ?? this.title(leftPath)}\n+++ ${labels[1] ?? this.title(rightPath)}\n`),
+        toBinaryString(
+          `--- ${labels[0] ?? this.formatFileHeader(leftPath)}\n+++ ${labels[1] ?? this.formatFileHeader(rightPath)}\n`,
+        ),
       );
-      for (const line of unified(first, second, found, count(value("U") ?? "3"))) await this.out.add(line);
+      for (const line of formatUnifiedDiff(first, second, lineChanges, parseCount(value("U") ?? "3")))
+        await this.out.add(line);
     }
     return false;
   }
 
-  private title(path: string): string {
+  private formatFileHeader(path: string): string {
     if (!this.isGnu) return path;
     const { files, env } = this.process;
     const time = files.kind(path) ? files.stat(path).modified : this.process.now();
-    return `${path}\t${strftime("%Y-%m-%d %H:%M:%S.%N %z", time, zoneOf(env.get("TZ")))}`;
+    return `${path}\t${strftime("%Y-%m-%d %H:%M:%S.%N %z", time, parseTimeZone(env.get("TZ")))}`;
   }
 
   /** Normalizes lines for comparison, according to `-w`, `-b` and `-i`. */
@@ -147,16 +159,16 @@ const OPTIONS = `
   L,label: dTtS:U:
 `;
 
-export const diff: Program = failingWith(2, async (process) => {
+export const diff: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const [leftPath, rightPath] = options.rest;
   if (rightPath === undefined || options.rest.length > 2)
     throw new UsageError(rightPath === undefined ? "missing operand" : `extra operand '${options.rest[2]}'`);
-  const work = new Diff(process, options);
+  const differ = new Diff(process, options);
   for (const path of [leftPath, rightPath])
     if (path !== "-" && !options.has("N") && process.files.kind(path) === undefined && !path.startsWith("/dev/"))
       throw new UsageError(`can't stat '${path}': ${new SystemError("ENOENT").message}`);
-  const isSame = await work.comparePaths(leftPath, rightPath);
-  await work.flush();
+  const isSame = await differ.comparePaths(leftPath, rightPath);
+  await differ.flush();
   return isSame ? 0 : 1;
 });

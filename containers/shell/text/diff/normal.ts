@@ -2,16 +2,16 @@ import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
 import { formatDiffLine } from "./unified.js";
 
-const range = (from: number, to: number): string =>
+const formatRange = (from: number, to: number): string =>
   to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
 
 /** Formats changes in the default output format of POSIX and GNU diff. */
-export function* normal(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
+export function* formatNormalDiff(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
   const lines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
     Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");
   for (const { from, to } of changes) {
     const letter = from[0] === from[1] ? "a" : to[0] === to[1] ? "d" : "c";
-    yield `${range(...from)}${letter}${range(...to)}\n`;
+    yield `${formatRange(...from)}${letter}${formatRange(...to)}\n`;
     yield lines("< ", oldLines, from) + (letter === "c" ? "---\n" : "") + lines("> ", newLines, to);
   }
 }

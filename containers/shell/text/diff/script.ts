@@ -13,7 +13,7 @@ const MAX_EDITS = 2000;
 const BATCH_SIZE = 16_384;
 
 /** Computes the shortest edit script with Myers' algorithm. `turn` yields to the event loop. */
-export async function changes(
+export async function computeChanges(
   oldLines: readonly string[],
   newLines: readonly string[],
   turn: () => Promise<void> | undefined,
@@ -21,49 +21,49 @@ export async function changes(
   let start = 0;
   while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
     if (++start % BATCH_SIZE === 0) await turn();
-  let [endOne, endOther] = [oldLines.length, newLines.length];
-  while (endOne > start && endOther > start && oldLines[endOne - 1] === newLines[endOther - 1]) {
-    endOne--;
-    if (--endOther % BATCH_SIZE === 0) await turn();
+  let [oldEnd, newEnd] = [oldLines.length, newLines.length];
+  while (oldEnd > start && newEnd > start && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
+    oldEnd--;
+    if (--newEnd % BATCH_SIZE === 0) await turn();
   }
-  const [n, m] = [endOne - start, endOther - start];
+  const [n, m] = [oldEnd - start, newEnd - start];
   if (n === 0 && m === 0) return [];
   const traces: Int32Array[] = [];
-  let reached = new Int32Array(3);
+  let furthest = new Int32Array(3);
   for (let edits = 0; edits <= Math.min(n + m, MAX_EDITS); edits++) {
     // the furthest point on each diagonal after this many edits
     const next = new Int32Array(2 * edits + 3);
-    traces.push(reached);
+    traces.push(furthest);
     for (let k = -edits; k <= edits; k += 2) {
-      const [left, right] = [reached[k + edits - 1] ?? 0, reached[k + edits + 1] ?? 0];
+      const [left, right] = [furthest[k + edits - 1] ?? 0, furthest[k + edits + 1] ?? 0];
       let x = edits === 0 ? 0 : k === -edits || (k !== edits && left < right) ? right : left + 1;
       while (x < n && x - k < m && oldLines[start + x] === newLines[start + x - k]) x++;
       next[k + edits + 1] = x;
-      if (x >= n && x - k >= m) return walk(traces, n, m, start, edits);
+      if (x >= n && x - k >= m) return backtrack(traces, n, m, start, edits);
     }
-    reached = next;
+    furthest = next;
     await turn();
   }
-  return [{ from: [start, endOne], to: [start, endOther] }];
+  return [{ from: [start, oldEnd], to: [start, newEnd] }];
 }
 
 /** Follows the edits back from the end, and joins neighbouring ones. */
-function walk(traces: readonly Int32Array[], n: number, m: number, start: number, edits: number): LineChange[] {
-  const found: LineChange[] = [];
+function backtrack(traces: readonly Int32Array[], n: number, m: number, start: number, edits: number): LineChange[] {
+  const result: LineChange[] = [];
   let [x, y] = [n, m];
   for (let d = edits; d > 0; d--) {
-    const reached = traces[d];
+    const furthest = traces[d];
     const k = x - y;
-    const [left, right] = [reached[k + d - 1] ?? 0, reached[k + d + 1] ?? 0];
+    const [left, right] = [furthest[k + d - 1] ?? 0, furthest[k + d + 1] ?? 0];
     const isInsert = k === -d || (k !== d && left < right);
     const from = isInsert ? right : left + 1;
     const [beforeX, beforeY] = isInsert ? [from, from - k - 1] : [from - 1, from - k];
     const change: LineChange = { from: [start + beforeX, start + from], to: [start + beforeY, start + from - k] };
-    const last = found.at(-1);
+    const last = result.at(-1);
     if (last && last.from[0] === change.from[1] && last.to[0] === change.to[1])
-      found[found.length - 1] = { from: [change.from[0], last.from[1]], to: [change.to[0], last.to[1]] };
-    else found.push(change);
+      result[result.length - 1] = { from: [change.from[0], last.from[1]], to: [change.to[0], last.to[1]] };
+    else result.push(change);
     [x, y] = [beforeX, beforeY];
   }
-  return found.reverse();
+  return result.reverse();
 }

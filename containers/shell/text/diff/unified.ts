@@ -4,11 +4,11 @@ import type { LineChange } from "./script.js";
 /** Formats one line of a diff, adding the "No newline at end of file" marker if needed. */
 export const formatDiffLine = (mark: string, { lines, endsWithNewline: isWhole }: Lines, at: number): string =>
   `${mark}${lines[at]}\n${!isWhole && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
-const range = (from: number, count: number): string =>
+const formatRange = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
 /** Formats the changes as hunks with context lines. */
-export function* unified(
+export function* formatUnifiedDiff(
   oldLines: Lines,
   newLines: Lines,
   changes: readonly LineChange[],
@@ -21,7 +21,7 @@ export function* unified(
     const before = Math.min(context, changes[first].from[0]);
     const after = Math.min(context, oldLines.lines.length - changes[last].from[1]);
     const [from, to] = [changes[first].from[0] - before, changes[first].to[0] - before];
-    yield `@@ -${range(from, changes[last].from[1] + after - from)} +${range(to, changes[last].to[1] + after - to)} @@\n`;
+    yield `@@ -${formatRange(from, changes[last].from[1] + after - from)} +${formatRange(to, changes[last].to[1] + after - to)} @@\n`;
     let at = from;
     for (const change of changes.slice(first, last + 1)) {
       for (; at < change.from[0]; at++) yield formatDiffLine(" ", oldLines, at);

@@ -1,11 +1,11 @@
 import type { Program } from "../../../program.js";
-import { nameOf } from "../../complain.js";
+import { commandName } from "../../complain.js";
 import { readOptions } from "../../options.js";
 import { formatNumber } from "../format.js";
-import { count } from "../numbers.js";
-import { unescaped } from "../sed/replace.js";
+import { parseCount } from "../numbers.js";
+import { decodeSedEscapes } from "../sed/replace.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, integerUnit, unitsOf, visible } from "./units.js";
+import { CHARACTERS, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
 
 const WIDTH = 16;
 const UNITS: Readonly<Record<string, DumpUnit>> = {
@@ -19,7 +19,7 @@ const hex = (offset: number, digits: number): string => offset.toString(16).padS
 
 function canonical(bytes: Uint8Array, offset: number): string {
   const pairs = Array.from(bytes, (byte, i) => `${i === 8 ? "  " : " "}${hex(byte, 2)}`).join("");
-  return `${hex(offset, 8)} ${pairs.padEnd(3 * WIDTH + 1)}  |${visible(bytes)}|`;
+  return `${hex(offset, 8)} ${pairs.padEnd(3 * WIDTH + 1)}  |${toPrintable(bytes)}|`;
 }
 
 interface HexdumpFormatUnit {
@@ -33,7 +33,7 @@ function readFormat(text: string): readonly HexdumpFormatUnit[] {
   return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, times, size, format]) => ({
     times: Number(times ?? 1) || 1,
     size: format.includes("%") ? Number(size ?? 1) : 0,
-    format: unescaped(format),
+    format: decodeSedEscapes(format),
   }));
 }
 
@@ -41,7 +41,7 @@ function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): s
   let [text, at] = ["", 0];
   const show = (format: string, unit: Uint8Array): string => {
     const shown = /%[-\d.]*_?[cps]/.exec(format)?.[0];
-    if (shown) return format.replace(shown, () => visible(unit));
+    if (shown) return format.replace(shown, () => toPrintable(unit));
     const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
     return formatNumber(format, value);
   };
@@ -60,8 +60,8 @@ function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): s
 export const hexdump: Program = async (process) => {
   const options = readOptions(process.args, "C,canonical v,no-squeezing n,length: s,skip: bcdoxe:");
   const limits = {
-    skip: Number(options.value("s") ?? 0) || count(options.value("s") ?? "0"),
-    max: options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY,
+    skip: Number(options.value("s") ?? 0) || parseCount(options.value("s") ?? "0"),
+    max: options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY,
   };
   const isVerbose = options.has("v");
   if (options.has("e")) {
@@ -75,7 +75,7 @@ export const hexdump: Program = async (process) => {
       line: (bytes) => applyFormat(pieces, bytes),
     });
   }
-  const isCanonical = options.has("C") || nameOf(process) === "hd";
+  const isCanonical = options.has("C") || commandName(process) === "hd";
   const letter = Object.keys(UNITS).find(options.has);
   const unit = letter === undefined ? integerUnit("x", 2) : UNITS[letter];
   const digits = isCanonical ? 8 : 7;
@@ -85,7 +85,7 @@ export const hexdump: Program = async (process) => {
     isVerbose,
     line: isCanonical
       ? canonical
-      : (bytes, offset) => hex(offset, digits) + unitsOf(bytes, unit).padEnd((WIDTH / unit.size) * unit.width),
+      : (bytes, offset) => hex(offset, digits) + formatUnits(bytes, unit).padEnd((WIDTH / unit.size) * unit.width),
     end: (offset) => hex(offset, digits),
   });
 };

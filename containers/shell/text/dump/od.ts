@@ -1,8 +1,8 @@
 import type { Program } from "../../../program.js";
 import { readOptions, UsageError } from "../../options.js";
-import { count } from "../numbers.js";
+import { parseCount } from "../numbers.js";
 import { dump } from "./lines.js";
-import { CHARACTERS, type DumpUnit, floating, integerUnit, NAMED, unitsOf, visible } from "./units.js";
+import { CHARACTERS, type DumpUnit, floatUnit, formatUnits, integerUnit, NAMED, toPrintable } from "./units.js";
 
 interface OdFormat {
   readonly unit: DumpUnit;
@@ -11,7 +11,7 @@ interface OdFormat {
 }
 
 /** Maps traditional options such as `-x` to their `-t` types. */
-const SHORT: Readonly<Record<string, string>> = {
+const TYPE_BY_OPTION: Readonly<Record<string, string>> = {
   a: "a",
   b: "o1",
   c: "c",
@@ -42,14 +42,14 @@ function readTypes(text: string): OdFormat[] {
     if (![1, 2, 4, 8].includes(bytes))
       throw new UsageError(`invalid type string '${text}'; ${size}-byte integral type is not supported`);
     const unit =
-      type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floating(bytes) : integerUnit(type, bytes);
+      type === "a" ? NAMED : type === "c" ? CHARACTERS : type === "f" ? floatUnit(bytes) : integerUnit(type, bytes);
     return { unit, hasText: z === "z" };
   });
 }
 
 /** Parses an offset such as `0x10`, `010` or `2k`. */
-const offsetOf = (text: string): number =>
-  /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : count(text);
+const parseOffset = (text: string): number =>
+  /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : parseCount(text);
 
 export const od: Program = async (process) => {
   const options = readOptions(
@@ -57,9 +57,9 @@ export const od: Program = async (process) => {
     "v,output-duplicates A,address-radix: t,format: N,read-bytes: j,skip-bytes: w,width: abcdDfhHiIlLoOsxX",
   );
   const formats = [
-    ...Object.keys(SHORT)
+    ...Object.keys(TYPE_BY_OPTION)
       .filter(options.has)
-      .map((letter) => SHORT[letter]),
+      .map((letter) => TYPE_BY_OPTION[letter]),
     ...options.values("t"),
   ].flatMap(readTypes);
   if (formats.length === 0) formats.push(...readTypes("o2"));
@@ -68,19 +68,19 @@ export const od: Program = async (process) => {
   const base = radix === "d" ? 10 : radix === "x" ? 16 : 8;
   const address = (offset: number): string =>
     radix === "n" ? "" : offset.toString(base).padStart(radix === "x" ? 6 : 7, "0");
-  const width = count(options.value("w") ?? "16") || 16;
+  const width = parseCount(options.value("w") ?? "16") || 16;
   const line = (bytes: Uint8Array, offset: number): string =>
     formats
       .map(({ unit, hasText }, i) => {
-        const text = unitsOf(bytes, unit);
+        const text = formatUnits(bytes, unit);
         const start = i === 0 ? address(offset) : " ".repeat(address(offset).length);
-        return start + (hasText ? `${text.padEnd((width / unit.size) * unit.width)}  >${visible(bytes)}<` : text);
+        return start + (hasText ? `${text.padEnd((width / unit.size) * unit.width)}  >${toPrintable(bytes)}<` : text);
       })
       .join("\n");
   return dump(process, options.rest, {
     width,
-    skip: offsetOf(options.value("j") ?? "0"),
-    max: options.has("N") ? offsetOf(options.value("N") as string) : Number.POSITIVE_INFINITY,
+    skip: parseOffset(options.value("j") ?? "0"),
+    max: options.has("N") ? parseOffset(options.value("N") as string) : Number.POSITIVE_INFINITY,
     isVerbose: options.has("v"),
     line,
     ...(radix !== "n" && { end: address }),

@@ -25,7 +25,7 @@ const NAMES =
 
 const isVisible = (byte: number): boolean => byte >= 32 && byte < 127;
 /** Shows bytes as characters, with a dot for each unprintable byte. */
-export function visible(bytes: Uint8Array): string {
+export function toPrintable(bytes: Uint8Array): string {
   let text = "";
   for (const byte of bytes) text += isVisible(byte) ? String.fromCharCode(byte) : ".";
   return text;
@@ -44,7 +44,7 @@ export const NAMED: DumpUnit = {
 };
 
 /** Reads a little-endian integer, matching the byte order of real nodes. */
-function integerOf(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
+function readInteger(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
   const value = bytes.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
   return isSigned ? BigInt.asIntN(8 * size, value) : value;
 }
@@ -57,18 +57,18 @@ export function integerUnit(type: string, size: number, blanks?: number): DumpUn
   const base = type === "x" ? 16 : type === "o" ? 8 : 10;
   const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
   // Decimal values are zero-padded only if `blanks` is given, as hexdump does.
-  const fills = base !== 10 || blanks !== undefined;
+  const isZeroPadded = base !== 10 || blanks !== undefined;
   return {
     size,
     width: digits + (blanks ?? 1) + (type === "d" ? 1 : 0),
     text: (bytes) =>
-      integerOf(bytes, type === "d", size)
+      readInteger(bytes, type === "d", size)
         .toString(base)
-        .padStart(fills ? digits : 0, "0"),
+        .padStart(isZeroPadded ? digits : 0, "0"),
   };
 }
 
-export const floating = (size: number): DumpUnit => ({
+export const floatUnit = (size: number): DumpUnit => ({
   size,
   width: size === 4 ? 16 : 25,
   text(bytes) {
@@ -86,7 +86,7 @@ export const floating = (size: number): DumpUnit => ({
   },
 });
 
-export function unitsOf(bytes: Uint8Array, unit: DumpUnit): string {
+export function formatUnits(bytes: Uint8Array, unit: DumpUnit): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += unit.size)
     text += unit.text(bytes.subarray(at, at + unit.size)).padStart(unit.width);

@@ -1,9 +1,9 @@
 import type { Process, Program } from "../../../program.js";
 import { readOptions } from "../../options.js";
 import { eachFile, lineBatches } from "../bytes.js";
-import { count } from "../numbers.js";
+import { parseCount } from "../numbers.js";
 import { dump } from "./lines.js";
-import { visible } from "./units.js";
+import { toPrintable } from "./units.js";
 
 /** `-r`: converts a hex dump back to bytes. */
 function reverseDump(process: Process, paths: readonly string[], isPlain: boolean): Promise<number> {
@@ -22,8 +22,8 @@ export const xxd: Program = async (process) => {
   const isPlain = options.has("p");
   if (options.has("r")) return reverseDump(process, options.rest, isPlain);
   const isInclude = options.has("i");
-  const width = count(options.value("c") ?? (isPlain ? "30" : isInclude ? "12" : "16")) || 16;
-  const size = count(options.value("g") ?? "2") || width;
+  const width = parseCount(options.value("c") ?? (isPlain ? "30" : isInclude ? "12" : "16")) || 16;
+  const size = parseCount(options.value("g") ?? "2") || width;
   const max = options.value("l") ?? options.value("n");
   const hex = (bytes: Uint8Array): string => {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
@@ -35,7 +35,7 @@ export const xxd: Program = async (process) => {
     const digits = hex(bytes);
     let groups = "";
     for (let at = 0; at < digits.length; at += 2 * size) groups += ` ${digits.slice(at, at + 2 * size)}`;
-    return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(room)}  ${visible(bytes)}`;
+    return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(room)}  ${toPrintable(bytes)}`;
   };
   const included = (bytes: Uint8Array): string =>
     `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;

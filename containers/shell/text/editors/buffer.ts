@@ -40,7 +40,7 @@ export const inOrder = (a: TextPosition, b: TextPosition): readonly [TextPositio
   isBefore(b, a) ? [b, a] : [a, b];
 
 /** Returns the position at which `text` ends if it starts at `from`. */
-function endOf(from: TextPosition, text: string): TextPosition {
+function positionAfter(from: TextPosition, text: string): TextPosition {
   const last = text.lastIndexOf("\n");
   if (last < 0) return { line: from.line, column: from.column + text.length };
   let line = from.line;
@@ -55,11 +55,11 @@ export class EditBuffer {
   private readonly undoStack: UndoStep[] = [];
   private redoStack: UndoStep[] = [];
   private isStepOpen = false;
-  private size = 0;
+  private undoSize = 0;
   private length: number;
   private version = 0;
-  private latest = 0;
-  private saved = 0;
+  private latestVersion = 0;
+  private savedVersion = 0;
 
   constructor(text = "") {
     this.lines = text.split("\n");
@@ -67,7 +67,7 @@ export class EditBuffer {
   }
 
   get isModified(): boolean {
-    return this.version !== this.saved;
+    return this.version !== this.savedVersion;
   }
 
   get last(): TextPosition {
@@ -76,7 +76,7 @@ export class EditBuffer {
   }
 
   markSaved(): void {
-    this.saved = this.version;
+    this.savedVersion = this.version;
   }
 
   /** Ends the current undo step. */
@@ -116,27 +116,27 @@ export class EditBuffer {
       last.removed === "" &&
       !added.includes("\n") &&
       !last.added.includes("\n") &&
-      isSame(endOf(last.from, last.added), from)
+      isSame(positionAfter(last.from, last.added), from)
     )
       step.changes[step.changes.length - 1] = { ...last, added: last.added + added };
     else step.changes.push({ from, removed, added });
-    step.after = this.version = ++this.latest;
-    this.size += removed.length + added.length;
-    while (this.size > MAX_UNDO_CHARS && this.undoStack.length > 1)
-      this.size -= sizeOf(this.undoStack.shift() as UndoStep);
-    return this.put(from, removed, added);
+    step.after = this.version = ++this.latestVersion;
+    this.undoSize += removed.length + added.length;
+    while (this.undoSize > MAX_UNDO_CHARS && this.undoStack.length > 1)
+      this.undoSize -= sizeOf(this.undoStack.shift() as UndoStep);
+    return this.applyChange(from, removed, added);
   }
 
   /** Undoes the last step. Returns false if there is nothing to undo. */
   undo(): boolean {
     const step = this.undoStack.pop();
     if (!step) return false;
-    for (const { from, removed, added } of step.changes.toReversed()) this.put(from, added, removed);
+    for (const { from, removed, added } of step.changes.toReversed()) this.applyChange(from, added, removed);
     const [first] = step.changes;
-    const isThere =
+    const isCursorInChange =
       !isBefore(step.cursor, { ...first.from, column: 0 }) &&
-      !isBefore(endOf(first.from, first.removed), { ...step.cursor, column: 0 });
-    this.cursor = this.clamp(isThere ? step.cursor : cursorForChange(first));
+      !isBefore(positionAfter(first.from, first.removed), { ...step.cursor, column: 0 });
+    this.cursor = this.clamp(isCursorInChange ? step.cursor : cursorForChange(first));
     this.redoStack.push(step);
     this.version = step.before;
     this.isStepOpen = false;
@@ -146,7 +146,7 @@ export class EditBuffer {
   redo(): boolean {
     const step = this.redoStack.pop();
     if (!step) return false;
-    for (const { from, removed, added } of step.changes) this.put(from, removed, added);
+    for (const { from, removed, added } of step.changes) this.applyChange(from, removed, added);
     this.cursor = this.clamp(cursorForChange(step.changes[0]));
     this.undoStack.push(step);
     this.version = step.after;
@@ -158,16 +158,17 @@ export class EditBuffer {
     return line < this.lines.length ? { line, column } : { line: this.lines.length - 1, column: 0 };
   }
 
-  private put(from: TextPosition, removed: string, added: string): TextPosition {
-    const to = endOf(from, removed);
+  private applyChange(from: TextPosition, removed: string, added: string): TextPosition {
+    const to = positionAfter(from, removed);
     this.length += added.length - removed.length;
     const text = this.lines[from.line].slice(0, from.column) + added + this.lines[to.line].slice(to.column);
-    const fresh = text.split("\n");
-    const gone = to.line - from.line + 1;
+    const newLines = text.split("\n");
+    const removedLineCount = to.line - from.line + 1;
     // spreading a huge array would exceed the limit on arguments
-    if (fresh.length < 10_000) this.lines.splice(from.line, gone, ...fresh);
-    else this.lines = [...this.lines.slice(0, from.line), ...fresh, ...this.lines.slice(from.line + gone)];
-    return endOf(from, added);
+    if (newLines.length < 10_000) this.lines.splice(from.line, removedLineCount, ...newLines);
+    else
+      this.lines = [...this.lines.slice(0, from.line), ...newLines, ...this.lines.slice(from.line + removedLineCount)];
+    return positionAfter(from, added);
   }
 }
 

@@ -1,50 +1,50 @@
 /** Moves through a line by whole characters, keeping surrogate pairs and combining marks together. */
-import { shownChar, widthOf } from "../../terminal/width.js";
+import { charWidth, renderChar } from "../../terminal/width.js";
 
-const isPart = (line: string, at: number): boolean => {
+const isContinuation = (line: string, at: number): boolean => {
   const code = line.charCodeAt(at);
   if (code < 0x300) return false;
   const isSecond =
     code >= 0xdc00 && code < 0xe000 && line.charCodeAt(at - 1) >= 0xd800 && line.charCodeAt(at - 1) < 0xdc00;
-  return isSecond || widthOf(line[at]) === 0;
+  return isSecond || charWidth(line[at]) === 0;
 };
 
 /** The column of the next character, at most the line's end. */
-export function after(line: string, column: number): number {
+export function nextCharIndex(line: string, column: number): number {
   let at = column + 1;
-  while (at < line.length && isPart(line, at)) at++;
+  while (at < line.length && isContinuation(line, at)) at++;
   return Math.min(at, line.length);
 }
 
 export function before(line: string, column: number): number {
   let at = column - 1;
-  while (at > 0 && isPart(line, at)) at--;
+  while (at > 0 && isContinuation(line, at)) at--;
   return Math.max(0, at);
 }
 
 /** Whether each character is one column. */
-export const isPlain = (line: string): boolean => /^[ -~]*$/.test(line);
+export const isPrintableAscii = (line: string): boolean => /^[ -~]*$/.test(line);
 
 /** Converts an index in the line to a screen column. */
-export function columnsTo(line: string, column: number, tab: number): number {
+export function toScreenColumn(line: string, column: number, tab: number): number {
   const before = line.slice(0, column);
-  if (isPlain(before)) return before.length;
+  if (isPrintableAscii(before)) return before.length;
   let width = 0;
   let at = 0;
   for (const char of before) {
     if (at >= column) break;
-    width += char === "\t" ? tab - (width % tab) : widthOf(char);
+    width += char === "\t" ? tab - (width % tab) : charWidth(char);
     at += char.length;
   }
   return width;
 }
 
 /** Converts a screen column to an index in the line, clamped to its end. */
-export function columnAt(line: string, columns: number, tab: number): number {
+export function toLineIndex(line: string, columns: number, tab: number): number {
   let width = 0;
   let at = 0;
   for (const char of line) {
-    width += char === "\t" ? tab - (width % tab) : widthOf(char);
+    width += char === "\t" ? tab - (width % tab) : charWidth(char);
     if (width > columns) break;
     at += char.length;
   }
@@ -63,32 +63,32 @@ interface RowOptions {
 }
 
 /** Renders part of a line as a terminal row. A partly visible character becomes spaces. */
-export function rowOf(
+export function renderRow(
   line: string,
   { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions,
 ): string {
   // For speed, scan only part of the line. Eight UTF-16 units per column is enough for a surrogate pair and a few
   // combining marks.
-  const near = line.slice(start.index, start.index + (from - start.column + width) * 8);
-  if (from === start.column && !isMarked && isPlain(near)) return near.slice(0, width);
-  let [row, at, column, isOn] = ["", start.column, start.index, false];
-  for (const char of near) {
-    const size = char === "\t" ? tab - (at % tab) : widthOf(char);
+  const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
+  if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
+  let [row, at, column, isHighlighted] = ["", start.column, start.index, false];
+  for (const char of nearbyText) {
+    const size = char === "\t" ? tab - (at % tab) : charWidth(char);
     if (at >= from + width && size > 0) break;
     const isInside = at >= from && at + size <= from + width;
     const text = isInside
-      ? shownChar(char, at, tab)
+      ? renderChar(char, at, tab)
       : " ".repeat(Math.max(0, Math.min(at + size, from + width) - Math.max(at, from)));
-    const isNow = text !== "" && isMarked?.(column) === true;
-    if (isNow !== isOn) row += isNow ? "\x1b[7m" : "\x1b[27m";
-    isOn = isNow;
+    const shouldHighlight = text !== "" && isMarked?.(column) === true;
+    if (shouldHighlight !== isHighlighted) row += shouldHighlight ? "\x1b[7m" : "\x1b[27m";
+    isHighlighted = shouldHighlight;
     row += text;
     at += size;
     column += char.length;
   }
   if (isMarked?.(column) && at >= from && at < from + width) {
-    row += isOn ? " " : "\x1b[7m ";
-    isOn = true;
+    row += isHighlighted ? " " : "\x1b[7m ";
+    isHighlighted = true;
   }
-  return isOn ? `${row}\x1b[27m` : row;
+  return isHighlighted ? `${row}\x1b[27m` : row;
 }

@@ -1,7 +1,7 @@
 /** Cursor movements shared by all editors. */
 
 import type { EditBuffer, TextPosition } from "./buffer.js";
-import { after, before, columnAt, columnsTo } from "./characters.js";
+import { before, nextCharIndex, toLineIndex, toScreenColumn } from "./characters.js";
 
 /** Remembers the goal column while the cursor moves up or down across shorter lines. */
 export class VerticalMoves {
@@ -17,8 +17,9 @@ export class VerticalMoves {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + by));
     const isSame = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
-    const columns = isSame && this.goal ? this.goal.columns : columnsTo(lines[cursor.line], cursor.column, this.tab());
-    const at = { line, column: columnAt(lines[line], columns, this.tab()) };
+    const columns =
+      isSame && this.goal ? this.goal.columns : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
+    const at = { line, column: toLineIndex(lines[line], columns, this.tab()) };
     this.goal = { at, columns };
     return at;
   }
@@ -35,7 +36,7 @@ export class VerticalMoves {
 }
 
 export function forward({ lines }: EditBuffer, { line, column }: TextPosition): TextPosition {
-  if (column < lines[line].length) return { line, column: after(lines[line], column) };
+  if (column < lines[line].length) return { line, column: nextCharIndex(lines[line], column) };
   return line + 1 < lines.length ? { line: line + 1, column: 0 } : { line, column };
 }
 

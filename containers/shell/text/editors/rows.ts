@@ -1,6 +1,6 @@
 /** Wraps long lines onto several screen rows. */
-import { widthOf } from "../../terminal/width.js";
-import { isPlain } from "./characters.js";
+import { charWidth } from "../../terminal/width.js";
+import { isPrintableAscii } from "./characters.js";
 
 export interface TextRow {
   readonly line: number;
@@ -16,9 +16,9 @@ interface RowStart {
 
 const FIRST: readonly RowStart[] = [{ column: 0, index: 0 }];
 
-function startsOf(text: string, width: number, tab: number): readonly RowStart[] {
+function computeRowStarts(text: string, width: number, tab: number): readonly RowStart[] {
   if (text.length * 2 <= width && !text.includes("\t")) return FIRST;
-  if (isPlain(text))
+  if (isPrintableAscii(text))
     return Array.from({ length: Math.max(1, Math.ceil(text.length / width)) }, (_, i) => ({
       column: i * width,
       index: i * width,
@@ -26,7 +26,7 @@ function startsOf(text: string, width: number, tab: number): readonly RowStart[]
   const starts = [...FIRST];
   let [at, index, first] = [0, 0, 0];
   for (const char of text) {
-    const size = char === "\t" ? tab - (at % tab) : widthOf(char);
+    const size = char === "\t" ? tab - (at % tab) : charWidth(char);
     if (at + size > first + width) {
       // a tab wraps onto the next row
       first = char === "\t" ? first + width : at;
@@ -40,7 +40,7 @@ function startsOf(text: string, width: number, tab: number): readonly RowStart[]
 
 /** The wrapped rows of a text. It is valid until the text changes. */
 export class TextRows {
-  private readonly known = new Map<number, readonly RowStart[]>();
+  private readonly startsByLine = new Map<number, readonly RowStart[]>();
 
   constructor(
     private readonly lines: readonly string[],
@@ -50,10 +50,10 @@ export class TextRows {
 
   /** Where the rows of a line begin. */
   starts(line: number): readonly RowStart[] {
-    const known = this.known.get(line);
-    if (known) return known;
-    const starts = startsOf(this.lines[line], this.width, this.tab);
-    this.known.set(line, starts);
+    const cached = this.startsByLine.get(line);
+    if (cached) return cached;
+    const starts = computeRowStarts(this.lines[line], this.width, this.tab);
+    this.startsByLine.set(line, starts);
     return starts;
   }
 

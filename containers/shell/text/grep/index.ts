@@ -1,10 +1,10 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
-import { failingWith, nameOf, printError } from "../../complain.js";
+import { commandName, printError, withErrorExitCode } from "../../complain.js";
 import { Allocation, STRING_OVERHEAD } from "../../memory.js";
 import { inputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { BufferedOutput, fromWord, lineBatches } from "../bytes.js";
+import { BufferedOutput, lineBatches, toBinaryString } from "../bytes.js";
 import type { RegexMatch } from "../regex.js";
 import { type GrepSearch, readSearch } from "./options.js";
 
@@ -23,7 +23,7 @@ function findNextMatch(search: GrepSearch, line: string, from: number): RegexMat
   return best;
 }
 
-function* parts(search: GrepSearch, line: string): Generator<string> {
+function* matchedParts(search: GrepSearch, line: string): Generator<string> {
   for (let at = 0; at <= line.length; ) {
     const match = findNextMatch(search, line, at);
     if (!match) return;
@@ -69,7 +69,7 @@ class Grep {
 
   /** Searches a file, or a folder with everything below it. */
   async path(path: string, depth = 0): Promise<void> {
-    const { has, includesFile: takes, entersFolder } = this.search;
+    const { has, includesFile, entersFolder } = this.search;
     const { files } = this.process;
     let input: ReturnType<typeof inputOf> | undefined;
     try {
@@ -83,18 +83,18 @@ class Grep {
         }
         if (depth > MAX_DEPTH) throw new SystemError("ELOOP");
         for (const name of files.names(path || ".")) {
-          const below = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
-          const { kind } = files.lstat(below);
-          const isFolder = (kind === "link" ? files.kind(below) : kind) === "directory";
+          const childPath = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
+          const { kind } = files.lstat(childPath);
+          const isFolder = (kind === "link" ? files.kind(childPath) : kind) === "directory";
           if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
-          if (isFolder ? entersFolder(name) : takes(name) && files.kind(below) === "file")
-            await this.path(below, depth + 1);
+          if (isFolder ? entersFolder(name) : includesFile(name) && files.kind(childPath) === "file")
+            await this.path(childPath, depth + 1);
           if (this.canStop) return;
         }
         return;
       }
       input = inputOf(this.process, path);
-      await this.file(input, path === "-" ? STDIN : path);
+      await this.searchFile(input, path === "-" ? STDIN : path);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       this.hasFailed = true;
@@ -104,60 +104,60 @@ class Grep {
     }
   }
 
-  private async file(input: ProgramInput, path: string): Promise<void> {
+  private async searchFile(input: ProgramInput, path: string): Promise<void> {
     const { patterns, has, before, after, max, colours } = this.search;
-    const name = colours.name(fromWord(path));
+    const name = colours.name(toBinaryString(path));
     const [inverts, showsParts, numbers] = [has("v"), has("o"), has("n")];
     const isSilent = ["q", "l", "L", "c"].some(has);
     const end = has("z") ? "\0" : "\n";
     const prefix = (number: number, mark: string): string =>
       (this.hasNames ? name + colours.mark(mark) : "") +
       (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
-    const earlier: string[] = [];
+    const beforeContext: string[] = [];
     const context = new Allocation(this.process);
-    let [number, found, trailing, shown] = [0, 0, 0, 0];
+    let [number, matchCount, afterContextLeft, lastPrintedLine] = [0, 0, 0, 0];
     reading: for await (const { lines } of lineBatches(this.process, input, end)) {
       for (const line of lines) {
         await this.process.turn();
         number++;
-        if (found < max && patterns.some((pattern) => pattern.test(line)) !== inverts) {
-          found++;
+        if (matchCount < max && patterns.some((pattern) => pattern.test(line)) !== inverts) {
+          matchCount++;
           this.isFound ||= !has("L");
           if (has("q") || has("l") || has("L")) break reading;
           if (isSilent) continue;
           if (showsParts) {
             if (!inverts)
-              for (const part of parts(this.search, line))
+              for (const part of matchedParts(this.search, line))
                 await this.out.add(prefix(number, ":") + colours.match(part) + end);
             continue;
           }
-          if ((before > 0 || after > 0) && this.hasPrinted && number - earlier.length > shown + 1)
+          if ((before > 0 || after > 0) && this.hasPrinted && number - beforeContext.length > lastPrintedLine + 1)
             await this.out.add(`${colours.mark("--")}\n`);
-          for (let i = earlier.length; i > 0; i--)
-            await this.out.add(prefix(number - i, "-") + earlier[earlier.length - i] + end);
-          earlier.length = 0;
+          for (let i = beforeContext.length; i > 0; i--)
+            await this.out.add(prefix(number - i, "-") + beforeContext[beforeContext.length - i] + end);
+          beforeContext.length = 0;
           context.free();
           await this.out.add(prefix(number, ":") + (inverts ? line : highlightMatches(this.search, line)) + end);
           this.hasPrinted = true;
-          trailing = after;
-          shown = number;
-        } else if (trailing > 0) {
-          trailing--;
-          shown = number;
+          afterContextLeft = after;
+          lastPrintedLine = number;
+        } else if (afterContextLeft > 0) {
+          afterContextLeft--;
+          lastPrintedLine = number;
           await this.out.add(prefix(number, "-") + line + end);
-        } else if (found < max && before > 0) {
-          earlier.push(line);
+        } else if (matchCount < max && before > 0) {
+          beforeContext.push(line);
           context.grow(line.length + STRING_OVERHEAD);
-          if (earlier.length > before) context.grow(-(earlier.shift() as string).length - STRING_OVERHEAD);
+          if (beforeContext.length > before) context.grow(-(beforeContext.shift() as string).length - STRING_OVERHEAD);
         }
-        if (found >= max && trailing === 0) break reading;
+        if (matchCount >= max && afterContextLeft === 0) break reading;
       }
       await this.out.flush();
     }
     context.free();
     if (has("c") && !has("q") && !has("l") && !has("L"))
-      await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${found}\n`);
-    if (!has("q") && (has("l") ? found > 0 : has("L") && found === 0)) {
+      await this.out.add(`${this.hasNames ? name + colours.mark(":") : ""}${matchCount}\n`);
+    if (!has("q") && (has("l") ? matchCount > 0 : has("L") && matchCount === 0)) {
       await this.out.add(`${name}\n`);
       this.isFound = true;
     }
@@ -165,12 +165,16 @@ class Grep {
   }
 }
 
-export const grep: Program = failingWith(2, async (process) => {
-  const search = await readSearch(process, nameOf(process));
-  const isDeep = search.has("r") || search.has("R");
-  const paths = search.paths.length > 0 ? search.paths : [isDeep ? "" : "-"];
-  const work = new Grep(process, search, search.has("H") || ((paths.length > 1 || isDeep) && !search.has("h")));
-  for (const path of paths) if (!work.canStop) await work.path(path);
-  if (search.has("q") && work.isFound) return 0;
-  return work.hasFailed ? 2 : work.isFound ? 0 : 1;
+export const grep: Program = withErrorExitCode(2, async (process) => {
+  const search = await readSearch(process, commandName(process));
+  const isRecursive = search.has("r") || search.has("R");
+  const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
+  const searcher = new Grep(
+    process,
+    search,
+    search.has("H") || ((paths.length > 1 || isRecursive) && !search.has("h")),
+  );
+  for (const path of paths) if (!searcher.canStop) await searcher.path(path);
+  if (search.has("q") && searcher.isFound) return 0;
+  return searcher.hasFailed ? 2 : searcher.isFound ? 0 : 1;
 });

@@ -1,8 +1,8 @@
 import type { Process } from "../../../program.js";
 import { readOptions, UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
-import { fromWord, readProgram } from "../bytes.js";
-import { count } from "../numbers.js";
+import { readProgram, toBinaryString } from "../bytes.js";
+import { parseCount } from "../numbers.js";
 import { Regex } from "../regex.js";
 import { coloursFor, type GrepColours } from "./colours.js";
 
@@ -23,11 +23,11 @@ export interface GrepSearch {
 
 /** Compiles a glob such as `*.yaml` into a predicate on file names. */
 function glob(pattern: string): (name: string) => boolean {
-  const source = fromWord(pattern).replace(/[.+^$(){}|]/g, "\\$&");
+  const source = toBinaryString(pattern).replace(/[.+^$(){}|]/g, "\\$&");
   const regex = new Regex(`^${source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^")}$`, {
     extended: true,
   });
-  return (name) => regex.test(fromWord(name));
+  return (name) => regex.test(toBinaryString(name));
 }
 
 /**
@@ -67,7 +67,7 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
     whole: options.has("x") ? ("text" as const) : options.has("w") ? ("word" as const) : undefined,
   };
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
-  const context = (letter: string): number => count(options.value(letter) ?? options.value("C") ?? "0");
+  const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");
   const [included, excluded, excludedDirs] = ["include", "exclude", "exclude-dir"].map((name) =>
     options.values(name).map(glob),
   );
@@ -81,7 +81,7 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
       isGnu(process.files) ? options.value("color") : undefined,
       process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
     ),
-    max: options.has("m") ? count(options.value("m") as string) : Number.POSITIVE_INFINITY,
+    max: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
     includesFile: (file) =>
       (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
     entersFolder: (folder) => !excludedDirs.some((fits) => fits(folder)),

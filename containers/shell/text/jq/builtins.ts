@@ -1,7 +1,17 @@
 /** jq's built-in functions whose arguments are plain values rather than filters. */
 import { strftime } from "../../dates.js";
 import { toJqString } from "./formats.js";
-import { compare, isArray, isObject, type JqJson, JsonError, JsonReader, keysOf, typeOf, write } from "./json.js";
+import {
+  compare,
+  isArray,
+  isObject,
+  type JqJson,
+  JsonError,
+  JsonReader,
+  keysOf,
+  stringifyJson,
+  typeOf,
+} from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
 import { matches } from "./regex.js";
@@ -21,16 +31,16 @@ interface JqHost {
 }
 type JqBuiltin = (this: JqHost, input: JqJson, ...args: JqJson[]) => JqJson;
 
-function text(value: JqJson, what: string): string {
-  if (typeof value !== "string") throw new JqError(`${describeValue(value)} ${what}`);
+function requireString(value: JqJson, errorSuffix: string): string {
+  if (typeof value !== "string") throw new JqError(`${describeValue(value)} ${errorSuffix}`);
   return value;
 }
 function requireNumber(value: JqJson): number {
   if (typeof value !== "number") throw new JqError(`${describeValue(value)} number required`);
   return value;
 }
-function array(value: JqJson, what: string): readonly JqJson[] {
-  if (!isArray(value)) throw new JqError(`${describeValue(value)} ${what}`);
+function requireArray(value: JqJson, errorSuffix: string): readonly JqJson[] {
+  if (!isArray(value)) throw new JqError(`${describeValue(value)} ${errorSuffix}`);
   return value;
 }
 const mathBuiltin =
@@ -88,7 +98,7 @@ function toNumber(value: JqJson): JqJson {
 }
 
 function fromJson(value: JqJson): JqJson {
-  const source = text(value, "only strings can be parsed");
+  const source = requireString(value, "only strings can be parsed");
   try {
     return new JsonReader(source).next() ?? null;
   } catch (error) {
@@ -101,7 +111,7 @@ const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
 
 /** Pairs items with their keys from `by`, and sorts the pairs by key. */
 function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
-  const items = array(value, "cannot be sorted, as it is not an array");
+  const items = requireArray(value, "cannot be sorted, as it is not an array");
   return items
     .map((item, i): [JqJson, JqJson] => [item, (by as readonly JqJson[])[i]])
     .sort(([, a], [, b]) => compare(a, b));
@@ -130,8 +140,8 @@ function indices(value: JqJson, part: JqJson): JqJson {
   return getKey(value, part);
 }
 
-const secondsOf = (value: JqJson): number => {
-  const source = text(value, "strptime/1 requires string inputs and arguments");
+const parseIsoDate = (value: JqJson): number => {
+  const source = requireString(value, "strptime/1 requires string inputs and arguments");
   const ms = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(source) ? Date.parse(source) : Number.NaN;
   if (Number.isNaN(ms)) throw new JqError(`date "${source}" does not match format "%Y-%m-%dT%H:%M:%SZ"`);
   return Math.floor(ms / 1000);
@@ -140,7 +150,7 @@ const secondsOf = (value: JqJson): number => {
 const cased =
   (pattern: RegExp, change: (letters: string) => string): JqBuiltin =>
   (value) =>
-    text(value, "explode input must be a string").replace(pattern, change);
+    requireString(value, "explode input must be a string").replace(pattern, change);
 
 export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "not/0": (value) => value === null || value === false,
@@ -154,14 +164,14 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
     throw new JqError(value);
   },
   "length/0": length,
-  "utf8bytelength/0": (value) => Buffer.byteLength(text(value, "only strings have UTF-8 byte length")),
+  "utf8bytelength/0": (value) => Buffer.byteLength(requireString(value, "only strings have UTF-8 byte length")),
   "keys/0": (value) => keys(value, true),
   "keys_unsorted/0": (value) => keys(value, false),
   "has/1": has,
   "contains/1": contains,
   "type/0": (value) => typeOf(value),
   "tostring/0": toJqString,
-  "tojson/0": (value) => write(value),
+  "tojson/0": (value) => stringifyJson(value),
   "fromjson/0": fromJson,
   "tonumber/0": toNumber,
   "floor/0": mathBuiltin(Math.floor),
@@ -179,7 +189,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "nan/0": () => Number.NaN,
   "isinfinite/0": (value) => Math.abs(requireNumber(value)) === Number.POSITIVE_INFINITY,
   "isnan/0": (value) => Number.isNaN(requireNumber(value)),
-  "sort/0": (value) => [...array(value, "cannot be sorted, as it is not an array")].sort(compare),
+  "sort/0": (value) => [...requireArray(value, "cannot be sorted, as it is not an array")].sort(compare),
   "sorted_by/1": (value, by) => sorted(value, by).map(([item]) => item),
   "grouped_by/1": groupBy,
   "reverse/0": (value) =>
@@ -187,19 +197,19 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
       ? [...value].reverse().join("")
       : value === null
         ? []
-        : [...array(value, "cannot be reversed, as it is not an array")].reverse(),
-  "flatten/0": (value) => flattened(array(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
-  "flatten/1": (value, depth) => flattened(array(value, "cannot be flattened"), requireNumber(depth)),
+        : [...requireArray(value, "cannot be reversed, as it is not an array")].reverse(),
+  "flatten/0": (value) => flattened(requireArray(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
+  "flatten/1": (value, depth) => flattened(requireArray(value, "cannot be flattened"), requireNumber(depth)),
   "transpose/0": (value) => {
-    const rows = array(value, "cannot be transposed") as readonly (readonly JqJson[])[];
+    const rows = requireArray(value, "cannot be transposed") as readonly (readonly JqJson[])[];
     return Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, i) =>
       rows.map((row) => row[i] ?? null),
     );
   },
   "split/1": (value, by) => {
     const [whole, separator] = [
-      text(value, "split input and separator must be strings"),
-      text(by, "split input and separator must be strings"),
+      requireString(value, "split input and separator must be strings"),
+      requireString(by, "split input and separator must be strings"),
     ];
     return whole === "" ? [] : whole.split(separator);
   },
@@ -212,26 +222,31 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
       ? value.slice(0, -end.length)
       : value,
   "startswith/1": (value, start) =>
-    text(value, "startswith() requires string inputs").startsWith(text(start, "startswith() requires string inputs")),
+    requireString(value, "startswith() requires string inputs").startsWith(
+      requireString(start, "startswith() requires string inputs"),
+    ),
   "endswith/1": (value, end) =>
-    text(value, "endswith() requires string inputs").endsWith(text(end, "endswith() requires string inputs")),
-  "trim/0": (value) => text(value, "trim input must be a string").trim(),
-  "ltrim/0": (value) => text(value, "trim input must be a string").trimStart(),
-  "rtrim/0": (value) => text(value, "trim input must be a string").trimEnd(),
+    requireString(value, "endswith() requires string inputs").endsWith(
+      requireString(end, "endswith() requires string inputs"),
+    ),
+  "trim/0": (value) => requireString(value, "trim input must be a string").trim(),
+  "ltrim/0": (value) => requireString(value, "trim input must be a string").trimStart(),
+  "rtrim/0": (value) => requireString(value, "trim input must be a string").trimEnd(),
   "ascii_downcase/0": cased(/[A-Z]+/g, (letters) => letters.toLowerCase()),
   "ascii_upcase/0": cased(/[a-z]+/g, (letters) => letters.toUpperCase()),
-  "explode/0": (value) => [...text(value, "cannot be exploded")].map((char) => char.codePointAt(0) as number),
-  "implode/0": (value) => String.fromCodePoint(...(array(value, "implode input must be an array") as number[])),
+  "explode/0": (value) => [...requireString(value, "cannot be exploded")].map((char) => char.codePointAt(0) as number),
+  "implode/0": (value) => String.fromCodePoint(...(requireArray(value, "implode input must be an array") as number[])),
   "indices/1": indices,
   "matched/3": (value, pattern, flags, isTest) => matches(value, pattern, flags, isTest === true),
-  "setpath/2": (value, path, next) => setPath(value, array(path, "Path must be specified as an array") as JqPath, next),
-  "delpaths/1": (value, paths) => deletePaths(value, array(paths, "Paths must be specified as an array")),
+  "setpath/2": (value, path, next) =>
+    setPath(value, requireArray(path, "Path must be specified as an array") as JqPath, next),
+  "delpaths/1": (value, paths) => deletePaths(value, requireArray(paths, "Paths must be specified as an array")),
   "now/0": function () {
     return this.host.now() / 1000;
   },
   "strftime/1": (value, format) =>
-    strftime(text(format, "strftime/1 requires a string format"), requireNumber(value) * 1000),
-  "fromdateiso8601/0": secondsOf,
+    strftime(requireString(format, "strftime/1 requires a string format"), requireNumber(value) * 1000),
+  "fromdateiso8601/0": parseIsoDate,
   "input/0": function () {
     const next = this.host.next();
     if (next === undefined) throw new JqError("No more inputs");

@@ -1,10 +1,10 @@
-import { isArray, type JqJson, typeOf, write } from "./json.js";
+import { isArray, type JqJson, stringifyJson, typeOf } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 
 const TSV: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": "&amp;", "'": "&#39;", '"': "&quot;" };
 
-export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : write(value));
+export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : stringifyJson(value));
 
 function row(value: JqJson, kind: string, between: string, string: (text: string) => string): string {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} cannot be ${kind}-formatted, only an array can be`);
@@ -13,7 +13,7 @@ function row(value: JqJson, kind: string, between: string, string: (text: string
       if (typeof cell === "string") return string(cell);
       if (cell === null) return "";
       if (typeof cell === "object") throw new JqError(`${describeValue(cell)} is not valid in a ${kind} row`);
-      return write(cell);
+      return stringifyJson(cell);
     })
     .join(between);
 }
@@ -21,12 +21,12 @@ function row(value: JqJson, kind: string, between: string, string: (text: string
 function quoted(value: JqJson): string {
   if (typeof value === "object" && value !== null)
     throw new JqError(`${describeValue(value)} can not be escaped for shell`);
-  return typeof value === "string" ? `'${value.replaceAll("'", "'\\''")}'` : write(value);
+  return typeof value === "string" ? `'${value.replaceAll("'", "'\\''")}'` : stringifyJson(value);
 }
 
 const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>> = {
   text: (text) => text,
-  json: (_, value) => write(value),
+  json: (_, value) => stringifyJson(value),
   csv: (_, value) => row(value, "csv", ",", (cell) => `"${cell.replaceAll('"', '""')}"`),
   tsv: (_, value) => row(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV[char])),
   html: (text) => text.replace(/[<>&'"]/g, (char) => HTML[char]),

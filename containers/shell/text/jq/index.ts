@@ -4,8 +4,8 @@ import { UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
 import { Halt } from "./builtins.js";
 import { JqEvaluator } from "./evaluate.js";
-import { pieces } from "./inputs.js";
-import { type JqJson, JsonError, type JsonLayout, JsonReader, write } from "./json.js";
+import { splitJsonStream } from "./inputs.js";
+import { type JqJson, JsonError, type JsonLayout, JsonReader, stringifyJson } from "./json.js";
 import { isTrue, JqError } from "./operators.js";
 import { type JqOptions, readJqOptions } from "./options.js";
 import { FilterError, FilterParser } from "./parse.js";
@@ -15,12 +15,12 @@ const PARSED_BYTES = 8;
 
 class Jq {
   private code = 0;
-  private last: JqJson | undefined;
+  private lastResult: JqJson | undefined;
   private reader = new JsonReader("");
   /** The remaining input lines in raw mode (`-R`). */
   private lines: string[] = [];
   /** The number of lines in earlier chunks. */
-  private before = 0;
+  private linesBefore = 0;
   private path = "<stdin>";
   private readonly evaluator: JqEvaluator;
   private readonly layout: JsonLayout;
@@ -44,15 +44,15 @@ class Jq {
     let text = "";
     try {
       if (!has("n") || needsAllInput)
-        for await (const piece of this.texts()) {
+        for await (const piece of this.readChunks()) {
           if (needsAllInput) {
             this.process.allocate(piece.length * PARSED_BYTES);
             text += piece;
           } else await this.processChunk(piece);
         }
-      if (needsAllInput) this.read(text);
+      if (needsAllInput) this.loadChunk(text);
       if (has("n")) await this.runFilter(null);
-      else if (has("s")) await this.runFilter(has("R") ? text : this.all());
+      else if (has("s")) await this.runFilter(has("R") ? text : this.readAllValues());
       else if (needsAllInput) await this.processChunk(text);
     } catch (error) {
       if (!(error instanceof JsonError)) throw error;
@@ -60,10 +60,10 @@ class Jq {
       return 2;
     }
     if (this.code !== 0 || !has("e")) return this.code;
-    return this.last === undefined ? 4 : isTrue(this.last) ? 0 : 1;
+    return this.lastResult === undefined ? 4 : isTrue(this.lastResult) ? 0 : 1;
   }
 
-  private async *texts(): AsyncGenerator<string> {
+  private async *readChunks(): AsyncGenerator<string> {
     const { has, filter, paths } = this.options;
     // with `-n` and no `input`, standard input is not read
     if (has("n") && !/\binputs?\b/.test(filter)) return;
@@ -71,7 +71,7 @@ class Jq {
       try {
         const input = inputOf(this.process, path);
         this.path = path === "-" ? "<stdin>" : path;
-        yield* pieces(this.process, input);
+        yield* splitJsonStream(this.process, input);
         input.close();
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
@@ -80,7 +80,7 @@ class Jq {
       }
   }
 
-  private read(text: string): void {
+  private loadChunk(text: string): void {
     this.reader = new JsonReader(text);
     this.lines = text === "" ? [] : text.replace(/\n$/, "").split("\n");
   }
@@ -89,30 +89,30 @@ class Jq {
     return this.options.has("R") ? this.lines.shift() : this.reader.next();
   }
 
-  private all(): JqJson[] {
+  private readAllValues(): JqJson[] {
     const values: JqJson[] = [];
     for (let value = this.next(); value !== undefined; value = this.next()) values.push(value);
     return values;
   }
 
   private async processChunk(text: string): Promise<void> {
-    this.read(text);
+    this.loadChunk(text);
     for (let value = this.next(); value !== undefined; value = this.next()) await this.runFilter(value);
-    this.before += this.reader.line - 1;
+    this.linesBefore += this.reader.line - 1;
   }
 
   private async runFilter(value: JqJson): Promise<void> {
     const { has } = this.options;
     try {
       for (const result of this.evaluator.results(value)) {
-        this.last = result;
+        this.lastResult = result;
         const isRaw = (has("r") || has("j")) && typeof result === "string";
-        await this.process.stdout.write((isRaw ? result : write(result, this.layout)) + (has("j") ? "" : "\n"));
+        await this.process.stdout.write((isRaw ? result : stringifyJson(result, this.layout)) + (has("j") ? "" : "\n"));
       }
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
       this.code = 5;
-      const where = has("n") ? "<unknown>" : `${this.path}:${this.before + this.reader.line}`;
+      const where = has("n") ? "<unknown>" : `${this.path}:${this.linesBefore + this.reader.line}`;
       await this.process.stderr.write(
         `jq: error (at ${where})${typeof error.value === "string" ? "" : " (not a string)"}: ${error.message}\n`,
       );
@@ -137,7 +137,7 @@ export const jq: Program = async (process) => {
   } catch (error) {
     if (error instanceof Halt) {
       if (error.value !== undefined)
-        await process.stderr.write(typeof error.value === "string" ? error.value : `${write(error.value)}\n`);
+        await process.stderr.write(typeof error.value === "string" ? error.value : `${stringifyJson(error.value)}\n`);
       return error.code;
     }
     if (error instanceof FilterError)

@@ -4,7 +4,7 @@ import { Allocation } from "../../memory.js";
 import { MAX_VALUE_LENGTH } from "../bytes.js";
 
 /** Splits the input at the boundaries of JSON values, so that each is handled as soon as it arrives. */
-export async function* pieces(process: Process, input: ProgramInput): AsyncGenerator<string> {
+export async function* splitJsonStream(process: Process, input: ProgramInput): AsyncGenerator<string> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: false });
   let [text, at, depth, isInString]: [string, number, number, boolean] = ["", 0, 0, false];
   const memory = new Allocation(process);

@@ -30,23 +30,23 @@ export class JsonReader extends TextScanner {
   /** Parses the next value, or returns undefined at EOF. Throws JsonError. */
   next(): JqJson | undefined {
     this.match(SPACES);
-    return this.at >= this.source.length ? undefined : this.value(0);
+    return this.position >= this.source.length ? undefined : this.value(0);
   }
 
   /** How many lines were read. */
   get line(): number {
-    return this.source.slice(0, this.at).split("\n").length;
+    return this.source.slice(0, this.position).split("\n").length;
   }
 
   private fail(text: string): never {
-    const lines = this.source.slice(0, this.at).split("\n");
+    const lines = this.source.slice(0, this.position).split("\n");
     throw new JsonError(`${text} at line ${lines.length}, column ${(lines.at(-1) as string).length}`);
   }
 
   private accept(char: string): boolean {
     this.match(SPACES);
-    if (this.source[this.at] !== char) return false;
-    this.at++;
+    if (this.source[this.position] !== char) return false;
+    this.position++;
     return true;
   }
 
@@ -77,7 +77,7 @@ export class JsonReader extends TextScanner {
     if (number !== "") return /n/i.test(number) ? Number.NaN : Number(number);
     const constant = this.match(/true|false|null/y);
     if (constant !== "") return JSON.parse(constant);
-    if (this.at >= this.source.length) this.fail("Unfinished JSON term");
+    if (this.position >= this.source.length) this.fail("Unfinished JSON term");
     // Skip the invalid word and the character after it, to get the column for the error message.
     this.match(WORD);
     return this.fail("Invalid numeric literal");
@@ -87,13 +87,13 @@ export class JsonReader extends TextScanner {
     let text = "";
     for (;;) {
       text += this.match(PLAIN);
-      const mark = this.source[this.at++];
+      const mark = this.source[this.position++];
       if (mark === undefined) this.fail("Unfinished string");
       if (mark === '"') return text;
-      const escaped = this.source[this.at++] ?? "";
+      const escaped = this.source[this.position++] ?? "";
       if (escaped === "u") {
-        text += String.fromCharCode(Number.parseInt(this.source.slice(this.at, this.at + 4), 16) || 0xfffd);
-        this.at += 4;
+        text += String.fromCharCode(Number.parseInt(this.source.slice(this.position, this.position + 4), 16) || 0xfffd);
+        this.position += 4;
       } else text += ESCAPES[escaped] ?? this.fail("Invalid escape");
     }
   }
@@ -106,32 +106,32 @@ export interface JsonLayout {
   readonly ascii?: boolean;
 }
 
-function numberText(value: number): string {
+function formatJsonNumber(value: number): string {
   if (Number.isNaN(value)) return "null";
   if (!Number.isFinite(value)) return value > 0 ? "1.7976931348623157e+308" : "-1.7976931348623157e+308";
   // Pad the exponent to two digits, as C does: 1e-07.
   return String(value).replace(/e([-+])(\d)$/, "e$10$2");
 }
 
-function stringText(value: string, ascii: boolean | undefined): string {
+function formatJsonString(value: string, ascii: boolean | undefined): string {
   const text = JSON.stringify(value).replaceAll("\x7f", "\\u007f");
   return ascii
     ? text.replace(/[\u0080-\uffff]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`)
     : text;
 }
 
-export function write(value: JqJson, layout: JsonLayout = {}, before = ""): string {
+export function stringifyJson(value: JqJson, layout: JsonLayout = {}, before = ""): string {
   if (value === null || typeof value === "boolean") return String(value);
-  if (typeof value === "number") return numberText(value);
-  if (typeof value === "string") return stringText(value, layout.ascii);
+  if (typeof value === "number") return formatJsonNumber(value);
+  if (typeof value === "string") return formatJsonString(value, layout.ascii);
   const inner = layout.indent === undefined ? "" : `\n${before.slice(1)}${layout.indent}`;
   const end = layout.indent === undefined ? "" : `\n${before.slice(1)}`;
   const isArray = Array.isArray(value);
   const items = isArray
-    ? (value as readonly JqJson[]).map((element) => write(element, layout, inner))
+    ? (value as readonly JqJson[]).map((element) => stringifyJson(element, layout, inner))
     : keysOf(value as JsonObject, layout.sorted).map(
         (key) =>
-          `${stringText(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${write((value as JsonObject).get(key) as JqJson, layout, inner)}`,
+          `${formatJsonString(key, layout.ascii)}:${layout.indent === undefined ? "" : " "}${stringifyJson((value as JsonObject).get(key) as JqJson, layout, inner)}`,
       );
   const [open, close] = isArray ? "[]" : "{}";
   return items.length === 0 ? open + close : `${open}${inner}${items.join(`,${inner}`)}${end}${close}`;

@@ -1,9 +1,9 @@
-import { compare, isArray, isObject, type JqJson, type JsonObject, typeOf, write } from "./json.js";
+import { compare, isArray, isObject, type JqJson, type JsonObject, stringifyJson, typeOf } from "./json.js";
 
 /** An error of a filter, which `try` can catch. */
 export class JqError extends Error {
   constructor(readonly value: JqJson) {
-    super(typeof value === "string" ? value : write(value));
+    super(typeof value === "string" ? value : stringifyJson(value));
   }
 }
 
@@ -12,7 +12,7 @@ const MAX_VALUE_LENGTH = 16 * 1024 * 1024;
 
 /** A value with its type, for messages. */
 export function describeValue(value: JqJson): string {
-  const text = write(value);
+  const text = stringifyJson(value);
   return `${typeOf(value)} (${text.length > 11 ? `${text.slice(0, 10)}...` : text})`;
 }
 

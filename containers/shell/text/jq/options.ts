@@ -30,46 +30,46 @@ function parse(text: string, name: string): JqJson[] {
 
 /** Parses the command line: some options have two values, and options may follow the filter. Throws UsageError. */
 export async function readJqOptions(process: Process): Promise<JqOptions> {
-  const found = new Set<string>();
+  const flags = new Set<string>();
   const rest: string[] = [];
   const variables = new Map<string, JqJson>();
   const positional: JqJson[] = [];
   let [indent, kind]: [string, "" | "args" | "jsonargs"] = ["  ", ""];
-  const left = process.args.slice(1);
-  const take = (name: string): string => left.shift() ?? fail(`--${name} takes more parameters`);
+  const remainingArgs = process.args.slice(1);
+  const nextArgument = (name: string): string => remainingArgs.shift() ?? fail(`--${name} takes more parameters`);
   const fail = (text: string): never => {
     throw new UsageError(text);
   };
-  const known = (name: string): string =>
+  const resolveOption = (name: string): string =>
     rulesOf(OPTIONS).get(name)?.name ?? fail(unsimulatedOrUnknown(`option ${name}`));
-  const file = async (path: string): Promise<string> => (await readAll(process, inputOf(process, path))).toString();
-  while (left.length > 0) {
-    const word = left.shift() as string;
+  const readFile = async (path: string): Promise<string> => (await readAll(process, inputOf(process, path))).toString();
+  while (remainingArgs.length > 0) {
+    const word = remainingArgs.shift() as string;
     const name = word.slice(2);
     if (!word.startsWith("-") || word === "-") {
-      if (kind !== "" && (rest.length > 0 || found.has("f")))
+      if (kind !== "" && (rest.length > 0 || flags.has("f")))
         positional.push(kind === "args" ? word : (parse(word, kind)[0] ?? null));
       else rest.push(word);
     } else if (!word.startsWith("--")) {
-      for (const letter of word.slice(1)) found.add(known(letter));
-    } else if (name === "") rest.push(...left.splice(0));
-    else if (name === "arg") variables.set(take(name), take(name));
-    else if (name === "argjson") variables.set(take(name), parse(take(name), name)[0] ?? null);
-    else if (name === "slurpfile") variables.set(take(name), parse(await file(take(name)), name));
-    else if (name === "rawfile") variables.set(take(name), await file(take(name)));
-    else if (name === "indent") indent = " ".repeat(Math.min(7, Number(take(name)) || 0));
+      for (const letter of word.slice(1)) flags.add(resolveOption(letter));
+    } else if (name === "") rest.push(...remainingArgs.splice(0));
+    else if (name === "arg") variables.set(nextArgument(name), nextArgument(name));
+    else if (name === "argjson") variables.set(nextArgument(name), parse(nextArgument(name), name)[0] ?? null);
+    else if (name === "slurpfile") variables.set(nextArgument(name), parse(await readFile(nextArgument(name)), name));
+    else if (name === "rawfile") variables.set(nextArgument(name), await readFile(nextArgument(name)));
+    else if (name === "indent") indent = " ".repeat(Math.min(7, Number(nextArgument(name)) || 0));
     else if (name === "args" || name === "jsonargs") kind = name;
-    else found.add(known(name));
+    else flags.add(resolveOption(name));
   }
-  if (found.has("tab")) indent = "\t";
-  if (indent === "") found.add("c");
+  if (flags.has("tab")) indent = "\t";
+  if (indent === "") flags.add("c");
   const named = new Map(variables);
   variables.set("ENV", new Map(process.env));
   variables.set("ARGS", objectOf({ positional, named }));
   const filter = rest.shift() ?? ".";
   return {
-    has: (letter) => found.has(letter),
-    filter: found.has("f") ? await file(filter) : filter,
+    has: (letter) => flags.has(letter),
+    filter: flags.has("f") ? await readFile(filter) : filter,
     paths: rest,
     indent,
     variables,

@@ -63,9 +63,9 @@ export class FilterParser extends TokenScanner {
   protected advance(): string {
     const { token } = this;
     this.match(SPACES);
-    this.start = this.at;
+    this.start = this.position;
     this.token = this.match(TOKEN);
-    if (this.token === "" && this.at < this.source.length) this.token = this.source[this.at];
+    if (this.token === "" && this.position < this.source.length) this.token = this.source[this.position];
     return token;
   }
 
@@ -159,7 +159,7 @@ export class FilterParser extends TokenScanner {
     for (;;) {
       if (this.accept("?")) term = { kind: "try", body: term };
       else if (this.accept("[")) term = this.brackets(term);
-      else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.at] ?? "")) {
+      else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.position] ?? "")) {
         this.advance();
         term = this.accept("[") ? this.brackets(term) : { kind: "index", of: term, at: this.key() };
       } else return term;
@@ -192,19 +192,19 @@ export class FilterParser extends TokenScanner {
   private string(format: string): JqFilter {
     const parts: (string | JqFilter)[] = [];
     let text = "";
-    this.at = this.start + 1;
+    this.position = this.start + 1;
     for (;;) {
-      const char = this.source[this.at++];
+      const char = this.source[this.position++];
       if (char === undefined) this.fail();
       if (char === '"') break;
       if (char !== "\\") {
         text += char;
         continue;
       }
-      const escaped = this.source[this.at++] ?? "";
+      const escaped = this.source[this.position++] ?? "";
       if (escaped === "u") {
-        text += String.fromCharCode(Number.parseInt(this.source.slice(this.at, this.at + 4), 16));
-        this.at += 4;
+        text += String.fromCharCode(Number.parseInt(this.source.slice(this.position, this.position + 4), 16));
+        this.position += 4;
       } else if (escaped === "(") {
         parts.push(text);
         text = "";
@@ -212,7 +212,7 @@ export class FilterParser extends TokenScanner {
         parts.push(this.pipe());
         if (this.token !== ")") this.fail();
         // the string continues directly after the parenthesis
-        this.at = this.start + 1;
+        this.position = this.start + 1;
       } else text += ESCAPES[escaped] ?? this.fail();
     }
     this.advance();
@@ -221,8 +221,8 @@ export class FilterParser extends TokenScanner {
 
   private term(): JqFilter {
     const { token } = this;
-    if (/^\d/.test(token) || (token === "." && /\d/.test(this.source[this.at] ?? ""))) {
-      this.at = this.start;
+    if (/^\d/.test(token) || (token === "." && /\d/.test(this.source[this.position] ?? ""))) {
+      this.position = this.start;
       const value = Number(this.match(/\d*\.?\d*(?:[eE][-+]?\d+)?/y));
       this.advance();
       return { kind: "literal", value };
@@ -230,7 +230,7 @@ export class FilterParser extends TokenScanner {
     if (token === '"') return this.string("text");
     if (this.accept("..")) return { kind: "call", name: "recurse", args: [] };
     if (token === ".") {
-      const isKey = /[A-Za-z_"]/.test(this.source[this.at] ?? "");
+      const isKey = /[A-Za-z_"]/.test(this.source[this.position] ?? "");
       this.advance();
       return isKey ? { kind: "index", of: IDENTITY, at: this.key() } : IDENTITY;
     }

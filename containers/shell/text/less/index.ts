@@ -1,10 +1,10 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
-import { attempt } from "../../complain.js";
+import { tryOrReport } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError, readOptions } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { runFullScreen, terminalIn } from "../../terminal/full-screen.js";
+import { findTerminal, runFullScreen } from "../../terminal/full-screen.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../bytes.js";
 import { printFiles } from "../cat.js";
 import { fromRegexText } from "../editors/find.js";
@@ -45,13 +45,13 @@ export const less: Program = async (process: Process) => {
     OPTIONS,
   );
   const paths = options.rest;
-  const terminal = process.descriptors.get(1)?.terminal && terminalIn(process);
+  const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
   // -F prints short input without paging; the length is not known yet, so always print
   if (!terminal || options.has("F")) return printFiles(process, paths);
   if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
   const inputs: ReturnType<typeof inputOf>[] = [];
   for (const path of paths.length > 0 ? paths : ["-"]) {
-    const input = await attempt(process, path, () => {
+    const input = await tryOrReport(process, path, () => {
       if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
       return inputOf(process, path);
     });
@@ -66,5 +66,8 @@ export const less: Program = async (process: Process) => {
     ignoreCase: options.has("i") || options.has("I"),
   });
   for (const start of starts) for (const key of start.slice(1)) pager.press(key);
-  return Promise.race([load(process, inputs, pager), pager.begun.then(() => runFullScreen(process, terminal, pager))]);
+  return Promise.race([
+    load(process, inputs, pager),
+    pager.hasContent.then(() => runFullScreen(process, terminal, pager)),
+  ]);
 };

@@ -2,14 +2,14 @@
 import type { WindowSize } from "../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../terminal/full-screen.js";
 import { suffixWithin, textWidth } from "../../terminal/width.js";
-import { rowOf } from "../editors/characters.js";
+import { renderRow } from "../editors/characters.js";
 import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
 import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
 import { Regex, RegexError } from "../regex.js";
 
 const TAB = 8;
 /** How many lines are read ahead. */
-const AHEAD = 1000;
+const READ_AHEAD_LINES = 1000;
 
 interface LessOptions {
   readonly name: string;
@@ -31,11 +31,11 @@ export class LessPager implements FullScreen {
   private size: WindowSize = { columns: 80, rows: 24 };
   /** An action deferred until the end of the input. */
   private pendingAction: (() => void) | undefined;
-  private wake = (): void => {};
-  private begin = (): void => {};
+  private resumeReading = (): void => {};
+  private markHasContent = (): void => {};
   /** Resolves when there is something to show. */
-  readonly begun = new Promise<void>((resolve) => {
-    this.begin = resolve;
+  readonly hasContent = new Promise<void>((resolve) => {
+    this.markHasContent = resolve;
   });
   private show = (): void => {};
 
@@ -54,11 +54,11 @@ export class LessPager implements FullScreen {
     const isShort = this.lines.length < this.top.line + this.height;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
     for (const line of lines) this.lines.push(line.replace(/\x1b\[[\d;]*[mK]|\r$/g, ""));
-    this.begin();
+    this.markHasContent();
     if (isShort) this.show();
     if (this.needsMore) return undefined;
     return new Promise((resolve) => {
-      this.wake = resolve;
+      this.resumeReading = resolve;
     });
   }
 
@@ -68,19 +68,19 @@ export class LessPager implements FullScreen {
     const { pendingAction } = this;
     this.pendingAction = undefined;
     pendingAction?.();
-    this.begin();
+    this.markHasContent();
     this.show();
   }
 
   press(key: string): void {
     this.message = "";
-    if (this.typed !== "" && this.type(key)) return;
+    if (this.typed !== "" && this.handlePromptKey(key)) return;
     const count = this.typed === "" ? undefined : Number(this.typed);
     this.typed = "";
     if (/^[/?:\d]$/.test(key)) this.typed = key;
     else if (key === "^C") this.pendingAction = undefined;
     else if (Object.hasOwn(KEYS, key)) KEYS[key](this, count);
-    if (this.needsMore) this.wake();
+    if (this.needsMore) this.resumeReading();
   }
 
   render(size: WindowSize): ScreenFrame {
@@ -100,7 +100,7 @@ export class LessPager implements FullScreen {
         const width = (starts[i + 1]?.column ?? from + rows.width) - from;
         text.push(
           number +
-            rowOf(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }),
+            renderRow(this.lines[line], { from, width, tab: TAB, start: starts[i], ...(isMarked ? { isMarked } : {}) }),
         );
       }
     }
@@ -149,7 +149,7 @@ export class LessPager implements FullScreen {
     });
   }
 
-  next(isReversed = false): void {
+  findNext(isReversed = false): void {
     const { search, lines } = this;
     if (!search) {
       this.message = "No previous regular expression";
@@ -161,12 +161,12 @@ export class LessPager implements FullScreen {
         this.top = { line, row: 0 };
         return;
       }
-    if (by > 0 && !this.isComplete) this.whenComplete(() => this.next(isReversed));
+    if (by > 0 && !this.isComplete) this.whenComplete(() => this.findNext(isReversed));
     else this.message = "Pattern not found";
   }
 
   private get needsMore(): boolean {
-    return this.pendingAction !== undefined || this.lines.length < this.top.line + AHEAD;
+    return this.pendingAction !== undefined || this.lines.length < this.top.line + READ_AHEAD_LINES;
   }
 
   private get rows(): TextRows {
@@ -184,7 +184,7 @@ export class LessPager implements FullScreen {
   }
 
   /** Returns true if the prompt consumed the key. */
-  private type(key: string): boolean {
+  private handlePromptKey(key: string): boolean {
     const isNumber = /^\d/.test(this.typed);
     if (key === "backspace") this.typed = this.typed.slice(0, -1);
     else if (key === "^C" || key === "^G") this.typed = "";
@@ -214,7 +214,7 @@ export class LessPager implements FullScreen {
         };
       // the search begins with the first line that is shown
       if (!isBackward && this.search?.find(this.lines[this.top.line] ?? "").length) return;
-      this.next();
+      this.findNext();
     } catch (error) {
       if (!(error instanceof RegexError)) throw error;
       this.message = error.message;
@@ -238,8 +238,8 @@ const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined
       ["u ^U", (pager, count) => pager.move(-(count ?? half(pager)))],
       ["g < home first-line", (pager, count = 1) => pager.goTo(count)],
       ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
-      ["n", (pager) => pager.next()],
-      ["N", (pager) => pager.next(true)],
+      ["n", (pager) => pager.findNext()],
+      ["N", (pager) => pager.findNext(true)],
       ["h H", (pager) => pager.setMessage(HELP)],
     ] satisfies (readonly [string, (pager: LessPager, count: number | undefined) => void])[]
   ).flatMap(([names, act]) => names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), act])),

@@ -2,39 +2,39 @@
 import type { RegexNode } from "./parse.js";
 import { type ByteSet, intersects } from "./sets.js";
 
-export const partsOf = (node: RegexNode): readonly RegexNode[] =>
+export const childNodes = (node: RegexNode): readonly RegexNode[] =>
   "nodes" in node ? node.nodes : "node" in node ? [node.node] : [];
 
 /**
  * Returns the set of bytes allowed at each position, or undefined if the expression has repetitions or alternatives.
  */
-function steps(node: RegexNode): readonly ByteSet[] | undefined {
+function fixedByteSets(node: RegexNode): readonly ByteSet[] | undefined {
   if (node.kind === "set") return [node.set];
   if (node.kind === "place") return [];
-  if (node.kind === "group") return steps(node.node);
+  if (node.kind === "group") return fixedByteSets(node.node);
   if (node.kind !== "all") return undefined;
-  const parts = node.nodes.map(steps);
+  const parts = node.nodes.map(fixedByteSets);
   return parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 }
 
 /** Whether the two expressions can never match at the same position. */
-function excludes(left: RegexNode, right: RegexNode): boolean {
+function areDisjoint(left: RegexNode, right: RegexNode): boolean {
   const first = left.kind === "all" ? left.nodes : [left];
   const second = right.kind === "all" ? right.nodes : [right];
   for (let i = 0; i < Math.min(first.length, second.length); i++) {
-    const [a, b] = [steps(first[i]), steps(second[i])];
+    const [a, b] = [fixedByteSets(first[i]), fixedByteSets(second[i])];
     if (a?.some((set, at) => b?.[at] && !intersects(set, b[at]))) return true;
     if (!a || !b || a.length !== b.length) return false;
   }
   return false;
 }
 
-const exclusive = (nodes: readonly RegexNode[]): boolean =>
-  nodes.every((node, i) => nodes.slice(i + 1).every((other) => excludes(node, other)));
+const areAllDisjoint = (nodes: readonly RegexNode[]): boolean =>
+  nodes.every((node, i) => nodes.slice(i + 1).every((other) => areDisjoint(node, other)));
 
 /** Whether the first branch that matches may not give the longest match. */
 export function isAmbiguous(node: RegexNode): boolean {
-  return (node.kind === "either" && !exclusive(node.nodes)) || partsOf(node).some(isAmbiguous);
+  return (node.kind === "either" && !areAllDisjoint(node.nodes)) || childNodes(node).some(isAmbiguous);
 }
 
 /** An upper bound on the backtracking attempts for `length` bytes from one start position. */
@@ -42,7 +42,7 @@ function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "group") return countMatchAttempts(node.node, length);
   if (node.kind === "either") {
     const each = node.nodes.map((child) => countMatchAttempts(child, length));
-    return exclusive(node.nodes) ? Math.max(...each) : each.reduce((sum, attempts) => sum + attempts, 0);
+    return areAllDisjoint(node.nodes) ? Math.max(...each) : each.reduce((sum, attempts) => sum + attempts, 0);
   }
   if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;
@@ -73,10 +73,10 @@ export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number):
 }
 
 /** The size of the expression with all counted repetitions expanded. */
-export function size(node: RegexNode): number {
-  if (node.kind === "group") return 2 + size(node.node);
+export function expandedSize(node: RegexNode): number {
+  if (node.kind === "group") return 2 + expandedSize(node.node);
   if (node.kind === "repeat")
-    return 2 + (size(node.node) + 1) * Math.max(1, node.min, Number.isFinite(node.max) ? node.max : 0);
-  if ("nodes" in node) return node.nodes.reduce((sum, child) => sum + 2 + size(child), 0);
+    return 2 + (expandedSize(node.node) + 1) * Math.max(1, node.min, Number.isFinite(node.max) ? node.max : 0);
+  if ("nodes" in node) return node.nodes.reduce((sum, child) => sum + 2 + expandedSize(child), 0);
   return 1;
 }

@@ -1,7 +1,7 @@
 import type { RegexAnchor, RegexNode } from "./parse.js";
 import type { ByteSet } from "./sets.js";
 
-const PLACES: Readonly<Record<RegexAnchor, string>> = {
+const ANCHOR_SOURCES: Readonly<Record<RegexAnchor, string>> = {
   start: "^",
   end: "$",
   "word start": "\\b(?=\\w)",
@@ -19,7 +19,7 @@ const escaped = (code: number): string => {
   return /\w/.test(char) ? char : `\\x${code.toString(16).padStart(2, "0")}`;
 };
 
-function bytes(set: ByteSet): string {
+function formatByteSet(set: ByteSet): string {
   let [text, count, only] = ["", 0, 0];
   for (let from = 0; from < 256; from++) {
     if (!set[from]) continue;
@@ -34,21 +34,21 @@ function bytes(set: ByteSet): string {
 }
 
 /** Translates a syntax tree into the source of an equivalent JavaScript RegExp. */
-export function javascript(node: RegexNode): string {
+export function toJavaScriptSource(node: RegexNode): string {
   switch (node.kind) {
     case "set":
-      return bytes(node.set);
+      return formatByteSet(node.set);
     case "place":
-      return PLACES[node.place];
+      return ANCHOR_SOURCES[node.place];
     case "back":
       return `(?:\\${node.group})`;
     case "group":
-      return `(${javascript(node.node)})`;
+      return `(${toJavaScriptSource(node.node)})`;
     case "repeat":
-      return `(?:${javascript(node.node)}){${node.min},${Number.isFinite(node.max) ? node.max : ""}}`;
+      return `(?:${toJavaScriptSource(node.node)}){${node.min},${Number.isFinite(node.max) ? node.max : ""}}`;
     case "all":
-      return node.nodes.map(javascript).join("");
+      return node.nodes.map(toJavaScriptSource).join("");
     case "either":
-      return `(?:${node.nodes.map(javascript).join("|")})`;
+      return `(?:${node.nodes.map(toJavaScriptSource).join("|")})`;
   }
 }

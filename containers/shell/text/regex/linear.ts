@@ -26,19 +26,19 @@ const MAX_WORK = 20_000_000;
 
 /** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */
 export class PikeVm {
-  private readonly steps: RegexInstruction[] = [];
+  private readonly instructions: RegexInstruction[] = [];
 
   constructor(
     node: RegexNode,
     private readonly groups: number,
   ) {
     this.compile(node);
-    this.add({ kind: "found" });
+    this.emit({ kind: "found" });
   }
 
   /** Returns the start and end of the match and of each group, or -1 for a group that did not participate. */
   find(text: string, from: number): number[] | undefined {
-    const seen = new Int32Array(this.steps.length).fill(-1);
+    const lastVisitedAt = new Int32Array(this.instructions.length).fill(-1);
     let best: { readonly start: number; readonly end: number; readonly captures: CaptureMark | undefined } | undefined;
     let threads: RegexThread[] = [];
     let work = 0;
@@ -50,41 +50,42 @@ export class PikeVm {
       const stack = threads.reverse();
       for (let thread = stack.pop(); thread; thread = stack.pop()) {
         const { step, start, captures } = thread;
-        if (seen[step] === at || (best && start > best.start)) continue;
-        seen[step] = at;
+        if (lastVisitedAt[step] === at || (best && start > best.start)) continue;
+        lastVisitedAt[step] = at;
         if (++work > MAX_WORK) throw new RegexError("Regular expression too big");
-        const now = this.steps[step];
-        if (now.kind === "set") {
-          if (code >= 0 && now.set[code & 255]) next.push({ step: step + 1, start, captures });
-        } else if (now.kind === "fork") {
-          stack.push({ step: now.second, start, captures }, { step: now.first, start, captures });
-        } else if (now.kind === "save")
-          stack.push({ step: step + 1, start, captures: { slot: now.slot, at, before: captures } });
-        else if (now.kind === "place") {
-          if (isAt(now.place, text, at)) stack.push({ step: step + 1, start, captures });
+        const instruction = this.instructions[step];
+        if (instruction.kind === "set") {
+          if (code >= 0 && instruction.set[code & 255]) next.push({ step: step + 1, start, captures });
+        } else if (instruction.kind === "fork") {
+          stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
+        } else if (instruction.kind === "save")
+          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, at, before: captures } });
+        else if (instruction.kind === "place") {
+          if (isAt(instruction.place, text, at)) stack.push({ step: step + 1, start, captures });
         } else if (!best || start < best.start || at > best.end) best = { start, end: at, captures };
       }
       threads = next;
     }
     if (!best) return undefined;
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
-    for (let note = best.captures; note; note = note.before) if (result[note.slot] < 0) result[note.slot] = note.at;
+    for (let capture = best.captures; capture; capture = capture.before)
+      if (result[capture.slot] < 0) result[capture.slot] = capture.at;
     [result[0], result[1]] = [best.start, best.end];
     return result;
   }
 
-  private add<S extends RegexInstruction>(step: S): S {
-    this.steps.push(step);
+  private emit<S extends RegexInstruction>(step: S): S {
+    this.instructions.push(step);
     return step;
   }
 
   private compile(node: RegexNode): void {
-    if (node.kind === "set" || node.kind === "place") this.add(node);
+    if (node.kind === "set" || node.kind === "place") this.emit(node);
     else if (node.kind === "all") for (const child of node.nodes) this.compile(child);
     else if (node.kind === "group") {
-      this.add({ kind: "save", slot: 2 * node.group });
+      this.emit({ kind: "save", slot: 2 * node.group });
       this.compile(node.node);
-      this.add({ kind: "save", slot: 2 * node.group + 1 });
+      this.emit({ kind: "save", slot: 2 * node.group + 1 });
     } else if (node.kind === "either") this.branches(node.nodes);
     else if (node.kind === "repeat") this.repeat(node);
   }
@@ -94,11 +95,11 @@ export class PikeVm {
       const fork = this.fork();
       this.compile(nodes[i]);
       const end = this.fork();
-      fork.second = this.steps.length;
+      fork.second = this.instructions.length;
       return end;
     });
     this.compile(nodes[nodes.length - 1]);
-    for (const end of ends) end.first = end.second = this.steps.length;
+    for (const end of ends) end.first = end.second = this.instructions.length;
   }
 
   private repeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
@@ -109,21 +110,21 @@ export class PikeVm {
         this.compile(node);
         return fork;
       });
-      for (const fork of forks) fork.second = this.steps.length;
+      for (const fork of forks) fork.second = this.instructions.length;
       return;
     }
     const fork = this.fork();
-    const at = this.steps.length - 1;
+    const at = this.instructions.length - 1;
     this.compile(node);
     const back = this.fork();
     back.first = back.second = at;
-    fork.second = this.steps.length;
+    fork.second = this.instructions.length;
   }
 
   /** Adds a fork that continues at the next step until its targets are set. */
   private fork(): { kind: "fork"; first: number; second: number } {
-    const next = this.steps.length + 1;
-    return this.add({ kind: "fork", first: next, second: next });
+    const next = this.instructions.length + 1;
+    return this.emit({ kind: "fork", first: next, second: next });
   }
 }
 

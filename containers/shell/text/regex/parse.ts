@@ -54,9 +54,9 @@ const SETS: Readonly<Record<string, ByteSet>> = { w: WORD, W: inverse(WORD), s: 
 /** Parses a basic or extended regular expression, with GNU's additions. */
 export class RegexParser {
   groups = 0;
-  private at = 0;
+  private position = 0;
   private depth = 0;
-  private readonly closed = new Set<number>();
+  private readonly closedGroups = new Set<number>();
 
   constructor(
     private readonly source: string,
@@ -65,7 +65,7 @@ export class RegexParser {
 
   parse(): RegexNode {
     const node = this.alternation();
-    if (this.at < this.source.length) throw new RegexError("Unmatched ) or \\)");
+    if (this.position < this.source.length) throw new RegexError("Unmatched ) or \\)");
     const { whole } = this.syntax;
     if (!whole) return node;
     const [before, after]: readonly [RegexAnchor, RegexAnchor] =
@@ -75,12 +75,12 @@ export class RegexParser {
 
   /** Whether an operator is next. In basic expressions it has a backslash. */
   private isAt(operator: string): boolean {
-    return this.source.startsWith(this.syntax.extended ? operator : `\\${operator}`, this.at);
+    return this.source.startsWith(this.syntax.extended ? operator : `\\${operator}`, this.position);
   }
 
   private accept(operator: string): boolean {
     const isThere = this.isAt(operator);
-    if (isThere) this.at += this.syntax.extended ? 1 : 2;
+    if (isThere) this.position += this.syntax.extended ? 1 : 2;
     return isThere;
   }
 
@@ -94,46 +94,48 @@ export class RegexParser {
 
   private concatenation(): RegexNode {
     const nodes: RegexNode[] = [];
-    while (this.at < this.source.length && !this.isAt("|") && !this.isAt(")")) {
+    while (this.position < this.source.length && !this.isAt("|") && !this.isAt(")")) {
       const node = this.atom(nodes.length === 0);
-      if (node) nodes.push(this.repeated(node));
+      if (node) nodes.push(this.parseQuantifiers(node));
     }
     return nodes.length === 1 ? nodes[0] : { kind: "all", nodes };
   }
 
-  private repeated(node: RegexNode): RegexNode {
+  private parseQuantifiers(node: RegexNode): RegexNode {
     // in `^*`, the star is a plain character
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;
     for (;;) {
       let [min, max] = [0, Number.POSITIVE_INFINITY];
-      if (this.source[this.at] === "*") this.at++;
+      if (this.source[this.position] === "*") this.position++;
       else if (this.accept("+")) min = 1;
       else if (this.accept("?")) max = 1;
       else if (this.isAt("{")) {
-        const counts = this.counts();
-        if (!counts) return result;
-        [min, max] = counts;
+        const bounds = this.parseBounds();
+        if (!bounds) return result;
+        [min, max] = bounds;
       } else return result;
       // repetitions of an anchor have no effect
       if (node.kind !== "place") result = { kind: "repeat", node: result, min, max };
     }
   }
 
-  private counts(): [number, number] | undefined {
+  private parseBounds(): [number, number] | undefined {
     const pattern = this.syntax.extended ? /\{(\d*)(,?)(\d*)\}/y : /\\\{(\d*)(,?)(\d*)\\\}/y;
-    pattern.lastIndex = this.at;
+    pattern.lastIndex = this.position;
     const found = pattern.exec(this.source);
     if (!found || (found[1] === "" && found[2] === "")) {
       // in extended expressions, a brace without a count is a plain character
       if (this.syntax.extended) return undefined;
-      throw new RegexError(this.source.indexOf("\\}", this.at) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}");
+      throw new RegexError(
+        this.source.indexOf("\\}", this.position) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}",
+      );
     }
     const min = Number(found[1] || 0);
     const max = found[3] !== "" ? Number(found[3]) : found[2] ? Number.POSITIVE_INFINITY : min;
     if (min > max) throw new RegexError("Invalid content of \\{\\}");
     if (Math.max(min, Number.isFinite(max) ? max : 0) > MAX_REPEATS) throw new RegexError("Regular expression too big");
-    this.at = pattern.lastIndex;
+    this.position = pattern.lastIndex;
     return [min, max];
   }
 
@@ -143,23 +145,23 @@ export class RegexParser {
       const group = ++this.groups;
       const node = this.alternation();
       if (!this.accept(")")) throw new RegexError("Unmatched ( or \\(");
-      this.closed.add(group);
+      this.closedGroups.add(group);
       return { kind: "group", group, node };
     }
-    const char = this.source[this.at++];
+    const char = this.source[this.position++];
     if (char === ".") return { kind: "set", set: ANY };
     if (char === "[") return this.set(this.brackets());
     if (char === "^" && (extended || isFirst))
       return { kind: "place", place: this.syntax.lines ? "line start" : "start" };
-    if (char === "$" && (extended || this.at === this.source.length || this.isAt(")") || this.isAt("|")))
+    if (char === "$" && (extended || this.position === this.source.length || this.isAt(")") || this.isAt("|")))
       return { kind: "place", place: this.syntax.lines ? "line end" : "end" };
     // without anything to repeat, the star is a plain character in basic expressions, and ignored in extended ones
     if (isFirst && extended && /[*+?]/.test(char)) return undefined;
     if (char !== "\\") return this.char(char);
-    const escaped = this.source[this.at++];
+    const escaped = this.source[this.position++];
     if (escaped === undefined) throw new RegexError("Trailing backslash");
     if (/[1-9]/.test(escaped) && escapes !== "awk") {
-      if (!this.closed.has(Number(escaped))) throw new RegexError("Invalid back reference");
+      if (!this.closedGroups.has(Number(escaped))) throw new RegexError("Invalid back reference");
       return { kind: "back", group: Number(escaped) };
     }
     if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.char(ESCAPES[escaped]);
@@ -177,24 +179,28 @@ export class RegexParser {
   }
 
   private brackets(): ByteSet {
-    const isInverse = this.source[this.at] === "^";
-    if (isInverse) this.at++;
+    const isInverse = this.source[this.position] === "^";
+    if (isInverse) this.position++;
     let set = setOf(() => false);
-    for (let isFirst = true; isFirst || this.source[this.at] !== "]"; isFirst = false) {
+    for (let isFirst = true; isFirst || this.source[this.position] !== "]"; isFirst = false) {
       const named = /\[:(\w*):\]/y;
-      named.lastIndex = this.at;
+      named.lastIndex = this.position;
       const name = named.exec(this.source)?.[1];
       if (name !== undefined) {
         if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
         set = union(set, setOf(CLASSES[name]));
-        this.at = named.lastIndex;
+        this.position = named.lastIndex;
         continue;
       }
-      const from = this.member();
+      const from = this.parseBracketChar();
       let to = from;
-      if (this.source[this.at] === "-" && this.source[this.at + 1] !== "]" && this.at + 1 < this.source.length) {
-        this.at++;
-        to = this.member();
+      if (
+        this.source[this.position] === "-" &&
+        this.source[this.position + 1] !== "]" &&
+        this.position + 1 < this.source.length
+      ) {
+        this.position++;
+        to = this.parseBracketChar();
         if (to < from) throw new RegexError("Invalid range end");
       }
       set = union(
@@ -202,31 +208,31 @@ export class RegexParser {
         setOf((code) => code >= from && code <= to),
       );
     }
-    this.at++;
+    this.position++;
     // the case must be ignored before the set is inverted
     const full = this.syntax.ignoreCase ? folded(set) : set;
     return isInverse ? inverse(full) : full;
   }
 
   /** Parses one character of a bracket expression. */
-  private member(): number {
+  private parseBracketChar(): number {
     const { source } = this;
-    if (this.at >= source.length) throw new RegexError("Unmatched [, [^, [:, [., or [=");
-    const [concatenation, , char] = /^\[([.=])(.)\1\]/s.exec(source.slice(this.at, this.at + 5)) ?? [];
-    if (concatenation) {
-      this.at += concatenation.length;
+    if (this.position >= source.length) throw new RegexError("Unmatched [, [^, [:, [., or [=");
+    const [collatingElement, , char] = /^\[([.=])(.)\1\]/s.exec(source.slice(this.position, this.position + 5)) ?? [];
+    if (collatingElement) {
+      this.position += collatingElement.length;
       return char.charCodeAt(0);
     }
-    const next = source[this.at + 1];
+    const next = source[this.position + 1];
     if (
-      source[this.at] === "\\" &&
+      source[this.position] === "\\" &&
       next !== undefined &&
       this.syntax.escapes &&
       (Object.hasOwn(ESCAPES, next) || this.syntax.escapes === "awk")
     ) {
-      this.at += 2;
+      this.position += 2;
       return (ESCAPES[next] ?? next).charCodeAt(0);
     }
-    return source.charCodeAt(this.at++);
+    return source.charCodeAt(this.position++);
   }
 }

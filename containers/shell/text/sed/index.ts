@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
-import { failingWith, printError } from "../../complain.js";
+import { printError, withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
@@ -70,7 +70,7 @@ async function edit(
   }
 }
 
-export const sed: Program = failingWith(1, async (process) => {
+export const sed: Program = withErrorExitCode(1, async (process) => {
   const { args, suffix } = withoutSuffix(process.args);
   const options = readOptions(
     args,

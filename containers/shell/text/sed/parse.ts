@@ -1,8 +1,8 @@
 import { CommandError } from "../../options.js";
-import { toWord } from "../bytes.js";
+import { fromBinaryString } from "../bytes.js";
 import { Regex, type Syntax } from "../regex.js";
 import { TextScanner } from "../scanner.js";
-import { readParts, unescaped } from "./replace.js";
+import { decodeSedEscapes, parseReplacementParts } from "./replace.js";
 import type { Action, Jump, SedAddress, SedCommand } from "./script.js";
 
 /** Parses a script into a list of commands; blocks and jumps contain the index of the next command. */
@@ -20,7 +20,7 @@ export class ScriptParser extends TextScanner {
   parse(): readonly SedCommand[] {
     const open: Jump[] = [];
     const jumps: { readonly label: string; readonly action: Jump }[] = [];
-    for (this.match(/[\s;]*/y); this.at < this.source.length; this.match(/[\s;]*/y)) {
+    for (this.match(/[\s;]*/y); this.position < this.source.length; this.match(/[\s;]*/y)) {
       const from = this.address();
       let to: SedAddress | undefined;
       if (from && this.match(/[ \t]*,[ \t]*/y)) {
@@ -29,7 +29,7 @@ export class ScriptParser extends TextScanner {
       }
       this.match(/[ \t]*/y);
       const isInverse = this.match(/(?:![ \t]*)+/y) !== "";
-      const name = this.source[this.at++];
+      const name = this.source[this.position++];
       if (name === undefined) throw new CommandError("missing command");
       if (name === "#") this.match(/[^\n]*/y);
       else if (name === ":") this.labels.set(this.match(/[ \t]*[^\s;]*/y).trim(), this.commands.length);
@@ -43,22 +43,22 @@ export class ScriptParser extends TextScanner {
         } else if (action.name === "b" || action.name === "t" || action.name === "T")
           jumps.push({ label: this.match(/[ \t]*[^\s;}]*/y).trim(), action });
         this.commands.push({ from, to, isInverse, action, index: this.commands.length });
-        if (!/[{}aicrw]/.test(name)) this.end();
+        if (!/[{}aicrw]/.test(name)) this.expectCommandEnd();
       }
     }
     if (open.length > 0) throw new CommandError("unmatched '{'");
     for (const { label, action } of jumps) {
       const target = label === "" ? this.commands.length : this.labels.get(label);
-      if (target === undefined) throw new CommandError(`can't find label for jump to '${toWord(label)}'`);
+      if (target === undefined) throw new CommandError(`can't find label for jump to '${fromBinaryString(label)}'`);
       action.to = target;
     }
     return this.commands;
   }
 
   /** Reads the end of a command: a semicolon, a newline, a closing brace or a comment. */
-  private end(): void {
+  private expectCommandEnd(): void {
     this.match(/[ \t]*/y);
-    const next = this.source[this.at];
+    const next = this.source[this.position];
     if (next !== undefined && !/[;\n}#]/.test(next)) throw new CommandError("extra characters after command");
   }
 
@@ -75,8 +75,8 @@ export class ScriptParser extends TextScanner {
     if (line !== undefined)
       return this.match(/~/y) ? { kind: "step", first: line, step: this.number() ?? 0 } : { kind: "line", line };
     if (!this.match(/\/|\\(?=[^\n])/y)) return undefined;
-    const mark = this.source[this.at - 1] === "/" ? "/" : this.source[this.at++];
-    const source = this.until(mark, true);
+    const delimiter = this.source[this.position - 1] === "/" ? "/" : this.source[this.position++];
+    const source = this.readUntil(delimiter, true);
     return { kind: "regex", regex: this.regex(source, this.match(/[IM]*/y)) };
   }
 
@@ -86,21 +86,21 @@ export class ScriptParser extends TextScanner {
       : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
   }
 
-  /** Reads up to the next unescaped delimiter, `mark`. In a regular expression, bracket expressions may contain it. */
-  private until(mark: string, isRegex: boolean): string {
+  /** Reads up to the next unescaped delimiter, `delimiter`. In a regular expression, bracket expressions may contain it. */
+  private readUntil(delimiter: string, isRegex: boolean): string {
     let text = "";
-    while (this.at < this.source.length) {
-      const char = this.source[this.at++];
-      if (char === mark) return text;
+    while (this.position < this.source.length) {
+      const char = this.source[this.position++];
+      if (char === delimiter) return text;
       if (char === "\\") {
-        const next = this.source[this.at++] ?? "";
+        const next = this.source[this.position++] ?? "";
         // an escaped delimiter that is also a metacharacter stays escaped
-        text += next === mark && !(isRegex && /[.*[\]^$]/.test(mark)) ? mark : char + next;
+        text += next === delimiter && !(isRegex && /[.*[\]^$]/.test(delimiter)) ? delimiter : char + next;
       } else if (char === "[" && isRegex) text += char + this.match(/\^?\]?(?:\[([:.=])[^\]]*\1\]|[^\]])*\]/y);
       else if (char === "\n" && isRegex) break;
       else text += char;
     }
-    throw new CommandError(`unmatched '${toWord(mark)}'`);
+    throw new CommandError(`unmatched '${fromBinaryString(delimiter)}'`);
   }
 
   private action(name: string): Action {
@@ -120,7 +120,7 @@ export class ScriptParser extends TextScanner {
         return { name, code: this.number() ?? 0 };
       case "r":
       case "w": {
-        const file = toWord(this.match(/[^\n]*/y).trim());
+        const file = fromBinaryString(this.match(/[^\n]*/y).trim());
         if (file === "") throw new CommandError("empty filename");
         return { name, file };
       }
@@ -130,7 +130,7 @@ export class ScriptParser extends TextScanner {
         return this.translation();
       default:
         if (/^[}=dDgGhHlnNpPxzF]$/.test(name)) return { name } as Action;
-        throw new CommandError(`unsupported command ${toWord(name)}`);
+        throw new CommandError(`unsupported command ${fromBinaryString(name)}`);
     }
   }
 
@@ -138,22 +138,23 @@ export class ScriptParser extends TextScanner {
   private text(): string {
     this.match(/[ \t]*(?:\\[ \t]*\n|\\(?=[ \t]))?/y);
     const text = this.match(/(?:[^\\\n]|\\[\s\S])*\\?/y);
-    return `${unescaped(text.replace(/^\\(?=[a-zA-Z])/, "").replace(/\\$/, ""))}\n`;
+    return `${decodeSedEscapes(text.replace(/^\\(?=[a-zA-Z])/, "").replace(/\\$/, ""))}\n`;
   }
 
   private substitution(): Action {
-    const mark = this.source[this.at++];
-    if (mark === undefined || mark === "\n" || mark === "\\")
+    const delimiter = this.source[this.position++];
+    if (delimiter === undefined || delimiter === "\n" || delimiter === "\\")
       throw new CommandError("bad delimiter in substitution expression");
-    const source = this.until(mark, true);
-    const right = this.until(mark, false);
+    const source = this.readUntil(delimiter, true);
+    const right = this.readUntil(delimiter, false);
     const flags = this.match(/(?:[gpiImM]|\d+)*/y);
     const file = this.match(/w[^\n]*/y)
       .slice(1)
       .trim();
-    if (/[a-zA-Z]/.test(this.source[this.at] ?? "")) throw new CommandError("bad option in substitution expression");
+    if (/[a-zA-Z]/.test(this.source[this.position] ?? ""))
+      throw new CommandError("bad option in substitution expression");
     const regex = this.regex(source, flags);
-    const parts = readParts(right);
+    const parts = parseReplacementParts(right);
     const highest = Math.max(0, ...parts.map((part) => (typeof part === "object" && "group" in part ? part.group : 0)));
     if (regex && highest > regex.groups)
       throw new CommandError(`invalid reference \\${highest} on s command's right hand side`);
@@ -166,14 +167,17 @@ export class ScriptParser extends TextScanner {
         isGlobal: flags.includes("g"),
         nth,
         prints: flags.includes("p"),
-        ...(file && { file: toWord(file) }),
+        ...(file && { file: fromBinaryString(file) }),
       },
     };
   }
 
   private translation(): Action {
-    const mark = this.source[this.at++] ?? "";
-    const [from, to] = [unescaped(this.until(mark, false)), unescaped(this.until(mark, false))];
+    const delimiter = this.source[this.position++] ?? "";
+    const [from, to] = [
+      decodeSedEscapes(this.readUntil(delimiter, false)),
+      decodeSedEscapes(this.readUntil(delimiter, false)),
+    ];
     if (from.length !== to.length) throw new CommandError("strings for 'y' command are different lengths");
     return { name: "y", map: new Map([...from].map((char, i) => [char, to[i]])) };
   }

@@ -4,10 +4,11 @@ import type { CaseChange, ReplacementPart, Substitution } from "./script.js";
 const CHARS: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
 
 /** Replaces escapes with their characters, and removes other backslashes. */
-export const unescaped = (text: string): string => text.replace(/\\(.)/gs, (_, char: string) => CHARS[char] ?? char);
+export const decodeSedEscapes = (text: string): string =>
+  text.replace(/\\(.)/gs, (_, char: string) => CHARS[char] ?? char);
 
 /** Parses the replacement of `s`. */
-export function readParts(text: string): ReplacementPart[] {
+export function parseReplacementParts(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];
   let plain = "";
   const add = (part: ReplacementPart): void => {

@@ -3,7 +3,7 @@ import type { Process } from "../../../program.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { eachLine, fromWord, MAX_VALUE_LENGTH } from "../bytes.js";
+import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../bytes.js";
 import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
 import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
@@ -35,7 +35,7 @@ export class Sed {
   private length = 0;
   private readonly memory: VariableMemory;
   /** Output for the end of the cycle, from `a` and `r`. */
-  private queue: (TextAction | FileAction)[] = [];
+  private appendQueue: (TextAction | FileAction)[] = [];
   private lastRegex: Regex | undefined;
   /** Active ranges, by the index of their command, with the last line if it is known. */
   private readonly ranges = new Map<number, number | undefined>();
@@ -61,10 +61,10 @@ export class Sed {
 
   /** Returns the exit code when the script sets one. */
   async run(): Promise<number | undefined> {
-    let isSame = false;
+    let reusesPatternSpace = false;
     let code: number | undefined;
     while (code === undefined) {
-      if (!isSame) {
+      if (!reusesPatternSpace) {
         const line = await this.source.next();
         if (line === undefined) break;
         this.pattern = line;
@@ -73,7 +73,7 @@ export class Sed {
       if ((end === "over" || (typeof end === "object" && end.prints)) && !this.script.isSilent)
         await this.print(this.pattern);
       await this.printQueue();
-      isSame = end === "again";
+      reusesPatternSpace = end === "again";
       if (typeof end === "object") code = end.code;
       // a reader at the other end of a pipe must see each line as it comes
       if (this.source.needsInput) await this.out.flush();
@@ -91,7 +91,7 @@ export class Sed {
       this.countGrowth();
       const command = commands[at];
       const { action } = command;
-      if (command.from ? (await this.selects(command)) === command.isInverse : command.isInverse) {
+      if (command.from ? (await this.appliesToLine(command)) === command.isInverse : command.isInverse) {
         if (action.name === "{") at = action.to;
         continue;
       }
@@ -107,11 +107,11 @@ export class Sed {
           await this.out.text(`${source.number}\n`);
           break;
         case "F":
-          await this.out.text(`${fromWord(source.path)}\n`);
+          await this.out.text(`${toBinaryString(source.path)}\n`);
           break;
         case "a":
         case "r":
-          this.queue.push(action);
+          this.appendQueue.push(action);
           break;
         case "i":
           await this.out.text(action.text);
@@ -201,7 +201,7 @@ export class Sed {
     return false;
   }
 
-  private async selects({ from, to, index }: SedCommand): Promise<boolean> {
+  private async appliesToLine({ from, to, index }: SedCommand): Promise<boolean> {
     if (!from || !to) return !from || this.matchesAddress(from);
     const { number } = this.source;
     if (this.ranges.has(index)) {
@@ -228,7 +228,7 @@ export class Sed {
   }
 
   private async printQueue(): Promise<void> {
-    for (const action of this.queue.splice(0)) {
+    for (const action of this.appendQueue.splice(0)) {
       if ("text" in action) await this.out.text(action.text);
       else
         try {

@@ -35,7 +35,7 @@ export function readKey(text: string): SortKey {
 }
 
 /** Start and end of the fields in a line. Without a separator, the spaces before a field belong to it. */
-function fieldsOf(line: string, separator: string | undefined): readonly (readonly [number, number])[] {
+function findFieldBounds(line: string, separator: string | undefined): readonly (readonly [number, number])[] {
   const fields: [number, number][] = [];
   let at = 0;
   while (at <= line.length) {
@@ -55,8 +55,8 @@ function fieldsOf(line: string, separator: string | undefined): readonly (readon
 }
 
 /** Extracts a sort key from a line. */
-export function keyOf(line: string, { from, to }: SortKey, separator: string | undefined): string {
-  const fields = fieldsOf(line, separator);
+export function extractKey(line: string, { from, to }: SortKey, separator: string | undefined): string {
+  const fields = findFieldBounds(line, separator);
   const at = ({ field, char, skipsBlanks }: SortKeyPosition): number => {
     const [begin, end] = fields[field - 1] ?? [line.length, line.length];
     let start = begin;
@@ -68,10 +68,10 @@ export function keyOf(line: string, { from, to }: SortKey, separator: string | u
   return line.slice(begin, Math.max(begin, end));
 }
 
-const number = (text: string): number => Number(/^\s*(-?\d*(?:\.\d*)?)/.exec(text)?.[1] || 0) || 0;
+const numericValue = (text: string): number => Number(/^\s*(-?\d*(?:\.\d*)?)/.exec(text)?.[1] || 0) || 0;
 const UNITS = "KMGTPEZY";
 /** Sorts `2K` before `1M`: the unit counts first. */
-function human(text: string): number {
+function humanSizeValue(text: string): number {
   const [, sign, digits, unit = ""] = /^\s*(-?)(\d*(?:\.\d*)?)([kKMGTPEZY]?)/.exec(text) ?? [];
   return (
     (sign === "-" ? -1 : 1) *
@@ -80,7 +80,7 @@ function human(text: string): number {
   );
 }
 /** Returns the sort value for `-g`. Non-numeric strings sort first. */
-function general(text: string): number {
+function floatValue(text: string): number {
   const found = Number.parseFloat(text);
   return Number.isNaN(found) ? Number.NEGATIVE_INFINITY : found;
 }
@@ -88,11 +88,11 @@ function general(text: string): number {
 /**
  * Returns a function that maps a string to a directly comparable value, according to the comparison options in `flags`.
  */
-export function valueBy(flags: string): (text: string) => SortValue {
+export function createSortValueGetter(flags: string): (text: string) => SortValue {
   const has = (flag: string): boolean => flags.includes(flag);
-  if (has("n")) return number;
-  if (has("g")) return general;
-  if (has("h")) return human;
+  if (has("n")) return numericValue;
+  if (has("g")) return floatValue;
+  if (has("h")) return humanSizeValue;
   if (has("M"))
     return (text) =>
       MONTHS.findIndex((month) => month.slice(0, 3).toLowerCase() === text.trimStart().slice(0, 3).toLowerCase());

@@ -1,11 +1,11 @@
 import type { Process, Program } from "../../../program.js";
-import { failingWith, printError } from "../../complain.js";
+import { printError, withErrorExitCode } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { readOptions, UsageError } from "../../options.js";
 import { outputOf } from "../../streams.js";
 import { isGnu } from "../../users.js";
-import { allLines, BufferedOutput, eachFile, fromWord } from "../bytes.js";
-import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
+import { allLines, BufferedOutput, eachFile, toBinaryString } from "../bytes.js";
+import { createSortValueGetter, extractKey, readKey, type SortValue } from "./compare.js";
 
 /** Compares two lines by index. Sorting indexes instead of lines saves memory. */
 type LineComparison = (left: number, right: number) => number;
@@ -48,14 +48,14 @@ const OPTIONS = `
   o,output: k,key: t,field-separator: gMdimS:T:
 `;
 
-export const sort: Program = failingWith(2, async (process) => {
+export const sort: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const flags = [..."ngMVhbdfir"].filter(options.has).join("");
   const keys = options.values("k").map(readKey);
-  const separator = options.has("t") ? fromWord(options.value("t") as string).replace("\\0", "\0") : undefined;
+  const separator = options.has("t") ? toBinaryString(options.value("t") as string).replace("\\0", "\0") : undefined;
   if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
   const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
-  const valuesBy = keyFlags.map(valueBy);
+  const valuesBy = keyFlags.map(createSortValueGetter);
   const lines: string[] = [];
   /** For each key, the sort values of all lines; when the key is the whole line, the lines themselves. */
   const values: SortValue[][] = keyFlags.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
@@ -80,7 +80,7 @@ export const sort: Program = failingWith(2, async (process) => {
     for (const line of added) {
       lines.push(line);
       for (const [i, all] of values.entries())
-        if (all !== lines) all.push(valuesBy[i](keys[i] ? keyOf(line, keys[i], separator) : line));
+        if (all !== lines) all.push(valuesBy[i](keys[i] ? extractKey(line, keys[i], separator) : line));
       if (lines.length % RUN === 0) await process.turn();
     }
   });

@@ -4,10 +4,10 @@ import type { Process, Program } from "../../../program.js";
 import { printError } from "../../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { inputOf } from "../../streams.js";
-import { fromWord, requireInput, toWord } from "../bytes.js";
-import { count } from "../numbers.js";
-import { unescaped } from "../sed/replace.js";
-import { partsOf, wordsOf, type XargsWord } from "./split.js";
+import { fromBinaryString, requireInput, toBinaryString } from "../bytes.js";
+import { parseCount } from "../numbers.js";
+import { decodeSedEscapes } from "../sed/replace.js";
+import { splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 
 /** The longest command line, as in busybox. */
 const MAX_COMMAND_LENGTH = 32 * 1024;
@@ -44,11 +44,11 @@ class Xargs {
       if (!(error instanceof SystemError)) throw error;
       throw new Stop(error.code === "ENOENT" ? 127 : 126, `${args[0]}: ${error.message}`);
     }
-    const over = process.until(exited).then((code) => this.checkExitCode(args[0], code));
+    const completion = process.until(exited).then((code) => this.checkExitCode(args[0], code));
     // Avoid an unhandled rejection. `waitForSlot` rethrows the error later.
-    over.catch(() => {});
-    this.running.add(over);
-    const max = options.has("P") ? count(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
+    completion.catch(() => {});
+    this.running.add(completion);
+    const max = options.has("P") ? parseCount(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;
     if (this.running.size >= max) await this.waitForSlot();
   }
 
@@ -75,40 +75,40 @@ class Xargs {
   }
 }
 
-async function feed(
-  work: Xargs,
+async function runBatches(
+  runner: Xargs,
   words: AsyncIterable<XargsWord>,
   command: readonly string[],
   options: CommandOptions,
 ): Promise<void> {
-  const replaced = options.value("I");
-  if (replaced !== undefined) {
+  const placeholder = options.value("I");
+  if (placeholder !== undefined) {
     for await (const { text } of words) {
-      const item = toWord(text).trimStart();
-      if (item !== "") await work.run(command.map((word) => word.replaceAll(replaced, () => item)));
+      const item = fromBinaryString(text).trimStart();
+      if (item !== "") await runner.run(command.map((word) => word.replaceAll(placeholder, () => item)));
     }
     return;
   }
-  const mostWords = options.has("n") ? count(options.value("n") as string) : Number.POSITIVE_INFINITY;
-  const mostLines = options.has("L") ? count(options.value("L") as string) : Number.POSITIVE_INFINITY;
-  const longest = Math.min(
+  const maxWords = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
+  const maxLines = options.has("L") ? parseCount(options.value("L") as string) : Number.POSITIVE_INFINITY;
+  const maxLength = Math.min(
     MAX_COMMAND_LENGTH,
-    options.has("s") ? count(options.value("s") as string) : MAX_COMMAND_LENGTH,
+    options.has("s") ? parseCount(options.value("s") as string) : MAX_COMMAND_LENGTH,
   );
   const base = command.reduce((sum, word) => sum + word.length + 1, 0);
   let [items, size, lines, hasRun]: [string[], number, number, boolean] = [[], base, 0, false];
   const run = async (): Promise<void> => {
-    await work.run([...command, ...items]);
+    await runner.run([...command, ...items]);
     [items, size, lines, hasRun] = [[], base, 0, true];
   };
   for await (const { text, endsLine } of words) {
     if (text === options.value("E")) break;
-    if (items.length > 0 && size + text.length + 1 > longest) await run();
-    if (size + text.length + 1 > longest) throw new UsageError("argument line too long");
-    items.push(toWord(text));
+    if (items.length > 0 && size + text.length + 1 > maxLength) await run();
+    if (size + text.length + 1 > maxLength) throw new UsageError("argument line too long");
+    items.push(fromBinaryString(text));
     size += text.length + 1;
     if (endsLine) lines++;
-    if (items.length >= mostWords || lines >= mostLines) await run();
+    if (items.length >= maxWords || lines >= maxLines) await run();
   }
   if (items.length > 0 || !(hasRun || options.has("r"))) await run();
 }
@@ -123,15 +123,20 @@ export const xargs: Program = async (process) => {
   const end = options.has("0")
     ? "\0"
     : options.has("d")
-      ? unescaped(fromWord(options.value("d") as string))
+      ? decodeSedEscapes(toBinaryString(options.value("d") as string))
       : options.has("I")
         ? "\n"
         : undefined;
-  const work = new Xargs(process, options);
+  const runner = new Xargs(process, options);
   try {
-    await feed(work, end === undefined ? wordsOf(process, input) : partsOf(process, input, end), command, options);
-    await work.waitForAll();
-    return work.code;
+    await runBatches(
+      runner,
+      end === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, end),
+      command,
+      options,
+    );
+    await runner.waitForAll();
+    return runner.code;
   } catch (error) {
     if (!(error instanceof Stop)) throw error;
     await printError(process, error.message);

@@ -9,7 +9,7 @@ export interface XargsWord {
 }
 
 /** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
-export async function* wordsOf(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
+export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
   let [text, isWord, quote]: [string, boolean, string] = ["", false, ""];
   for await (const { lines } of lineBatches(process, input))
     for (const line of lines) {
@@ -46,7 +46,7 @@ export async function* wordsOf(process: Process, input: ProgramInput): AsyncGene
 }
 
 /** Splits the input into lines, or at another character. */
-export async function* partsOf(process: Process, input: ProgramInput, end: string): AsyncGenerator<XargsWord> {
+export async function* splitAtDelimiter(process: Process, input: ProgramInput, end: string): AsyncGenerator<XargsWord> {
   for await (const { lines } of lineBatches(process, input, end))
     for (const text of lines) yield { text, endsLine: true };
 }

@@ -25,7 +25,7 @@ export class NanoEditor implements FullScreen {
   private name = "";
   private isDos = false;
   private question: ActivePrompt | undefined;
-  private wanted = "";
+  private searchText = "";
   private hasNumbers: boolean;
   /** Set while the help screen is shown. */
   private help: NanoText | undefined;
@@ -36,7 +36,7 @@ export class NanoEditor implements FullScreen {
     private readonly options: NanoOptions,
   ) {
     this.hasNumbers = options.hasNumbers;
-    this.text = this.textWith("");
+    this.text = this.createText("");
   }
 
   open(path: string, line = 1, column = 1): void {
@@ -44,7 +44,7 @@ export class NanoEditor implements FullScreen {
       const text = this.files.read(path);
       this.name = path;
       this.isDos = isDos(text ?? "");
-      this.text = this.textWith(withoutReturns(text ?? ""));
+      this.text = this.createText(withoutReturns(text ?? ""));
       this.setMessage(
         text === undefined
           ? "New File"
@@ -96,9 +96,9 @@ export class NanoEditor implements FullScreen {
       tab,
       top: help ? buffer.cursor.line : this.top,
     };
-    const picture = renderNano(view, size);
+    const frame = renderNano(view, size);
     if (!help) this.top = view.top;
-    return picture;
+    return frame;
   }
 
   save(then = (): void => {}): void {
@@ -146,18 +146,18 @@ export class NanoEditor implements FullScreen {
 
   search(): void {
     const answer = (text: string): void => {
-      this.wanted = text || this.wanted;
+      this.searchText = text || this.searchText;
       this.findNext();
     };
-    this.ask({ label: `Search${this.wanted === "" ? "" : ` [${this.wanted}]`}: `, answer });
+    this.ask({ label: `Search${this.searchText === "" ? "" : ` [${this.searchText}]`}: `, answer });
   }
 
   findNext(): void {
     const { buffer } = this.text;
     const { line, column } = buffer.cursor;
-    const found = this.wanted === "" ? undefined : findFrom(buffer, plainSearch(this.wanted), buffer.cursor);
+    const found = this.searchText === "" ? undefined : findFrom(buffer, plainSearch(this.searchText), buffer.cursor);
     if (!found) {
-      this.setMessage(`"${this.wanted}" not found`);
+      this.setMessage(`"${this.searchText}" not found`);
       return;
     }
     if (found.from.line === line && found.from.column === column) this.setMessage("This is the only occurrence");
@@ -172,9 +172,12 @@ export class NanoEditor implements FullScreen {
       ask: (question: NanoPrompt) => this.ask(question),
       say: (message: string) => this.setMessage(message),
     };
-    const start = (wanted: string): void => {
-      if (wanted !== "")
-        this.ask({ label: "Replace with: ", answer: (text) => replaceFrom({ ...parts, wanted, text }, buffer.cursor) });
+    const start = (pattern: string): void => {
+      if (pattern !== "")
+        this.ask({
+          label: "Replace with: ",
+          answer: (text) => replaceFrom({ ...parts, wanted: pattern, text }, buffer.cursor),
+        });
     };
     this.ask({ label: "Search (to replace): ", answer: start });
   }
@@ -189,14 +192,14 @@ export class NanoEditor implements FullScreen {
   }
 
   showHelp(): void {
-    this.help = this.textWith(NANO_HELP);
+    this.help = this.createText(NANO_HELP);
   }
 
   toggleNumbers(): void {
     this.hasNumbers = !this.hasNumbers;
   }
 
-  private textWith(text: string): NanoText {
+  private createText(text: string): NanoText {
     return new NanoText(text, this.options, this.clip, () => this.height);
   }
 

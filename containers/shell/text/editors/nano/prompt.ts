@@ -1,5 +1,5 @@
 /** The prompt above nano's shortcut list. */
-import { after, before } from "../characters.js";
+import { before, nextCharIndex } from "../characters.js";
 
 export interface NanoPrompt {
   readonly label: string;
@@ -40,11 +40,11 @@ export class ActivePrompt {
       return true;
     }
     if (key === "left") this.at = before(this.text, this.at);
-    else if (key === "right") this.at = after(this.text, this.at);
+    else if (key === "right") this.at = nextCharIndex(this.text, this.at);
     else if (key === "home" || key === "^A") this.at = 0;
     else if (key === "end" || key === "^E") this.at = this.text.length;
     else if (key === "backspace") this.change(before(this.text, this.at), this.at);
-    else if (key === "delete" || key === "^D") this.change(this.at, after(this.text, this.at));
+    else if (key === "delete" || key === "^D") this.change(this.at, nextCharIndex(this.text, this.at));
     else if (key === "^K" || key === "^U") this.change(0, this.text.length);
     else if (key === "paste") this.change(this.at, this.at, pasted?.replaceAll("\n", " "));
     else if ([...key].length === 1) this.change(this.at, this.at, key);

@@ -4,7 +4,7 @@ import type { ScreenFrame } from "../../../terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.js";
 import type { EditBuffer, TextPosition } from "../buffer.js";
 import { isBefore } from "../buffer.js";
-import { columnsTo, rowOf } from "../characters.js";
+import { renderRow, toScreenColumn } from "../characters.js";
 import type { ActivePrompt } from "./prompt.js";
 
 interface NanoView {
@@ -40,27 +40,27 @@ const HELP: readonly KeyHelp[] = [
   ["M-6", "Copy"],
 ];
 /** The narrowest column of help. */
-const NARROW = 13;
+const MIN_SHORTCUT_WIDTH = 13;
 
-const reversed = (text: string): string => `\x1b[7m${text}\x1b[27m`;
+const reverseVideo = (text: string): string => `\x1b[7m${text}\x1b[27m`;
 const padded = (text: string, width: number): string =>
   prefixWithin(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
 
-function titleOf({ name, buffer }: NanoView, columns: number): string {
+function renderTitle({ name, buffer }: NanoView, columns: number): string {
   const [left, right] = ["  GNU nano 7.2", buffer.isModified ? "Modified " : "         "];
   const room = columns - textWidth(left) - right.length - 2;
   const title = name === "" ? "New Buffer" : name;
   const shown = textWidth(title) > room ? `...${title.slice(-Math.max(0, room - 3))}` : title;
   const start = Math.max(textWidth(left) + 1, Math.floor((columns - textWidth(shown)) / 2));
-  return reversed(padded(padded(left, start) + shown, columns - right.length) + right);
+  return reverseVideo(padded(padded(left, start) + shown, columns - right.length) + right);
 }
 
-function helpOf(question: ActivePrompt | undefined, columns: number): readonly string[] {
+function renderShortcuts(question: ActivePrompt | undefined, columns: number): readonly string[] {
   const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
   const all = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
-  const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / NARROW)));
+  const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / MIN_SHORTCUT_WIDTH)));
   const width = Math.floor(columns / count);
-  const shown = ([key, meaning]: KeyHelp): string => reversed(key) + padded(` ${meaning}`, width - key.length);
+  const shown = ([key, meaning]: KeyHelp): string => reverseVideo(key) + padded(` ${meaning}`, width - key.length);
   return [0, 1].map((row) =>
     all
       .filter((_, i) => i % 2 === row && i < count * 2)
@@ -84,7 +84,7 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   view.top = Math.max(0, Math.min(view.top, cursor.line), cursor.line - height + 1);
   const margin = view.hasNumbers ? String(lines.length).length + 1 : 0;
   const width = Math.max(1, columns - margin);
-  const from = pageStart(columnsTo(lines[cursor.line], cursor.column, tab), width);
+  const from = pageStart(toScreenColumn(lines[cursor.line], cursor.column, tab), width);
   const text = Array.from({ length: height }, (_, i) => {
     const line = view.top + i;
     if (line >= lines.length) return "";
@@ -93,32 +93,32 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
       marked &&
       ((column: number): boolean => !isBefore({ line, column }, marked[0]) && isBefore({ line, column }, marked[1]));
     const isLong =
-      lines[line].length > (start + width) / 2 && columnsTo(lines[line], lines[line].length, tab) > start + width;
-    const row = rowOf(lines[line], {
+      lines[line].length > (start + width) / 2 && toScreenColumn(lines[line], lines[line].length, tab) > start + width;
+    const row = renderRow(lines[line], {
       from: start + (start > 0 ? 1 : 0),
       width: width - (isLong ? 1 : 0) - (start > 0 ? 1 : 0),
       tab,
       isMarked,
     });
     const number = margin > 0 ? `${String(line + 1).padStart(margin - 1)} ` : "";
-    return `${number}${start > 0 ? reversed("<") : ""}${row}${isLong ? reversed(">") : ""}`;
+    return `${number}${start > 0 ? reverseVideo("<") : ""}${row}${isLong ? reverseVideo(">") : ""}`;
   });
   const note =
     message === ""
       ? ""
-      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
+      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reverseVideo(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
   const before =
     question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
-  const asked = question && `${before}${question.text.slice(question.cursor)}`;
+  const promptLine = question && `${before}${question.text.slice(question.cursor)}`;
   const all = [
-    titleOf(view, columns),
+    renderTitle(view, columns),
     ...text,
-    asked === undefined ? note : reversed(padded(asked, columns)),
-    ...(hasHelp ? helpOf(question, columns) : []),
+    promptLine === undefined ? note : reverseVideo(padded(promptLine, columns)),
+    ...(hasHelp ? renderShortcuts(question, columns) : []),
   ];
   if (question) return { rows: all, cursor: [height + 1, textWidth(before ?? "")] };
   return {
     rows: all,
-    cursor: [1 + cursor.line - view.top, margin + columnsTo(lines[cursor.line], cursor.column, tab) - from],
+    cursor: [1 + cursor.line - view.top, margin + toScreenColumn(lines[cursor.line], cursor.column, tab) - from],
   };
 }

@@ -14,7 +14,7 @@ interface ReplaceContext {
 /** A search starts after its position, so step back one column to include it. */
 const justBefore = ({ line, column }: TextPosition): TextPosition => ({ line, column: column - 1 });
 
-function nextIn({ buffer, wanted }: ReplaceContext, from: TextPosition): FoundText | undefined {
+function findNextMatch({ buffer, wanted }: ReplaceContext, from: TextPosition): FoundText | undefined {
   const found = findFrom(buffer, plainSearch(wanted), justBefore(from));
   return found && !found.isWrapped && !isBefore(found.from, from) ? found : undefined;
 }
@@ -26,13 +26,13 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
   for (let line = from.line; line < buffer.lines.length; ) {
     const old = buffer.lines[line];
     const hits = plainSearch(wanted)(old).filter(([start]) => line > from.line || start >= from.column);
-    let [fresh, end] = ["", 0];
+    let [newLine, end] = ["", 0];
     for (const [start, stop] of hits) {
-      fresh += old.slice(end, start) + text;
+      newLine += old.slice(end, start) + text;
       end = stop;
     }
     if (hits.length > 0)
-      buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, fresh + old.slice(end));
+      buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, newLine + old.slice(end));
     count += hits.length;
     line = hits.length > 0 ? buffer.cursor.line + 1 : line + 1;
   }
@@ -40,22 +40,22 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
 }
 
 /** Prompts for each match up to the end of the buffer. `count` is the number of replacements so far. */
-export function replaceFrom(work: ReplaceContext, from: TextPosition, count = 0): void {
-  const { buffer, text, wanted } = work;
+export function replaceFrom(context: ReplaceContext, from: TextPosition, count = 0): void {
+  const { buffer, text, wanted } = context;
   const finish = (all: number): void => {
     const isThere = all > 0 || findFrom(buffer, plainSearch(wanted), buffer.cursor) !== undefined;
-    work.say(isThere ? `Replaced ${all} ${all === 1 ? "occurrence" : "occurrences"}` : `"${wanted}" not found`);
+    context.say(isThere ? `Replaced ${all} ${all === 1 ? "occurrence" : "occurrences"}` : `"${wanted}" not found`);
   };
-  const found = nextIn(work, from);
+  const found = findNextMatch(context, from);
   if (!found) {
     finish(count);
     return;
   }
   buffer.cursor = found.from;
   const answer = (key: string): void => {
-    if (key === "N") replaceFrom(work, found.to, count);
-    else if (key === "Y") replaceFrom(work, buffer.replace(found.from, found.to, text), count + 1);
-    else finish(count + replaceRest(work, found.from));
+    if (key === "N") replaceFrom(context, found.to, count);
+    else if (key === "Y") replaceFrom(context, buffer.replace(found.from, found.to, text), count + 1);
+    else finish(count + replaceRest(context, found.from));
   };
-  work.ask({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
+  context.ask({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
 }

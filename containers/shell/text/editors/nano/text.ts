@@ -1,6 +1,6 @@
 /** The text in nano, and the keys that move in it or change it. */
 import { EditBuffer, inOrder, type TextPosition } from "../buffer.js";
-import { columnAt, columnsTo } from "../characters.js";
+import { toLineIndex, toScreenColumn } from "../characters.js";
 import { backward, forward, nextWord, previousWord, VerticalMoves } from "../moves.js";
 
 export interface NanoOptions {
@@ -17,7 +17,7 @@ export class NanoText {
   mark: TextPosition | undefined;
   /** The status message for the last key. */
   message = "";
-  private last = "";
+  private lastKey = "";
   private readonly moves: VerticalMoves;
 
   /** `clip` is the cut buffer, which all files share. */
@@ -39,14 +39,14 @@ export class NanoText {
   press(key: string, pasted?: string): boolean {
     const isTyped = key === "paste" || [...key].length === 1;
     if (!isTyped && !Object.hasOwn(KEYS, key)) {
-      this.last = "";
+      this.lastKey = "";
       this.buffer.step();
       return false;
     }
-    if (!isTyped || this.last !== "typed") this.buffer.step();
+    if (!isTyped || this.lastKey !== "typed") this.buffer.step();
     if (isTyped) this.type(pasted ?? key);
     else KEYS[key](this);
-    this.last = isTyped ? "typed" : key;
+    this.lastKey = isTyped ? "typed" : key;
     return true;
   }
 
@@ -64,43 +64,43 @@ export class NanoText {
   goTo(line: number, column = 1): void {
     const { lines } = this.buffer;
     const to = Math.max(0, Math.min(lines.length, line < 0 ? lines.length + line + 1 : line) - 1);
-    this.moveTo({ line: to, column: columnAt(lines[to], Math.max(0, column - 1), this.options.tab) });
+    this.moveTo({ line: to, column: toLineIndex(lines[to], Math.max(0, column - 1), this.options.tab) });
   }
 
   showPosition(): void {
     const { lines, cursor } = this.buffer;
-    const text = this.current;
+    const text = this.currentLine;
     const [line, column, width] = [
       cursor.line + 1,
       this.column + 1,
-      columnsTo(text, text.length, this.options.tab) + 1,
+      toScreenColumn(text, text.length, this.options.tab) + 1,
     ];
     const percent = (part: number, all: number): string => `${Math.round((100 * part) / all)}%`;
     this.message = `line ${line}/${lines.length} (${percent(line, lines.length)}), col ${column}/${width} (${percent(column, width)})`;
   }
 
-  private get current(): string {
+  private get currentLine(): string {
     return this.buffer.lines[this.buffer.cursor.line];
   }
 
   private get column(): number {
-    return columnsTo(this.current, this.buffer.cursor.column, this.options.tab);
+    return toScreenColumn(this.currentLine, this.buffer.cursor.column, this.options.tab);
   }
 
   moveByLines(lines: number): void {
     this.moveTo(this.moves.to(lines));
   }
 
-  byPage(moveByLines: 1 | -1): void {
-    this.moveByLines(moveByLines * Math.max(1, this.height() - 2));
+  byPage(direction: 1 | -1): void {
+    this.moveByLines(direction * Math.max(1, this.height() - 2));
   }
 
   toColumn(column: number): void {
-    this.moveTo({ line: this.buffer.cursor.line, column: Math.min(column, this.current.length) });
+    this.moveTo({ line: this.buffer.cursor.line, column: Math.min(column, this.currentLine.length) });
   }
 
   newLine(): void {
-    const [indent] = /^[ \t]*/.exec(this.current.slice(0, this.buffer.cursor.column)) ?? [""];
+    const [indent] = /^[ \t]*/.exec(this.currentLine.slice(0, this.buffer.cursor.column)) ?? [""];
     this.type(`\n${this.options.isIndented ? indent : ""}`);
   }
 
@@ -125,7 +125,7 @@ export class NanoText {
     const end = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
     const [from, to] = marked ?? [{ line, column: 0 }, end];
     const text = buffer.text(from, to);
-    if (text !== "") clip.text = (this.last === key && !marked ? clip.text : "") + text;
+    if (text !== "") clip.text = (this.lastKey === key && !marked ? clip.text : "") + text;
     if (key === "^K") {
       this.moveTo(from);
       this.mark = undefined;

@@ -38,7 +38,7 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
   const { line } = vi.cursor;
   const isSame = text === "" || text === vi.name;
   openFile(vi, expandName(vi, text) || vi.name);
-  if (isSame) vi.cursor = vi.firstCharacter(line);
+  if (isSame) vi.cursor = vi.firstNonBlank(line);
 }
 
 function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
@@ -56,7 +56,7 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
     cut(vi, linesOf(vi, first + moved, last + moved), undefined);
     if (old) vi.registers.set('"', old);
   }
-  vi.cursor = vi.firstCharacter(isMoved && to >= last ? to : to + count);
+  vi.cursor = vi.firstNonBlank(isMoved && to >= last ? to : to + count);
 }
 
 /** Runs a command on every matching line, as in `:g/web/d`. */
@@ -79,7 +79,7 @@ function* runGlobal(
     const kept = vi.lines.slice(from, to + 1).filter((_, i) => !gone.has(from + i));
     if (kept.length === 0) cut(vi, range, undefined);
     else vi.buffer.replace(range.from, range.to, kept.join("\n"));
-    vi.cursor = vi.firstCharacter(Math.min(found[found.length - 1] - found.length + 1, vi.lines.length - 1));
+    vi.cursor = vi.firstNonBlank(Math.min(found[found.length - 1] - found.length + 1, vi.lines.length - 1));
     if (found.length > 2) vi.message = `${found.length} fewer lines`;
   } else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, rest, found);
   else if (name === "p") vi.message = `${found.length} matching lines: ${found.slice(0, 9).map((line) => line + 1)}`;
@@ -91,7 +91,7 @@ function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExC
   const sorted = vi.lines.slice(range.from.line, range.to.line + 1).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
   const kept = text.includes("u") ? [...new Set(sorted)] : sorted;
   vi.buffer.replace(range.from, range.to, (isForced ? kept.reverse() : kept).join("\n"));
-  vi.cursor = vi.firstCharacter(range.from.line);
+  vi.cursor = vi.firstNonBlank(range.from.line);
 }
 
 function setMessage(vi: ViSession, message: string): void {
@@ -144,7 +144,7 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
     /^(?:j|join)$/,
     (vi, { first, last }) => {
       joinLines(vi, first, Math.max(2, last - first + 1));
-      vi.cursor = vi.firstCharacter(first);
+      vi.cursor = vi.firstNonBlank(first);
     },
   ],
   [/^(?:m|move)$/, (vi, command) => copy(vi, command, true)],
@@ -168,7 +168,7 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   if (rest === "" || rest.startsWith('"')) {
     if (last !== undefined) {
       vi.markJump();
-      vi.cursor = vi.firstCharacter(last);
+      vi.cursor = vi.firstNonBlank(last);
     }
     return;
   }

@@ -3,7 +3,7 @@ import { SystemError } from "../../../../errors.js";
 import { isDos, withoutReturns } from "../file.js";
 import { ViError, type ViSession } from "./session.js";
 
-const counted = (text: string, lines: number): string => `${lines}L, ${Buffer.byteLength(text)}B`;
+const formatSize = (text: string, lines: number): string => `${lines}L, ${Buffer.byteLength(text)}B`;
 
 /** Opens a file, or begins a new one. */
 export function openFile(vi: ViSession, path: string): void {
@@ -25,7 +25,7 @@ export function openFile(vi: ViSession, path: string): void {
     vi.message =
       text === undefined
         ? `"${path}" [New]`
-        : `"${path}" ${notes.join("")}${counted(text, text === "" ? 0 : vi.lines.length)}`;
+        : `"${path}" ${notes.join("")}${formatSize(text, text === "" ? 0 : vi.lines.length)}`;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     vi.load("");
@@ -45,13 +45,13 @@ interface WritingOptions {
 /** Throws ViError when the file cannot be written. */
 export function writeFile(vi: ViSession, path: string, { first, last, isForced, isAppended }: WritingOptions): void {
   if (path === "") throw new ViError("E32: No file name");
-  const isOwn = path === vi.name;
-  if (isOwn && vi.settings.readonly && !isForced)
+  const isCurrentFile = path === vi.name;
+  if (isCurrentFile && vi.settings.readonly && !isForced)
     throw new ViError("E45: 'readonly' option is set (add ! to override)");
-  const isWhole = first === 0 && last === vi.lines.length - 1;
+  const isEntireBuffer = first === 0 && last === vi.lines.length - 1;
   const lines = vi.lines.slice(first, last + 1);
   // an empty buffer holds a single empty line
-  const isEmpty = isWhole && lines.length === 1 && lines[0] === "";
+  const isEmpty = isEntireBuffer && lines.length === 1 && lines[0] === "";
   const text = isEmpty ? "" : lines.map((line) => `${line}${vi.isDos ? "\r" : ""}\n`).join("");
   let isNew = false;
   try {
@@ -59,7 +59,7 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
   }
-  if (!isNew && !isOwn && !isForced && !isAppended) throw new ViError("E13: File exists (add ! to override)");
+  if (!isNew && !isCurrentFile && !isForced && !isAppended) throw new ViError("E13: File exists (add ! to override)");
   try {
     vi.files.write(path, text, { append: isAppended });
   } catch (error) {
@@ -67,8 +67,8 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
     throw new ViError(`"${path}" E212: Can't open file for writing: ${error.message}`);
   }
   if (vi.name === "") vi.name = path;
-  if (path === vi.name && isWhole) vi.buffer.markSaved();
-  vi.message = `"${path}" ${isNew ? "[New] " : ""}${counted(text, isEmpty ? 0 : lines.length)} ${isAppended ? "appended" : "written"}`;
+  if (path === vi.name && isEntireBuffer) vi.buffer.markSaved();
+  vi.message = `"${path}" ${isNew ? "[New] " : ""}${formatSize(text, isEmpty ? 0 : lines.length)} ${isAppended ? "appended" : "written"}`;
 }
 
 /** Inserts a file's contents, for `:r`. */
@@ -83,5 +83,5 @@ export function insertFile(vi: ViSession, path: string, line: number): void {
   const added = withoutReturns(text).replace(/\n$/, "");
   const at = line < 0 ? { line: 0, column: 0 } : { line, column: vi.lines[line].length };
   vi.buffer.replace(at, at, line < 0 ? `${added}\n` : `\n${added}`);
-  vi.cursor = vi.firstCharacter(line + 1);
+  vi.cursor = vi.firstNonBlank(line + 1);
 }

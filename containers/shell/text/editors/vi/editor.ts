@@ -48,7 +48,7 @@ export class ViEditor implements FullScreen {
 
   /** Runs a command line, such as a line of `~/.vimrc`. */
   command(text: string): void {
-    this.vi.guard(() => runCommandLine(this.vi, text).next());
+    this.vi.showErrors(() => runCommandLine(this.vi, text).next());
   }
 
   press(name: string, text?: string): void {
@@ -99,7 +99,7 @@ export class ViEditor implements FullScreen {
       }
       // drops the remaining keys of a failed command
       this.replayQueue = [];
-      vi.cursor = vi.onCharacter(vi.cursor);
+      vi.cursor = vi.clampToCharacter(vi.cursor);
     }
   }
 

@@ -3,13 +3,13 @@ import { tryCall } from "../../../complain.js";
 import { decode } from "../../../language/bytes.js";
 import { CommandError, readOptions } from "../../../options.js";
 import { inputOf, readAll } from "../../../streams.js";
-import { runFullScreen, terminalIn } from "../../../terminal/full-screen.js";
+import { findTerminal, runFullScreen } from "../../../terminal/full-screen.js";
 import { editorFiles } from "../file.js";
 import { ViEditor } from "./editor.js";
 
 /** The editor vi, with the keys of vim. */
 export const vi: Program = async (process) => {
-  const terminal = terminalIn(process);
+  const terminal = findTerminal(process);
   if (!terminal) throw new CommandError("it needs a terminal, as `kubectl exec -it` gives one");
   const starts = process.args.filter((arg, i) => i > 0 && /^\+/.test(arg));
   const options = readOptions(

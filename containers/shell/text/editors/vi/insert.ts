@@ -1,6 +1,6 @@
 /** vi's insert and replace modes. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
-import { after, before, columnsTo } from "../characters.js";
+import { before, nextCharIndex, toScreenColumn } from "../characters.js";
 import { backward, forward } from "../moves.js";
 import { wordBack } from "./boundaries.js";
 import { linesOf, shift } from "./operators.js";
@@ -27,7 +27,7 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   enter: (vi) => type(vi, `\n${indentOf(vi, vi.cursor.line)}`),
   tab(vi) {
     const tab = tabOf(vi.settings);
-    const column = columnsTo(vi.line, vi.cursor.column, vi.settings.tabstop);
+    const column = toScreenColumn(vi.line, vi.cursor.column, vi.settings.tabstop);
     type(vi, vi.settings.expandtab ? " ".repeat(tab - (column % tab)) : "\t");
   },
   backspace(vi) {
@@ -55,7 +55,7 @@ function removeBack(vi: ViSession, name: string, start: TextPosition): void {
 
 const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
   left: ({ cursor, line }) => ({ line: cursor.line, column: before(line, cursor.column) }),
-  right: ({ cursor, line }) => ({ line: cursor.line, column: after(line, cursor.column) }),
+  right: ({ cursor, line }) => ({ line: cursor.line, column: nextCharIndex(line, cursor.column) }),
   up: (vi) => vi.moves.to(-1),
   down: (vi) => vi.moves.to(1),
   home: ({ cursor }) => ({ line: cursor.line, column: 0 }),
@@ -130,7 +130,7 @@ export function* overwrite(vi: ViSession): ViSteps<void> {
     } else if (name === "enter") type(vi, "\n");
     else if (isText(name) || text !== undefined) {
       const added = text ?? name;
-      const end = { line, column: after(vi.line, column) };
+      const end = { line, column: nextCharIndex(vi.line, column) };
       replaced.push(vi.buffer.text(vi.cursor, end));
       vi.cursor = vi.buffer.replace(vi.cursor, end, added);
     } else if (Object.hasOwn(MOVES, name)) vi.cursor = MOVES[name](vi);

@@ -1,6 +1,6 @@
 /** Keys that move the cursor, also after an operator: `d2w`. */
 import { isBefore, type TextPosition } from "../buffer.js";
-import { after, before } from "../characters.js";
+import { before, nextCharIndex } from "../characters.js";
 import { matchingBracket, paragraph, wordBack, wordEnd, wordForward } from "./boundaries.js";
 import { searchNext, searchTyped, searchWord } from "./search.js";
 import type { ViSession, ViSteps } from "./session.js";
@@ -38,7 +38,7 @@ function repeated(
 function vertical(vi: ViSession, by: number): ViMotion | undefined {
   const { line } = vi.cursor;
   if (by < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
-  const at = vi.onCharacter(vi.moves.to(by));
+  const at = vi.clampToCharacter(vi.moves.to(by));
   vi.moves.correct(at);
   return lines(at);
 }
@@ -47,7 +47,10 @@ const horizontal =
   (by: 1 | -1): MoveKey =>
   (vi, count) => {
     const { line } = vi.cursor;
-    const to = repeated(count, vi.cursor, (at) => ({ line, column: (by > 0 ? after : before)(vi.line, at.column) }));
+    const to = repeated(count, vi.cursor, (at) => ({
+      line,
+      column: (by > 0 ? nextCharIndex : before)(vi.line, at.column),
+    }));
     return exclusiveMotion(to);
   };
 
@@ -58,7 +61,7 @@ const back = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotio
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
-  return lines(vi.firstCharacter(line));
+  return lines(vi.firstNonBlank(line));
 };
 
 /**
@@ -100,14 +103,14 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   backspace: (vi, count) => {
     const { line, column } = vi.cursor;
     return column === 0 && line > 0
-      ? exclusiveMotion(vi.onCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
+      ? exclusiveMotion(vi.clampToCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
       : left(vi, count);
   },
   l: horizontal(1),
   right: horizontal(1),
   " ": (vi, count) => {
     const { line, column } = vi.cursor;
-    return after(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length
+    return nextCharIndex(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length
       ? exclusiveMotion({ line: line + 1, column: 0 })
       : horizontal(1)(vi, count);
   },
@@ -118,18 +121,18 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
   up: (vi, count = 1) => vertical(vi, -count),
   "^P": (vi, count = 1) => vertical(vi, -count),
   enter: (vi, count = 1) =>
-    vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined,
+    vi.cursor.line + count < vi.lines.length ? lines(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
   "+": (vi, count = 1) =>
-    vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined,
-  "-": (vi, count = 1) => (vi.cursor.line >= count ? lines(vi.firstCharacter(vi.cursor.line - count)) : undefined),
-  _: (vi, count = 1) => lines(vi.firstCharacter(vi.cursor.line + count - 1)),
+    vi.cursor.line + count < vi.lines.length ? lines(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
+  "-": (vi, count = 1) => (vi.cursor.line >= count ? lines(vi.firstNonBlank(vi.cursor.line - count)) : undefined),
+  _: (vi, count = 1) => lines(vi.firstNonBlank(vi.cursor.line + count - 1)),
   "0": (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
   home: (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
-  "^": (vi) => exclusiveMotion(vi.firstCharacter(vi.cursor.line)),
+  "^": (vi) => exclusiveMotion(vi.firstNonBlank(vi.cursor.line)),
   "|": (vi, count = 1) => exclusiveMotion({ line: vi.cursor.line, column: Math.min(count - 1, vi.line.length) }),
   $: (vi, count = 1) => {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
-    return inclusiveMotion(vi.onCharacter({ line, column: vi.lines[line].length }));
+    return inclusiveMotion(vi.clampToCharacter({ line, column: vi.lines[line].length }));
   },
   w: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, false))),
   W: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
@@ -185,7 +188,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
     const mark = vi.marks.get(name === "`" ? "'" : name);
     if (!mark || mark.line >= vi.lines.length) return undefined;
     vi.markJump();
-    return key === "'" ? lines(vi.firstCharacter(mark.line)) : exclusiveMotion(vi.onCharacter(mark));
+    return key === "'" ? lines(vi.firstNonBlank(mark.line)) : exclusiveMotion(vi.clampToCharacter(mark));
   }
   if (key !== "g") return undefined;
   const { name } = yield;

@@ -1,6 +1,6 @@
 /** The commands of vi's normal mode. */
 import { inOrder, type TextPosition } from "../buffer.js";
-import { after } from "../characters.js";
+import { nextCharIndex } from "../characters.js";
 import { readCommandLine, runCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
 import { indentOf, insertText, overwrite } from "./insert.js";
@@ -52,7 +52,7 @@ function* operand(vi: ViSession, key: string, count: number | undefined): ViStep
 
 /** On a word's last character, `cw` changes only that character, whereas `e` would move to the next word. */
 function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
-  const next = line[after(line, cursor.column)] ?? " ";
+  const next = line[nextCharIndex(line, cursor.column)] ?? " ";
   const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
   return isLast && count === 1 ? "l" : key === "w" ? "e" : "E";
 }
@@ -90,7 +90,7 @@ function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<bo
   let end = column;
   for (let i = 0; i < count; i++) {
     if (end >= vi.line.length) return false;
-    end = after(vi.line, end);
+    end = nextCharIndex(vi.line, end);
   }
   if (name !== "enter" && [...char].length !== 1) return false;
   vi.buffer.replace(vi.cursor, { line, column: end }, name === "enter" ? "\n" : char.repeat(count));
@@ -144,7 +144,7 @@ const half = ({ height }: ViSession): number => Math.ceil(height / 2);
 const COMMANDS: Readonly<Record<string, CommandRun>> = {
   i: insertAt(({ cursor }) => cursor.column),
   insert: insertAt(({ cursor }) => cursor.column),
-  a: insertAt(({ line, cursor }) => after(line, cursor.column)),
+  a: insertAt(({ line, cursor }) => nextCharIndex(line, cursor.column)),
   I: insertAt(({ line }) => Math.max(0, line.search(/[^ \t]|$/))),
   A: insertAt(({ line }) => line.length),
   o: openLine(false),
@@ -214,7 +214,7 @@ function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): 
     step = steps.next(name === undefined ? yield : { name });
   }
   if (!step.value) return;
-  vi.cursor = vi.onCharacter(step.value.to);
+  vi.cursor = vi.clampToCharacter(step.value.to);
   if (key === "$" || key === "end") vi.moves.stayAtEnd();
 }
 

@@ -1,6 +1,6 @@
 /** vi's operators, such as `d`, `c`, `y` and `>`, which act on a range of text. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
-import { after } from "../characters.js";
+import { nextCharIndex } from "../characters.js";
 import type { ViMotion } from "./motions.js";
 import type { ViSession } from "./session.js";
 import { shiftOf } from "./settings.js";
@@ -22,7 +22,7 @@ export function rangeOf(vi: ViSession, at: TextPosition, { to, kind }: ViMotion,
   const [from, end] = inOrder(at, to);
   if (kind === "lines") return linesOf(vi, from.line, end.line);
   if (kind === "with")
-    return { from, to: { line: end.line, column: after(vi.lines[end.line], end.column) }, isLinewise: false };
+    return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
   const before = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
   if (isWord && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
     return { from, to: before, isLinewise: false };
@@ -45,14 +45,14 @@ export function cut(vi: ViSession, range: ViRange, register: string | undefined)
   yank(vi, range, register);
   if (!isLinewise) {
     buffer.replace(from, to, "");
-    vi.cursor = vi.onCharacter(from);
+    vi.cursor = vi.clampToCharacter(from);
     return;
   }
   const { lines } = buffer;
   if (to.line + 1 < lines.length) buffer.replace(from, { line: to.line + 1, column: 0 }, "");
   else if (from.line > 0) buffer.replace({ line: from.line - 1, column: lines[from.line - 1].length }, to, "");
   else buffer.replace(from, to, "");
-  vi.cursor = vi.firstCharacter(from.line);
+  vi.cursor = vi.firstNonBlank(from.line);
   const count = to.line - from.line + 1;
   if (count > 2) vi.message = `${count} fewer lines`;
 }
@@ -69,7 +69,7 @@ export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
     const indent = expandtab ? " ".repeat(next) : "\t".repeat(Math.floor(next / tabstop)) + " ".repeat(next % tabstop);
     if (text !== "") vi.buffer.replace({ line, column: 0 }, { line, column: blanks.length }, indent);
   }
-  vi.cursor = vi.firstCharacter(from.line);
+  vi.cursor = vi.firstNonBlank(from.line);
   const count = to.line - from.line + 1;
   if (count > 2) vi.message = `${count} lines ${by > 0 ? ">" : "<"}ed 1 time`;
 }
@@ -81,7 +81,7 @@ const toggleCase = (text: string): string =>
 export function recase(vi: ViSession, { from, to }: ViRange, how: string): void {
   const text = vi.buffer.text(from, to);
   vi.buffer.replace(from, to, how === "u" ? text.toLowerCase() : how === "U" ? text.toUpperCase() : toggleCase(text));
-  vi.cursor = vi.onCharacter(from);
+  vi.cursor = vi.clampToCharacter(from);
 }
 
 /** Joins lines, for `J`. `gJ` passes false for `hasSpaces`. */
@@ -99,7 +99,7 @@ export function joinLines(vi: ViSession, first: number, count: number, hasSpaces
     length += space.length + rest.length;
   }
   vi.buffer.replace({ line: first, column: 0 }, { line: last, column: vi.lines[last].length }, parts.join(""));
-  vi.cursor = vi.onCharacter({ line: first, column: place });
+  vi.cursor = vi.clampToCharacter({ line: first, column: place });
   return true;
 }
 
@@ -113,11 +113,11 @@ export function put(vi: ViSession, count: number, isBefore: boolean, name: strin
     const text = Array.from({ length: count }, () => register.text).join("\n");
     const at = isBefore ? { line, column: 0 } : { line, column: vi.line.length };
     vi.buffer.replace(at, at, isBefore ? `${text}\n` : `\n${text}`);
-    vi.cursor = vi.firstCharacter(isBefore ? line : line + 1);
+    vi.cursor = vi.firstNonBlank(isBefore ? line : line + 1);
     return true;
   }
-  const at = { line, column: isBefore ? column : after(vi.line, column) };
+  const at = { line, column: isBefore ? column : nextCharIndex(vi.line, column) };
   const end = vi.buffer.replace(at, at, register.text.repeat(count));
-  vi.cursor = end.line > line ? at : vi.onCharacter({ line, column: Math.max(at.column, end.column - 1) });
+  vi.cursor = end.line > line ? at : vi.clampToCharacter({ line, column: Math.max(at.column, end.column - 1) });
   return true;
 }

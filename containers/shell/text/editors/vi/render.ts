@@ -3,7 +3,7 @@ import type { WindowSize } from "../../../../container.js";
 import type { ScreenFrame } from "../../../terminal/full-screen.js";
 import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.js";
 import { isBefore } from "../buffer.js";
-import { columnsTo, rowOf } from "../characters.js";
+import { renderRow, toScreenColumn } from "../characters.js";
 import { isAbove, type TextRow, TextRows } from "../rows.js";
 import type { ViSession } from "./session.js";
 import { selected } from "./visual.js";
@@ -12,7 +12,7 @@ import { selected } from "./visual.js";
 const RULER = 18;
 
 /** Chooses the top row of the screen so that the cursor is visible. */
-function topFor({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
+function computeTopRow({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
   const isFar = Math.abs(at.line - top.line) >= 2 * height;
   const highest = rows.up(at, height - 1);
   if (!isFar) return isAbove(at, top) ? at : isAbove(top, highest) ? highest : top;
@@ -21,23 +21,23 @@ function topFor({ top }: ViSession, rows: TextRows, at: TextRow, height: number)
   return isAbove(end, middle) ? end : middle;
 }
 
-function statusOf(vi: ViSession, columns: number): string {
+function renderStatusLine(vi: ViSession, columns: number): string {
   const { cursor, line, lines, mode, top, height } = vi;
   if (vi.typed !== undefined) return suffixWithin(vi.typed, columns - 1);
   const text = prefixWithin(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
-  const column = columnsTo(line, cursor.column, vi.settings.tabstop) + 1;
-  const own = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
+  const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
+  const byteColumn = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
   const isAll = lines.length <= height && top.line === 0;
-  const part = isAll
+  const scrollPosition = isAll
     ? "All"
     : top.line === 0
       ? "Top"
       : top.line + height >= lines.length
         ? "Bot"
         : `${Math.floor((100 * top.line) / (lines.length - height))}%`;
-  const place = `${cursor.line + 1},${line === "" ? "0-1" : own === column ? own : `${own}-${column}`}`;
+  const place = `${cursor.line + 1},${line === "" ? "0-1" : byteColumn === column ? byteColumn : `${byteColumn}-${column}`}`;
   const room = columns - RULER - textWidth(text);
-  return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${part}`;
+  return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${scrollPosition}`;
 }
 
 export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFrame {
@@ -46,14 +46,14 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   vi.height = height;
   const margin = settings.number || settings.relativenumber ? Math.max(3, String(lines.length).length) + 1 : 0;
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
-  const column = columnsTo(vi.line, cursor.column, settings.tabstop);
+  const column = toScreenColumn(vi.line, cursor.column, settings.tabstop);
   // in normal mode, the cursor is on the end of a tab
   const shown =
     vi.mode === "" && vi.line[cursor.column] === "\t"
-      ? columnsTo(vi.line, cursor.column + 1, settings.tabstop) - 1
+      ? toScreenColumn(vi.line, cursor.column + 1, settings.tabstop) - 1
       : column;
   const row = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
-  vi.top = topFor(vi, layout, { line: cursor.line, row }, height);
+  vi.top = computeTopRow(vi, layout, { line: cursor.line, row }, height);
   const range = selected(vi);
   const text: string[] = [];
   let at: readonly [number, number] = [0, 0];
@@ -75,12 +75,12 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
         at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
       const from = starts[i].column;
       const width = (starts[i + 1]?.column ?? from + layout.width) - from;
-      text.push(head + rowOf(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }));
+      text.push(head + renderRow(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }));
     }
   }
   while (text.length < height) text.push("~");
   return {
-    rows: [...text, statusOf(vi, columns)],
+    rows: [...text, renderStatusLine(vi, columns)],
     cursor: vi.typed === undefined ? at : [height, Math.min(columns - 1, textWidth(vi.typed))],
   };
 }

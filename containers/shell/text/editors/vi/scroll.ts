@@ -9,7 +9,7 @@ export function scrollBy(vi: ViSession, by: number, isCursorKept = false): void 
   const top = clamp(vi.top.line + by, 0, last);
   const line = isCursorKept ? clamp(vi.cursor.line, top, top + vi.height - 1) : vi.cursor.line + by;
   vi.top = { line: top, row: 0 };
-  vi.cursor = vi.firstCharacter(clamp(line, 0, last));
+  vi.cursor = vi.firstNonBlank(clamp(line, 0, last));
 }
 
 /** `zz`, `zt` and `zb`: puts the line of the cursor in the middle, at the top or at the bottom. */

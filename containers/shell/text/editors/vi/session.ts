@@ -81,16 +81,16 @@ export class ViSession {
   }
 
   /** Clamps a position to the line's last character. */
-  onCharacter({ line, column }: TextPosition): TextPosition {
+  clampToCharacter({ line, column }: TextPosition): TextPosition {
     const text = this.buffer.lines[line];
     return { line, column: column >= text.length ? before(text, text.length) : column };
   }
 
-  firstCharacter(line: number): TextPosition {
+  firstNonBlank(line: number): TextPosition {
     const at = Math.max(0, Math.min(line, this.lines.length - 1));
     const text = this.lines[at];
     const column = text.search(/[^ \t]/);
-    return column < 0 ? this.onCharacter({ line: at, column: text.length }) : { line: at, column };
+    return column < 0 ? this.clampToCharacter({ line: at, column: text.length }) : { line: at, column };
   }
 
   /** Records the position before a jump, for `''`. */
@@ -112,7 +112,7 @@ export class ViSession {
   }
 
   /** Calls `run`, and shows any error in the status line. */
-  guard<T>(run: () => T): T | undefined {
+  showErrors<T>(run: () => T): T | undefined {
     try {
       return run();
     } catch (error) {

@@ -1,7 +1,7 @@
 /** vi's substitute command, `:s`. */
 
 import type { Regex } from "../../regex.js";
-import { readParts, replace } from "../../sed/replace.js";
+import { parseReplacementParts, replace } from "../../sed/replace.js";
 import { fromRegexText, toRegexText } from "../find.js";
 import { viRegex } from "./search.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
@@ -9,27 +9,32 @@ import { ViError, type ViSession, type ViSteps } from "./session.js";
 interface ViSubstitution {
   readonly regex: Regex;
   readonly pattern: string;
-  readonly parts: ReturnType<typeof readParts>;
+  readonly parts: ReturnType<typeof parseReplacementParts>;
 }
 
 /** The last substitution, which a bare `:s` repeats. */
-const last = new WeakMap<ViSession, ViSubstitution>();
+const lastSubstitutions = new WeakMap<ViSession, ViSubstitution>();
 
-function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubstitution; readonly flags: string } {
-  const [, mark, source = "", target = "", flags = ""] =
+function readSubstitution(
+  vi: ViSession,
+  text: string,
+): { readonly substitution: ViSubstitution; readonly flags: string } {
+  const [, delimiter, source = "", target = "", flags = ""] =
     /^([^\w\s"|])((?:\\.|(?!\1)[^\\])*)(?:\1((?:\\.|(?!\1)[^\\])*)(?:\1(.*))?)?$/s.exec(text) ?? [];
-  const before = last.get(vi);
-  if (mark === undefined) {
+  const before = lastSubstitutions.get(vi);
+  if (delimiter === undefined) {
     if (!before) throw new ViError("E35: No previous regular expression");
-    return { what: before, flags: text };
+    return { substitution: before, flags: text };
   }
-  const plain = source.replaceAll(`\\${mark}`, mark);
+  const plain = source.replaceAll(`\\${delimiter}`, delimiter);
   const pattern = plain === "" ? (vi.search?.text ?? "") : plain;
   if (pattern === "") throw new ViError("E35: No previous regular expression");
   const regex = viRegex(vi, flags.includes("i") ? `\\c${pattern}` : flags.includes("I") ? `\\C${pattern}` : pattern);
   // In a Vim replacement, a newline is written \r (\n means NUL). Convert it to sed's syntax.
-  const parts = readParts(toRegexText(target.replaceAll(`\\${mark}`, mark).replace(/(?<!\\)((?:\\\\)*)\\r/g, "$1\\n")));
-  return { what: { regex, pattern, parts }, flags };
+  const parts = parseReplacementParts(
+    toRegexText(target.replaceAll(`\\${delimiter}`, delimiter).replace(/(?<!\\)((?:\\\\)*)\\r/g, "$1\\n")),
+  );
+  return { substitution: { regex, pattern, parts }, flags };
 }
 
 /** The `c` flag: prompts for each match in a line. Returns undefined if the user quits. */
@@ -51,26 +56,26 @@ function* substituteWithConfirm(
     vi.message = "";
     if (name !== "y" && name !== "n") return undefined;
     const rest = text.slice(match.start);
-    const fresh = name === "y" ? replace(rest, regex, { parts, isGlobal: false, nth: 1 }) : undefined;
-    if (fresh) {
+    const replaced = name === "y" ? replace(rest, regex, { parts, isGlobal: false, nth: 1 }) : undefined;
+    if (replaced) {
       vi.buffer.replace(
         { line, column: 0 },
         { line, column: vi.lines[line].length },
-        fromRegexText(text.slice(0, match.start) + fresh.text),
+        fromRegexText(text.slice(0, match.start) + replaced.text),
       );
       count++;
     }
-    at = match.end + (fresh ? fresh.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
+    at = match.end + (replaced ? replaced.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
     if (!isGlobal) return count;
   }
 }
 
 /** Runs `:s`, where `text` is the rest of the command. Throws ViError or RegexError. */
 export function* substitute(vi: ViSession, text: string, lines: readonly number[]): ViSteps<void> {
-  const { what, flags } = readSubstitution(vi, text);
+  const { substitution, flags } = readSubstitution(vi, text);
   if (!/^[&gciIne ]*$/.test(flags)) throw new ViError("E488: Trailing characters");
-  last.set(vi, what);
-  vi.search = { regex: what.regex, text: what.pattern, isBackward: false };
+  lastSubstitutions.set(vi, substitution);
+  vi.search = { regex: substitution.regex, text: substitution.pattern, isBackward: false };
   const isGlobal = flags.includes("g");
   const isCounted = flags.includes("n");
   let [count, changed, added] = [0, 0, 0];
@@ -79,22 +84,22 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
     const old = vi.lines[line];
     const before = vi.lines.length;
     if (flags.includes("c")) {
-      const done = yield* substituteWithConfirm(vi, line, what, isGlobal);
+      const done = yield* substituteWithConfirm(vi, line, substitution, isGlobal);
       if (done === undefined) return;
       count += done;
       if (done > 0) changed++;
     } else {
-      const result = replace(toRegexText(old), what.regex, { parts: what.parts, isGlobal, nth: 1 });
+      const result = replace(toRegexText(old), substitution.regex, { parts: substitution.parts, isGlobal, nth: 1 });
       if (!result) continue;
       count += result.count;
       changed++;
       if (isCounted) continue;
       const end = vi.buffer.replace({ line, column: 0 }, { line, column: old.length }, fromRegexText(result.text));
-      vi.cursor = vi.firstCharacter(end.line);
+      vi.cursor = vi.firstNonBlank(end.line);
     }
     added += vi.lines.length - before;
   }
-  if (count === 0 && !flags.includes("e")) throw new ViError(`E486: Pattern not found: ${what.pattern}`);
+  if (count === 0 && !flags.includes("e")) throw new ViError(`E486: Pattern not found: ${substitution.pattern}`);
   if (isCounted)
     vi.message = `${count} ${count === 1 ? "match" : "matches"} on ${changed} ${changed === 1 ? "line" : "lines"}`;
   else if (count > 2) vi.message = `${count} substitutions on ${changed} ${changed === 1 ? "line" : "lines"}`;

@@ -1,7 +1,7 @@
 /** `v` and `V`: selects text with the keys that move the cursor, for an operator. */
 import { RegexError } from "../../regex.js";
 import { inOrder, isBefore } from "../buffer.js";
-import { after, before } from "../characters.js";
+import { before, nextCharIndex } from "../characters.js";
 import { readCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
 import { readMotion } from "./motions.js";
@@ -43,7 +43,7 @@ export function selected(vi: ViSession): ViRange | undefined {
   const isPast = end.column >= text.length && end.line + 1 < lines.length;
   return {
     from,
-    to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: after(text, end.column) },
+    to: isPast ? { line: end.line + 1, column: 0 } : { line: end.line, column: nextCharIndex(text, end.column) },
     isLinewise: false,
   };
 }
@@ -69,7 +69,7 @@ function putOver(vi: ViSession, range: ViRange, name: string | undefined): void 
   yank(vi, range, undefined);
   const isApart = kept.isLinewise && !isLinewise;
   const end = vi.buffer.replace(from, to, isApart ? `\n${kept.text}\n` : kept.text);
-  if (kept.isLinewise) vi.cursor = vi.firstCharacter(from.line + (isApart ? 1 : 0));
+  if (kept.isLinewise) vi.cursor = vi.firstNonBlank(from.line + (isApart ? 1 : 0));
   else
     vi.cursor =
       isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
@@ -158,7 +158,9 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
       const motion = yield* guardedMotion(vi, key, count);
       if (motion)
         vi.cursor =
-          key === "$" ? { line: motion.to.line, column: vi.lines[motion.to.line].length } : vi.onCharacter(motion.to);
+          key === "$"
+            ? { line: motion.to.line, column: vi.lines[motion.to.line].length }
+            : vi.clampToCharacter(motion.to);
     }
   }
   vi.mode = "";
