@@ -39,7 +39,7 @@ import { simulated } from "./simulated.js";
 import { layers } from "./system.js";
 import { finish } from "./write.js";
 
-/** Runs as root if the file is setuid and no setting forbids that. */
+/** Prints the effective UID, to test whether no_new_privs has blocked the setuid bit. */
 const nonewprivs: Program = ({ files, stdout }) => finish(stdout, `Effective uid: ${files.user.uid}\n`);
 
 const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {

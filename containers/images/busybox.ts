@@ -44,7 +44,10 @@ const busybox = (): Image => ({
   isComplete: true,
 });
 
-/** Up to 1.28, nslookup uses the search list as all programs do. So tutorials ask for `busybox:1.28`. */
+/**
+ * The image for busybox 1.28 and earlier, whose nslookup uses the search list normally. That is why DNS tutorials ask
+ * for `busybox:1.28`.
+ */
 const old = (): Image => {
   const plain = busybox();
   return { ...plain, layer: layers(plain.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
@@ -54,7 +57,7 @@ const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? o
 
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,
-  // these registries were last updated in 2014
+  // These registries have the legacy version under every tag, because they were last updated in 2014.
   ...Object.fromEntries(
     ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((place) => [
       `${place}/busybox`,

@@ -18,13 +18,15 @@ const SHELLS = set("sh ash bash dash");
 const SILENT = set("sleep tail true : wait trap set exec export shift break continue");
 /** Commands that only write to the log, which can happen later. */
 const WRITING = set("echo printf date hostname id env printenv uname");
-/** Commands that come before a server, and neither fail nor take time. */
+/** Commands that may precede a server in a script, and that neither fail nor take time. */
 const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
 const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
 /** With these arguments, a server only prints something. */
 const INFO_FLAGS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
-/** In seconds. A shorter sleep must run, as its container ends soon. */
+/**
+ * A sleep of at least this length counts as idle. A shorter sleep must really run, because its container exits soon.
+ */
 const LONG_SLEEP_SECONDS = 600;
 const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
@@ -79,7 +81,10 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
   return seconds.reduce((sum, duration) => sum + duration, 0) >= LONG_SLEEP_SECONDS;
 }
 
-/** Whether the command is certain to be skipped. `mountPaths`: where volumes are, which may contain the program. */
+/**
+ * Whether the command is certain to be skipped. That is uncertain if a volume at one of `mountPaths` may provide the
+ * program.
+ */
 function isSkipped(image: Image, words: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = words;
   const name = base(path);

@@ -34,7 +34,7 @@ export const DEBIAN_LACKS =
 export const DEBIAN_FOLDERS = ["boot", "lib64", "media", "mnt", "opt", "run", "srv"];
 export const APT = installed({ apt: installer, "apt-get": installer });
 
-/** The default base system of images. `present`: installed packages. */
+/** Builds the Debian file system that most images are based on. `preinstalled` lists extra packages. */
 export function debianSystem(
   tag = "",
   { users = [], groups = [] }: Accounts = {},

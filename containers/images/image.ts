@@ -22,7 +22,7 @@ export interface Image {
    * fails.
    */
   readonly writes?: readonly string[];
-  /** The ports of the servers. Where two containers share a network, the second server fails. */
+  /** The ports that the servers listen on, used to detect conflicts between containers that share a network. */
   readonly ports?: readonly number[];
   /**
    * The servers' configuration folder. If a volume is mounted there, the server is started at once to see whether it
@@ -53,7 +53,7 @@ export interface Image {
   readonly isUnknown?: true;
 }
 
-/** Images by name, for any tag. */
+/** Maps each image name to a function that builds the image for a tag. */
 export type ImageCatalogue = Readonly<Record<string, (tag: string) => Image>>;
 
 /** The suffixes of an image name, used to match mirrors: `docker.io/library/nginx`, `library/nginx`, `nginx`. */

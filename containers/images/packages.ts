@@ -55,7 +55,10 @@ const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openNetcat, n
 /** Packages that add nothing that a simulated container needs. */
 const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
 
-/** The commands of packages; those of `present` are installed from the start. */
+/**
+ * Builds a layer with every package's commands in the hidden folder, and those of the `preinstalled` packages also in
+ * /usr/bin.
+ */
 export function packages(present: readonly string[] = []): FolderEntry {
   const all = new Set(Object.values(PACKAGES).flat());
   const kept = Object.fromEntries(
@@ -73,7 +76,7 @@ function install({ files }: Process, name: string): boolean {
     files.write(INCOMPLETE_MARKER, "");
     return false;
   }
-  // Alpine's own commands are in /bin, which comes later in PATH. Scripts expect bash there
+  // Link into /usr/bin, which precedes Alpine's /bin in PATH. Bash goes into /bin, where scripts expect it.
   for (const command of PACKAGES[wanted]) {
     const path = command === "bash" ? "/bin/bash" : `/usr/bin/${command}`;
     if (!files.kind(path)) files.makeLink(path, `${PACKAGE_FOLDER}/${command}`);

@@ -7,7 +7,10 @@ import { dialHost, NameError, Unreachable } from "../shell/system/connection.js"
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1000, 10_000];
 
-/** Runs `work` so that an unexpected error ends this server, not the sender. */
+/**
+ * Runs `work`, and rethrows any error from a timer of this process. The error then fails the receiving server, not the
+ * sender.
+ */
 function guarded(process: Process, work: () => void): void {
   try {
     work();
@@ -117,13 +120,13 @@ class PeerDialer {
 export interface PeerHandler {
   /** Handles a message and returns the sender's name. Undefined rejects the sender and closes its connection. */
   onMessage(message: unknown): string | undefined;
-  /** Builds the state message for a peer. `to`: its name, if known. */
+  /** Builds the state message for a peer, whose name may not be known yet. */
   stateFor(to: string | undefined): unknown;
   /** The last connection to this peer has ended. */
   onDisconnect(name: string): void;
   /** Called after a change, and when a peer can be dialed again. */
   onChange(): void;
-  /** Answers a client that uses the same port. False if the message is a peer's. */
+  /** Handles a client's message on the same port. Returns false if the message is from a peer. */
   serve?(message: unknown, send: SendValue): boolean;
 }
 

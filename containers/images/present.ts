@@ -1,5 +1,6 @@
 /**
- * Programs that real images have, but mockube does not simulate. Running one reports that; any other name is not found.
+ * Lists the programs that real images have but mockube does not simulate. Each gets a stub that reports "not
+ * simulated", so that "not found" is reserved for programs that the real image lacks too.
  */
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
@@ -8,7 +9,10 @@ import { COMMANDS } from "../shell/commands.js";
 import { programsIn } from "./classify.js";
 import type { Image } from "./image.js";
 
-/** Sources: the required packages of Debian 12, and Alpine's busybox configuration. */
+/**
+ * The programs of the base systems, separated by spaces. Sources: the required packages of Debian 12, and Alpine's
+ * busybox configuration.
+ */
 const DEBIAN = `\
 sh bash dash \
 add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark badblocks base32 basenc blkdiscard blkid blkzone \
@@ -31,7 +35,7 @@ sh ash \
 addgroup adduser apk ascii bbconfig c_rehash crond crontab delgroup deluser dmesg flock getconf getfattr iconv ldconfig ldd nsenter openssl rfkill \
 rmmod run-parts scanelf uncompress unlzop update-ca-certificates`;
 
-/** Packages that the official Dockerfiles install, directly or as dependencies. */
+/** The programs of packages that the official Dockerfiles install, directly or as dependencies. */
 const CA_CERTIFICATES = "c_rehash openssl update-ca-certificates";
 const GNUPG = "dirmngr gpg gpg-agent gpg-connect-agent gpg2 gpgconf gpgsm gpgtar";
 const PERL = "cpan json_pp perl piconv prove shasum";
@@ -46,8 +50,8 @@ mysql_migrate_keyring mysql_secure_installation mysql_ssl_rsa_setup mysql_tzinfo
 mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap perror replace resolveip rpm yum`;
 
 /**
- * The programs that each image adds to its base system, by catalogue name. A list
- * covers all variants of its image. The programs of other images are unknown.
+ * The programs that each image adds to its base system, by catalogue name. Each list is the union over the image's
+ * variants. An image without an entry may have any program.
  */
 const IMAGE_PROGRAMS: Readonly<Record<string, string>> = {
   "e2e-test-images/nginx": NGINX,
@@ -93,7 +97,10 @@ function setOf(words: string): ReadonlySet<string> {
 
 const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: file("") }));
 
-/** Marks an image whose programs are not all known, so that any name may be one (`mayExist` in kernel/find.ts). */
+/**
+ * Adds a marker file to an image whose programs are not all known. Any missing command is then reported as possibly
+ * unsimulated instead of "not found" (see `mayExist` in kernel/find.ts).
+ */
 export const incomplete = (image: Image): Image =>
   image.isComplete || !image.layer.entries.usr
     ? image
@@ -101,7 +108,10 @@ export const incomplete = (image: Image): Image =>
 
 const LACKING = executable(unsimulatedStub);
 
-/** Adds the other programs of the real image. `name`: its name in the catalogue. */
+/**
+ * Adds the real image's remaining programs to the catalogue image `name`, mostly as stubs. An image-specific program
+ * gets mockube's implementation if one exists.
+ */
 export function withUnsimulatedPrograms(image: Image, name: string): Image {
   if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return incomplete(image);
   const [own, system] = [setOf(IMAGE_PROGRAMS[name]), setOf(isAlpine(image.layer) ? ALPINE : DEBIAN)];

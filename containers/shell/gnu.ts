@@ -6,7 +6,7 @@ const rules = (...all: readonly (readonly [string | RegExp, string])[]): readonl
   all.map(([from, to]) => [typeof from === "string" ? new RegExp(`^${from}`, "s") : from, to]);
 
 const OPEN = "can't open '(.*)': (.*)$";
-/** A path and the reason, without other words. */
+/** Matches a message of the form `path: reason`. */
 const PLAIN = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized |option )(.*): ([A-Z][^:]*)$";
 const NOT_RUN = "can't execute '(.*)': (.*)$";
 const NUMBER = "invalid number '(.*)'$";

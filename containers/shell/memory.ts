@@ -7,8 +7,8 @@ export const STRING_OVERHEAD = 40;
 export const ENTRY_OVERHEAD = 120;
 
 /**
- * The size of a string in a variable. Measuring it also flattens it: until then, V8 keeps a node for every
- * concatenation.
+ * Returns a string's size in bytes. As a side effect, V8 flattens the string, which frees the nodes that it keeps for
+ * each concatenation.
  */
 export const textSize = (text: string): number => Buffer.byteLength(text);
 
@@ -37,7 +37,6 @@ export class Allocation {
   }
 }
 
-/** Less data than this is not measured. */
 const NEGLIGIBLE = 64 * 1024;
 
 /**

@@ -1,4 +1,4 @@
-/** Permission bits as text. */
+/** Formats and parses file modes. */
 import type { Stat } from "../files/files.js";
 
 const KINDS = { file: "-", directory: "d", link: "l" } as const;
@@ -28,8 +28,8 @@ function copied(mode: number, from: string): number {
 }
 
 /**
- * The mode after `u+x,go-w` or `0644`; undefined when the text is invalid. Without `u`, `g`, `o` or `a`, the umask
- * applies.
+ * Applies a chmod mode such as `u+x,go-w` or `0644`. Returns undefined if it is invalid. The umask applies to clauses
+ * without `u`, `g`, `o` or `a`.
  */
 export function changedMode(text: string, mode: number, { umask = 0, isFolder = false } = {}): number | undefined {
   if (/^[0-7]{1,5}$/.test(text)) return Number.parseInt(text, 8) & 0o7777;

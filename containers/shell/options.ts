@@ -45,7 +45,7 @@ export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> =
   return rules;
 });
 
-/** A line for each option: `-n, --lines VALUE`. */
+/** Formats a help line for each option, such as `-n, --lines VALUE`. */
 function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string[] {
   const names = new Map<string, string[]>();
   for (const [name, rule] of rules)

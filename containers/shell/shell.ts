@@ -44,7 +44,8 @@ export const shellOf =
         shell.positional = rest;
         const [input, errors] = [process.descriptors.get(0), process.descriptors.get(2)];
         const { terminal } = input ?? {};
-        // an attached user gives the commands, and sees their errors as under `kubectl exec`
+        // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
+        // exec`.
         const supervisor = process.trace?.supervisor;
         if (input !== NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
         if (input && terminal && (errors?.terminal || found.includes("i"))) {
@@ -68,7 +69,7 @@ function startupOf(words: readonly string[]): { readonly args: readonly string[]
   const args = [...words];
   const take = (name: string): boolean => {
     const at = args.indexOf(name, 1);
-    // the others are arguments of a script
+    // After the first operand, the word is an argument of the script rather than an option.
     const isOption = at > 0 && args.slice(1, at).every((arg) => arg.startsWith("-"));
     if (isOption) args.splice(at, 1);
     return isOption;

@@ -43,7 +43,7 @@ const FACTORS: Readonly<Record<string, number>> = {
   t: 1024 ** 4,
 };
 
-/** Reads `10`, `4k`, `2M`, `1MB`; undefined when the text is not a size. */
+/** Parses a size such as `10`, `4k` or `1MB` into bytes. Returns undefined if it is invalid. */
 export function sizeOf(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
   const factor = FACTORS[unit.toLowerCase().replace(/ib$/, "")];

@@ -38,7 +38,7 @@ export const readerOf = (process: Process, source: ByteSource): ProgramInput => 
   unread: (bytes) => void (bytes.length > 0 && source.untake(bytes)),
 });
 
-/** Adapts a byte sink to a program's output. `broken`: the error if the reader has closed it. */
+/** Adapts a byte sink to a program's output. Writes throw `closedError` once the reader has closed it. */
 export const writerOf = (process: Process, sink: ByteSink, broken: Errno = "EPIPE"): ProgramOutput => ({
   async write(data) {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
@@ -140,7 +140,7 @@ export async function* linesOf(process: Process, input: ProgramInput): AsyncGene
     for (const line of lines) yield { line: fromBinaryString(line) };
 }
 
-/** The whole input, which counts as memory of the process while it is read. */
+/** Reads an input to its end, charging the bytes to the process's memory while reading. */
 export async function readAll(process: Process, input: ProgramInput): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(process);

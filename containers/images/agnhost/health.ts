@@ -21,7 +21,7 @@ const [SERVING, NOT_SERVING] = [1, 2];
 const [OK, NOT_FOUND, UNIMPLEMENTED] = [0, 5, 12];
 const PREFIX = 5;
 
-/** The only field of a HealthCheckRequest, after the five-byte prefix of each message. */
+/** Extracts the service name from a HealthCheckRequest, skipping gRPC's five-byte message prefix. */
 const serviceIn = (message: Buffer): string =>
   message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
 

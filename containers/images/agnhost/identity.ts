@@ -13,8 +13,7 @@ export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logg
 export const FATAL = 255;
 
 /**
- * Reads the certificate and key. On failure, logs it and returns undefined. `from`: the source file in upstream's log
- * line.
+ * Loads the certificate and key. On failure, logs a fatal error with the source location `from`, and returns undefined.
  */
 export async function identityOf(
   process: Process,

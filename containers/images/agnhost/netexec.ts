@@ -43,7 +43,7 @@ function nowText(process: Process, since: number): string {
   return `${at.slice(0, 10)} ${at.slice(11, 19)}${fraction} +0000 UTC m=+${((process.now() - since) / 1000).toFixed(9)}`;
 }
 
-/** Runs a shell command and returns its whole output, and Go's text for its exit code. */
+/** Runs a shell command. Returns its combined output, and Go's error message if it fails. */
 async function shell(process: Process, command: string): Promise<{ output?: string; error?: string }> {
   const { reader, writer } = pipe();
   reader.hold();
@@ -96,7 +96,7 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
   );
 }
 
-/** The file in a multipart form. */
+/** Extracts the uploaded file from a multipart form. */
 function uploaded({ headers, body }: WebRequest): Buffer | undefined {
   const [, boundary] = /boundary="?([^";]+)"?/.exec(headers["content-type"] ?? "") ?? [];
   if (boundary === undefined) return undefined;
@@ -114,7 +114,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
   const port = flags["http-port"];
   const isReady = flags["udp-port"] !== -1 || flags["sctp-port"] !== -1;
   let isStopping = false;
-  /** Undefined if a signal has stopped the server. */
+  /** Stops the server with an exit code, or with undefined after a signal. */
   let exit: (code: number | undefined) => void = () => {};
   const over = new Promise<number | undefined>((resolve) => (exit = resolve));
 

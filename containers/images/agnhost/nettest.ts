@@ -17,7 +17,7 @@ import { serve } from "./serving.js";
 const FLAGS = { port: 8080, peers: 8, service: "nettest", namespace: "default", "delay-shutdown": 0 };
 const [PAUSE_MS, TIMEOUT_MS, ROUNDS, MAX_LINES] = [5000, 300_000, 15, 500];
 
-/** Fields in Go's order; empty ones are null. */
+/** The state that `/read` returns. To match Go's JSON, the fields keep this order and empty collections are null. */
 interface NettestState {
   readonly Hostname: string;
   Sent: Record<string, number> | null;
@@ -132,7 +132,7 @@ export const nettest: AgnhostCommand = async (process, words) => {
     await process.sleep(seconds * 1000);
     return 0;
   };
-  // this runs until the process ends
+  // Contact the peers in the background, ignoring the rejection when the process ends.
   contactOthers(process, state, flags).catch(() => {});
   return serve(process, [[flags.port, answer]], () => Promise.race([asked, stopped()]));
 };

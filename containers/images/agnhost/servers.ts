@@ -36,7 +36,7 @@ export const liveness: AgnhostCommand = (process) => {
 export const fakeGitServer: AgnhostCommand = (process) =>
   serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
 
-/** Like Go's http.FileServer. */
+/** Serves a file or directory listing like Go's http.FileServer. */
 function fileReply({ files }: Process, path: string): WebResponse {
   const kind = files.kind(path);
   if (kind === undefined) return notFound();
@@ -133,7 +133,7 @@ export const porter: AgnhostCommand = async (process, words) => {
   for (const [name, value] of env) {
     const [, port] = UDP_PORT.exec(name) ?? [];
     if (port === undefined) continue;
-    // the ports close with the container, as this is its main program
+    // The socket is never closed here, because the container closes it when this main program exits.
     const own = process.machine.network.bind(
       Number(port),
       (_, from) => void own.send(Buffer.from(value), from.address, from.port),

@@ -1,6 +1,6 @@
 import type { Process } from "../../program.js";
 
-/** Writes a line in klog's format. `from`: the source location, which is `log.go:245` for Go's standard logger. */
+/** Writes a line in klog's format. `from` is the source location to show, by default that of Go's standard logger. */
 export function log(
   process: Process,
   text: string,

@@ -59,7 +59,7 @@ Success. You can now start the database server using:
 `;
 }
 
-/** Why `initdb` refuses a directory with these entries. Source: initdb.c, warn_on_mount_point. */
+/** Formats initdb's error for a data directory that is not empty. Source: initdb.c, warn_on_mount_point. */
 export function notEmpty(data: string, names: readonly string[]): string {
   const isMountPoint = names.every((name) => name === "lost+found" || name[0] === ".");
   const entry = names.includes("lost+found") ? "lost+found directory" : "dot-prefixed/invisible file";

@@ -110,7 +110,8 @@ const FLAVOR: SqlFlavor = {
         stream.write(`${GREETING}\n`);
         return true;
       }
-      // a real client first asks for encryption, in 8 bytes
+      // A real client starts with an 8-byte request for encryption. Decline it, then answer the next message with an
+      // error.
       const fields = Buffer.from(`SFATAL\0VFATAL\0C0A000\0M${GREETING}\0\0`);
       stream.write(bytes.length === 8 ? "N" : Buffer.concat([Buffer.of(69, 0, 0, 0, fields.length + 4), fields]));
       if (bytes.length !== 8) break;
@@ -164,7 +165,8 @@ export async function runServer(
   const format = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : formatOf(build);
-  // earlier releases of mockube have written `9` for 9.6, and no seed
+  // Compare by prefix, because earlier mockube releases wrote `9` for 9.6. They also wrote no seed, which is created
+  // below.
   if (!`${build.version}.`.startsWith(`${format}.`)) {
     const detail = `The data directory was initialized by PostgreSQL version ${format}, which is not compatible with this version ${build.version}.`;
     return abort("database files are incompatible with server", "DETAIL", detail);

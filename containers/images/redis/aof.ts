@@ -44,7 +44,9 @@ export class AppendOnlyFile {
     return this.size > REWRITE_THRESHOLD;
   }
 
-  /** The base data and the later commands. Undefined if there is no file. Throws SystemError. */
+  /**
+   * Reads the base snapshot followed by the logged commands. Returns undefined if there is no AOF. Throws SystemError.
+   */
   read(): string | undefined {
     const { files } = this;
     const index = this.pathWithSuffix(this.place.folder ? ".manifest" : "");

@@ -33,7 +33,7 @@ export class BlockedClients {
   ): RedisReply | Promise<RedisReply> {
     const found = attempt();
     if (found !== undefined) return found;
-    // no other client can make a change during a transaction
+    // Do not block inside a transaction, because no other client could run to unblock this one.
     if (session.isInTransaction) return onTimeout();
     return new Promise((resolve) => {
       const waiter: BlockedClient = {

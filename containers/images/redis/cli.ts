@@ -53,7 +53,7 @@ class RedisConsole {
     }
   }
 
-  /** Returns the command's exit code. Throws RedisConnectionError. */
+  /** Runs a command as often as `-r` says, and returns the exit code. Throws RedisConnectionError. */
   async run(words: readonly string[]): Promise<number> {
     const { client, options, process } = this;
     let code = 0;

@@ -19,7 +19,9 @@ export interface RedisCall {
 export type RedisResult = RedisReply | undefined | Promise<RedisReply>;
 export type RedisHandler = (call: RedisCall, ...words: string[]) => RedisResult;
 
-/** Commands by their usage: `"SET key value ..."`. Three dots stand for any number of arguments. */
+/**
+ * Command handlers, keyed by a usage string such as `"SET key value ..."`, where `...` allows any further arguments.
+ */
 type RedisHandlers = Readonly<Record<string, RedisHandler>>;
 
 export interface CommandGroup {

@@ -47,7 +47,7 @@ async function linesIn(process: Process, options: CommandOptions, letter: string
   return lines;
 }
 
-/** Whether a pattern matches a path, a suffix of its components, or a parent folder. */
+/** Returns a predicate that excludes a path if a pattern matches any run of its components. */
 function createExcludeFilter(patterns: readonly string[]): (path: string) => boolean {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/(?<=.)\/+$/, "")));
   return (path) => {
@@ -127,7 +127,7 @@ async function read({ process, options, isExcluded, onMember }: TarTask, archive
   return code;
 }
 
-/** GNU's tar has one exit code for all errors. */
+/** The `tar` command. GNU tar exits with 2 for every error. */
 export const tar: Program = async (process) => {
   const code = await run(process);
   return code !== 0 && isGnu(process.files) ? 2 : code;

@@ -10,7 +10,7 @@ export interface Targets {
   readonly isFolder: boolean;
 }
 
-/** The sources and the target of `cp` and `mv`. Throws UsageError. */
+/** Splits the operands of `cp` or `mv` into sources and a target. Throws UsageError. */
 export function sourcesAndTarget({ files }: Process, options: CommandOptions): Targets {
   const folder = options.value("t");
   const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;

@@ -1,4 +1,4 @@
-/** zlib for streams of programs. */
+/** Streams a program's data through zlib. */
 import type { Gunzip, Gzip } from "node:zlib";
 import type { Process } from "../../program.js";
 

@@ -1,8 +1,8 @@
-/** `$((…))`: integers of 64 bits, as in C. */
+/** Evaluates `$((…))` with C's operators on 64-bit integers. */
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
 
-/** An element of an array, by key or by number. */
+/** An array subscript. Associative arrays use its text, and indexed arrays its numeric value. */
 interface ArrayIndex {
   readonly text: string;
   number(): bigint;
@@ -38,7 +38,7 @@ const DASH_TOKEN =
 const TOKEN =
   /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
 const MAX_DEPTH = 100;
-/** How deep values of variables are evaluated as expressions. */
+/** The recursion limit for variables whose values are themselves expressions. */
 const MAX_LOOKUPS = 100;
 
 /** An error in an expression, with its position. */

@@ -7,7 +7,7 @@ const OFFSET = 0xdc00;
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** The length of the character at this place in bytes; 0 when it is invalid. */
+/** Returns the byte length of the UTF-8 sequence at an offset, or 0 if the sequence is invalid. */
 function lengthAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at];
   const length =

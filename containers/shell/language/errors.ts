@@ -3,7 +3,7 @@ import { forDialect, type PerDialect } from "./dialect.js";
 
 /** A syntax error. `isUnfinished` means that the input is only incomplete. */
 export class ShellSyntaxError extends Error {
-  /** The built-in command that runs this text. */
+  /** The builtin, such as `eval`, that was running the invalid code. */
   command: string | undefined;
   /** The file that `source` reads. */
   file: string | undefined;
@@ -19,7 +19,7 @@ export class ShellSyntaxError extends Error {
   }
 }
 
-/** Prints its message and ends a script. In bash it ends only the line, unless its status is `FATAL`. */
+/** A runtime error that ends the script. In bash it aborts only the current line, unless its status is `FATAL`. */
 export class ShellError extends Error {
   /** The built-in command that has failed. */
   command: string | undefined;
@@ -35,7 +35,7 @@ export class ShellError extends Error {
 /** Bash's exit status for an unbound variable. */
 export const FATAL = 127;
 
-/** Ends the script, so that it does not continue as if the unsimulated feature had worked. */
+/** Creates a fatal error, so that a script does not continue as if an unsimulated feature had worked. */
 export const unsimulatedError = (what: string): ShellError => new ShellError(notSimulatedMessage(what), FATAL);
 
 /** Thrown by `exit`. */

@@ -36,7 +36,7 @@ export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<stri
   return result;
 }
 
-/** A word after expansion, without splitting. */
+/** Expands a word without field splitting or globbing. */
 export function* joinedOf(shell: Shell, word: ShellWord, isAssigned = false): Steps<string> {
   if (word.plain !== undefined) return word.plain;
   const text = new FieldJoiner();
@@ -74,7 +74,7 @@ export const numbersOf = (shell: Shell): ArithmeticContext => ({
   },
 });
 
-/** The key of an element whose index is known as text only, as in `unset 'a[i]'`. */
+/** Resolves an unparsed subscript, as in `unset 'a[i]'`, to an array key. */
 export function keyIn(shell: Shell, name: string, index: string): string {
   if (shell.variables.find(name)?.hasKeys) return index.replace(/^(["'])(.*)\1$/s, "$2");
   const number = calculate(index, numbersOf(shell));

@@ -21,7 +21,10 @@ interface PatternChoices {
   readonly end: number;
 }
 
-/** Reads up to the end of the text, or of a group; undefined when the group has no end. */
+/**
+ * Parses up to the end of the pattern, or of the current group with `isInner`. Returns undefined if a group is not
+ * closed.
+ */
 function parseAlternatives(text: string, from: number, isInner: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
   let at = from;
@@ -112,7 +115,7 @@ const groupedPatternOf = memoize((text): GlobPattern => {
   return { segments: [], ends: (searched, from) => new GroupSearch(searched).matchSequence(nodes, new Set([from])) };
 });
 
-/** Compiles a pattern according to the shell's options. `isTest`: extglob is always on within `[[ ]]`. */
+/** Compiles a pattern according to the shell's options. Set `isTest` within `[[ ]]`, where extglob is always on. */
 export const patternIn = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
   (isTest || extras.has("extglob")) && hasGroup(text) ? groupedPatternOf(text) : patternOf(text);
 

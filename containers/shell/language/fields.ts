@@ -23,7 +23,7 @@ const BLANK = /[ \t\n]/;
 export class FieldSplitter implements FieldCollector {
   readonly done: string[] = [];
   private text = "";
-  /** There is a field, even if it is empty. */
+  /** Whether a field has been started. It may still be empty, as for `""`. */
   private hasField = false;
   /** Whitespace has just ended a field, so a following separator does not start another. */
   private isInGap = false;
@@ -77,7 +77,7 @@ export class FieldSplitter implements FieldCollector {
   }
 }
 
-/** Collects one text without splitting: for assignments, patterns, and the word of `case`. */
+/** Joins the parts of a word without field splitting, for assignments, patterns and `case`. */
 export class FieldJoiner implements FieldCollector {
   private text = "";
 

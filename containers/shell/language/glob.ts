@@ -10,7 +10,7 @@ const MAX_MATCHES = 1_000_000;
 export const isGlob = (shell: Shell, text: string): boolean =>
   !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
 
-/** The paths that match a pattern, sorted; empty when there are none. */
+/** Returns the sorted paths that match a pattern. */
 export function pathsOf(shell: Shell, pattern: string): string[] {
   const { files } = shell.process;
   let found = [pattern.startsWith("/") ? "/" : ""];

@@ -44,7 +44,7 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
   return variable?.items ? variable.items.get(key) : key === "0" ? shell.get(name) : undefined;
 }
 
-/** The key of an element, for arrays with keys or numbers. */
+/** Expands a subscript to a key, for an associative or indexed array. */
 export function* keyOf(shell: Shell, name: string, index: ShellWord): Steps<string> {
   const variable = shell.variables.find(name);
   if (variable?.hasKeys) return yield* joinedOf(shell, index);
@@ -52,7 +52,7 @@ export function* keyOf(shell: Shell, name: string, index: ShellWord): Steps<stri
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
-/** The key for a negative number, which counts from the end. */
+/** Converts a negative index, which counts from the end, to an array key. */
 export function resolveIndex(shell: Shell, name: string, number: bigint): string {
   const variable = shell.variables.find(name);
   const last = variable?.items ? Number(keysOf(variable).at(-1) ?? -1) : 0;
@@ -139,7 +139,7 @@ function applyTransform(operator: string, value: ParameterValue): ParameterValue
   return mapValue(value, changes[operator]);
 }
 
-/** The value, or the word that replaces it. */
+/** Evaluates a parameter expansion. For forms such as `${x:-word}`, it may return the word for the caller to expand. */
 export function* parameterValue(
   shell: Shell,
   parameter: Parameter,
@@ -200,7 +200,7 @@ export function* parameterValue(
   return { value: mapValue(value, (text) => replacePattern(text, pattern, by, operator)) };
 }
 
-/** `${!name}`: the parameter whose name is in the variable. */
+/** Resolves `${!name}` to the parameter that the variable names. */
 function resolveIndirect(shell: Shell, { name, operator = "", ...rest }: Parameter): Parameter {
   const target = shell.get(name) ?? "";
   const [, base, index] = /^([A-Za-z_]\w*|\d+|[@*#?$!-])(?:\[(.*)\])?$/.exec(target) ?? [];

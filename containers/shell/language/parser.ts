@@ -35,7 +35,7 @@ export class ShellParser extends ShellLexer {
     return list;
   }
 
-  /** The rest of the text. */
+  /** Parses the rest of the script. */
   all(): CommandList {
     const lists: Chain[] = [];
     for (let list = this.next(); list; list = this.next()) lists.push(...list);

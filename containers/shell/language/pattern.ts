@@ -4,11 +4,11 @@
  */
 import { memoize } from "../memoize.js";
 
-/** What one character must match; undefined: any character. */
+/** Matches one character, by equality or with a predicate. Undefined matches any character. */
 export type PatternCharacter = string | ((char: string) => boolean) | undefined;
 
 interface Segment {
-  /** The whole text, for a pattern of plain characters. */
+  /** The segment as a string, if it has only literal characters. */
   readonly text?: string;
   readonly units: readonly PatternCharacter[];
 }
@@ -35,7 +35,7 @@ const CLASSES: Readonly<Record<string, RegExp>> = {
   xdigit: /[0-9A-Fa-f]/,
 };
 
-/** Reads `[…]`; undefined when there is no closing bracket. */
+/** Parses `[…]`. Returns undefined if the closing bracket is missing. */
 function parseBracketExpression(
   text: string,
   from: number,
@@ -150,7 +150,7 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
   return end;
 }
 
-/** The start of a match that reaches to the end of the text; -1 when there is none. */
+/** Finds the start of a matching suffix, or returns -1. */
 export function suffixStart({ segments, ends }: GlobPattern, text: string, isLongest: boolean): number {
   if (ends) {
     const starts = Array.from({ length: text.length + 1 }, (_, i) => (isLongest ? i : text.length - i));
@@ -192,7 +192,7 @@ export function matches(pattern: GlobPattern, text: string): boolean {
   return end >= 0 && end <= start;
 }
 
-/** Whether the text contains a pattern. */
+/** Whether a string has unescaped glob metacharacters. */
 export function isPattern(text: string): boolean {
   for (let at = 0; at < text.length; at++) {
     const char = text[at];

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import { type Executable, findExecutableOrStub, locate } from "../../kernel/find.js";
 import type { Shell } from "./shell.js";
 
-/** The program of a command line. When there is none, prints the reason and returns the exit code. */
+/** Finds the program for a command line. On failure, prints the reason and returns the exit code. */
 export async function findProgram(
   shell: Shell,
   args: readonly string[],

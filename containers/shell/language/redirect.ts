@@ -23,7 +23,7 @@ const OPEN_MODES: Readonly<Record<string, Opening>> = {
   "&>>": { write: true, create: true, append: true },
 };
 
-/** A string as a stream. */
+/** Creates a descriptor that reads from a string. */
 function textStream(text: string): Descriptor {
   const left = text === "" ? [] : [encode(text)];
   return readableDescriptor({
@@ -56,7 +56,7 @@ function file(shell: Shell, path: string, operator: string): Descriptor {
   }
 }
 
-/** The descriptors that a redirection changes; undefined closes one. */
+/** Returns the descriptors that a redirection sets, by number. An undefined descriptor means "close". */
 function* resolveRedirection(
   shell: Shell,
   { operator, number, target }: Redirection,

@@ -33,7 +33,7 @@ function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">,
   yield* runCondition(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.skip) return;
-    // a script that ends with `a && exit 1` fails whatever `a` returns
+    // A final `a && exit 1` fails regardless of the status of `a`, so a final `&&` does not count as a branch.
     if (!isLast || !isAnd) supervisorOf(shell)?.recordBranch();
     if (isAnd !== (shell.status === 0)) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
@@ -83,7 +83,7 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.last}\n`));
 }
 
-/** Starts each part in its own process. */
+/** Starts each command of a pipeline in a subshell. */
 function startPipeline(
   shell: Shell,
   commands: readonly ShellCommand[],

@@ -21,7 +21,7 @@ const MAX_DEPTH = 200;
 interface QuoteContext {
   /** The closing delimiter. Undefined for a here-document, which runs to the end of the input. */
   readonly end: string | undefined;
-  /** As between double quotes: quotes, and most backslashes, are plain text. */
+  /** Parse as within double quotes, where single quotes and most backslashes are literal. */
   readonly isQuoted: boolean;
 }
 
@@ -91,7 +91,7 @@ export abstract class ShellScanner {
     return this.syntaxError(message, true, `unexpected EOF while looking for matching \`${end}'`);
   }
 
-  /** Limits the depth, to protect the stack of this process. */
+  /** Calls `read` under a nesting limit, so that a script cannot overflow the JavaScript stack. */
   protected nested<T>(read: () => T): T {
     if (++this.depth > MAX_DEPTH) throw this.syntaxError("Nested too deeply");
     const result = read();
@@ -154,7 +154,7 @@ export abstract class ShellScanner {
     return wordOf(parts.done());
   }
 
-  /** Reads a backslash or quotes; undefined when there are none. */
+  /** Reads a backslash escape or quoted string. Returns undefined if `char` starts neither. */
   private quotation(char: string): WordPart[] | undefined {
     if (char === "\\") {
       const next = this.text[this.at + 1];
@@ -238,7 +238,7 @@ export abstract class ShellScanner {
     return parts.done();
   }
 
-  /** Reads what follows `$` or a backquote; undefined when it is a plain character. */
+  /** Reads an expansion that starts with `$` or a backquote. Returns undefined for a literal `$`. */
   private expansion(isQuoted: boolean): WordPart[] | undefined {
     if (this.text[this.at] === "`") return [{ kind: "output", body: this.backquoted(isQuoted) }];
     if (this.starts("$((")) {
@@ -269,7 +269,7 @@ export abstract class ShellScanner {
     return this.nested(() => this.parse(text));
   }
 
-  /** Reads `$((…))`; undefined when it is a subshell in `$( … )`. */
+  /** Reads `$((…))`. Returns undefined if it turns out to be a subshell inside `$( … )`. */
   private arithmetic(): WordPart | undefined {
     const { at, line } = this;
     this.at += 3;
@@ -312,7 +312,7 @@ export abstract class ShellScanner {
 
   /** Reads the part after `${`. */
   private readBracedParameter(isQuoted: boolean): Parameter {
-    // `${#}` and `${!}` are parameters
+    // In `${#}` and `${!}`, the character is the parameter's name, not a prefix operator.
     const from = this.at;
     const prefix = this.match(
       this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y,
@@ -342,14 +342,14 @@ export abstract class ShellScanner {
     return { ...parameter, word: until("}") };
   }
 
-  /** The error for an invalid parameter. Only busybox reports it before the command runs. */
+  /** Handles an invalid `${…}`. Busybox reports it while parsing, and other shells when it is expanded. */
   private badSubstitution(from: number, isQuoted: boolean): Parameter {
     this.parts({ end: "}", isQuoted });
     if (this.dialect === "ash") throw this.syntaxError("Bad substitution");
     return { kind: "parameter", name: this.text.slice(from, this.at - 1), operator: "wrong" };
   }
 
-  /** Reads a pattern, which has its own quotes, even within double quotes. It ends at `}` or at the given character. */
+  /** Reads a pattern up to `}` or `end`. Quotes in a pattern take effect even inside double quotes. */
   private patternWord(end?: string, mayBeEmpty = false): ShellWord {
     const parts = new PartCollector(false);
     for (;;) {

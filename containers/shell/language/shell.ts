@@ -48,7 +48,7 @@ const MAX_OUTPUT = 32 * 1024 * 1024;
 const MAX_DEPTH = 1000;
 const FRESH = 16;
 
-/** In bash, `$(<file)` is the file's text. */
+/** Rewrites bash's `$(<file)` as `$(cat <file)`. */
 function withCat(list: CommandList): CommandList {
   const [chain] = list;
   const [command] = chain?.first.commands ?? [];
@@ -112,7 +112,7 @@ export class Shell {
   /** The running built-in command, for errors. */
   command: string | undefined;
   depth = 0;
-  /** A trap for DEBUG or RETURN runs. */
+  /** Set while a DEBUG or RETURN trap is running. */
   isInHook = false;
   /** What the user has typed, in an interactive shell. */
   history: CommandHistory | undefined;
@@ -255,7 +255,7 @@ export class Shell {
     }
   }
 
-  /** Prints the errors that end a script. */
+  /** Calls `run`. If it throws a shell error, prints the error and exits the shell. */
   async runGuarded(run: () => Promise<number>): Promise<number> {
     try {
       return await run();
@@ -265,7 +265,7 @@ export class Shell {
     }
   }
 
-  /** Runs a string in this shell, and restores the status afterwards. For traps. */
+  /** Runs a trap's code in this shell, preserving `$?`. */
   async evaluate(text: string): Promise<number> {
     const { status } = this;
     this.process.trace?.supervisor.recordBranch();
@@ -298,7 +298,7 @@ export class Shell {
 
   /** Starts a subshell. Its exit code is the result of `run`. */
   fork(run: (shell: Shell) => Steps<number>, descriptors?: ReadonlyMap<number, Descriptor>, leads?: true): Child {
-    // copied now, because the parent continues before the subshell starts
+    // Copy the state now, because the parent may change it before the subshell starts.
     const shell = new Shell(this.process, this.dialect, this);
     return this.start({
       args: this.process.args,
@@ -309,7 +309,7 @@ export class Shell {
           try {
             return await drive(run(shell));
           } catch (error) {
-            // bash has another status for this error
+            // In bash, a subshell exits with 1 after an error, regardless of the error's usual status.
             if (!(error instanceof ShellError) || !shell.isBash) throw error;
             await shell.reportError(error);
             throw new ShellExit(1);
@@ -322,7 +322,9 @@ export class Shell {
     });
   }
 
-  /** Throws SystemError if the program no longer exists, and ShellError if there are too many processes. */
+  /**
+   * Starts a child process. Throws SystemError if the program no longer exists, and ShellError at the process limit.
+   */
   start(start: ProcessStart): Child {
     try {
       return this.process.run(start);

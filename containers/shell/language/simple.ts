@@ -78,7 +78,7 @@ function closeOpened(shell: Shell): void {
   for (const number of shell.opened.splice(0)) shell.process.assign(number, undefined);
 }
 
-/** The words of a command. Arguments that are assignments are not split. */
+/** Expands a command's words. Assignment arguments, as in `export a=$b`, are not split into fields. */
 function* argumentsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   if (!words.some((word) => word.assignment)) return yield* fieldsOf(shell, words);
   const args: string[] = [];

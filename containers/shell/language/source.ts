@@ -13,7 +13,10 @@ import type { CommandList } from "./tree.js";
 const parserOf = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
 
-/** Runs one line. An error in it ends the shell, unless it is interactive; in bash most errors end only the line. */
+/**
+ * Runs one line. An error ends a non-interactive shell, except that bash continues with the next line after most
+ * errors.
+ */
 async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promise<number> {
   try {
     return await drive(runList(shell, list, isLast));
@@ -78,7 +81,7 @@ export async function runInput(shell: Shell): Promise<number> {
   let isOver = false;
   const memory = new Allocation(shell.process);
   for (let wanted = 1; ; ) {
-    // the number of lines doubles while a command is incomplete, so that it is not parsed too often
+    // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
     for (let lines = 0; !isOver && lines < wanted; lines++) {
       const more = await next(shell.process, stdin);
       if (more === undefined) isOver = true;

@@ -1,4 +1,4 @@
-/** Tells the supervisor of a command (supervision/supervisor.ts) what a script does with its results. */
+/** Reports a script's branches, loops and failures to its supervisor (supervision/supervisor.ts). */
 import type { Supervisor } from "../../supervision/supervisor.js";
 import type { Shell } from "./shell.js";
 import type { CommandList, ShellCommand, ShellWord } from "./tree.js";
@@ -102,7 +102,7 @@ export class LoopWatch {
     this.isFirst = false;
   }
 
-  /** False for a loop that counts, or that repeats forever whatever its commands return. */
+  /** Whether leaving the loop depends on a command's result. False for counting loops and most infinite loops. */
   private dependsOnResult(): boolean {
     const { shell, loop } = this;
     const { counts, options } = this.supervisor;

@@ -34,7 +34,7 @@ export const stty: Program = async (process) => {
     else if (word === "raw" || word === "-icanon" || word === "cbreak") terminal.raw = true;
     else if (word === "-raw" || word === "icanon" || word === "cooked" || word === "-cbreak") terminal.raw = false;
     else if (word === "sane") Object.assign(terminal, { raw: false, echo: true });
-    // the output of `stty -g`
+    // Restore settings that were saved with `stty -g`.
     else if (/^-?raw:-?echo$/.test(word))
       Object.assign(terminal, { raw: word.startsWith("raw"), echo: word.endsWith(":echo") });
     else if (!/^-?[a-z]+\d?$|^\d+$|^\^?.$/.test(word) || (i === 0 && /^\d/.test(word))) {

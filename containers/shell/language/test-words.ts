@@ -3,7 +3,7 @@ import type { ShellSyntaxError } from "./errors.js";
 import type { ShellWord, TestExpression } from "./tree.js";
 
 export interface TestWords {
-  /** A word, or the text of an operator. */
+  /** Returns the next word or operator without consuming it. */
   peek(): ShellWord | string;
   take(): void;
   /** The word after `=~`. */
@@ -26,7 +26,7 @@ const BINARY_OPERATORS = new Set([
   "-ot",
   "-ef",
 ]);
-/** The text of a word without quotes, which may be an operator. */
+/** Returns a word's text if it is an unquoted literal, and so could be an operator. */
 function unquotedText(word: ShellWord | string): string | undefined {
   if (typeof word === "string") return word;
   const [part] = word.parts;

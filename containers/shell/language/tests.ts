@@ -49,7 +49,7 @@ export const TESTS: Readonly<Record<string, (process: Process, text: string) => 
   "-t": ({ descriptors }, text) => descriptors.get(Number(text))?.terminal !== undefined,
 };
 
-/** Only bash counts a missing file as older. */
+/** Implements `-nt`. Only bash treats a missing file as older than an existing one. */
 const isNewer = (process: Process, path: string, old: string, isBash: boolean): boolean =>
   (statOf(process, path)?.modified ?? -1) > (statOf(process, old)?.modified ?? -1) &&
   (isBash || process.files.kind(old) !== undefined);

@@ -57,7 +57,7 @@ export abstract class ShellLexer extends ShellScanner {
   protected token: ShellToken | undefined;
   /** Here-documents whose text begins on the next line. */
   protected pendingHereDocs: { readonly redirection: Redirection; readonly isIndented: boolean }[] = [];
-  /** The next words are in `[[ ]]`. */
+  /** Set while parsing the inside of `[[ ]]`. */
   protected isTesting = false;
   /** More text may follow, so the end of the text is not the end of the script. */
   mayGrow = false;
@@ -147,7 +147,7 @@ export abstract class ShellLexer extends ShellScanner {
     return { kind: "word", word: this.word(), from };
   }
 
-  /** The word's text when it has no quotes. */
+  /** Returns a token's text if it is an unquoted literal word. */
   protected bare(token = this.peek()): string | undefined {
     if (token.kind !== "word" || token.word.parts.length !== 1) return undefined;
     const [part] = token.word.parts;
@@ -194,7 +194,7 @@ export abstract class ShellLexer extends ShellScanner {
     const written = this.text.slice(token.from, this.at).trim() || "newline";
     const bash = isEnd ? "syntax error: unexpected end of file" : `syntax error near unexpected token \`${written}'`;
     const words = [`Syntax error: ${name} unexpected${hint}`, `syntax error: unexpected ${name}${hint}`, bash] as const;
-    // bash counts the line after the last one
+    // Bash reports an unexpected EOF on the line after the last.
     if (isEnd) return new ShellSyntaxError(words, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);
     const start = this.text.lastIndexOf("\n", token.from - 1) + 1;
     return new ShellSyntaxError(words, line, false, this.text.slice(start).split("\n", 1)[0]);

@@ -1,10 +1,10 @@
-/** `set -x`: each shell has its own rule for quotes in the output. */
+/** Prints commands for `set -x`. Each shell quotes the words differently. */
 import type { Dialect } from "./dialect.js";
 import type { Shell } from "./shell.js";
 
 /** Characters that busybox quotes: all but letters, digits and `+,-./:@]^_`. */
 const BUSYBOX_NEEDS_QUOTES = /[^\w+,\-./:@\]^]/;
-/** Texts that bash quotes, as they would have a meaning in a script. */
+/** Matches words that bash quotes, because they contain shell syntax. */
 const BASH_NEEDS_QUOTES = /[\s'"\\|&;()<>!{}*[\]?^$`]|(?:^|[=:])~|^#|^$/;
 
 const quoted = (text: string, quote: string): string => `'${text.replaceAll("'", `'${quote}'`)}'`;
@@ -14,7 +14,7 @@ export function quoteForTrace(text: string, dialect: Dialect): string {
   return dialect === "bash" && BASH_NEEDS_QUOTES.test(text) ? quoted(text, "\\'") : text;
 }
 
-/** Prints one line. */
+/** Prints a trace line, prefixed with PS4. */
 export async function trace(shell: Shell, line: string): Promise<void> {
   await shell.print(`${shell.get("PS4") ?? "+ "}${line}\n`);
 }

@@ -4,7 +4,7 @@
 export type WordPart =
   /** Text in single quotes, after a backslash, or without quotes. */
   | { readonly kind: "text"; readonly text: string; readonly isQuoted: boolean }
-  /** Between double quotes. */
+  /** A double-quoted string. */
   | { readonly kind: "quotes"; readonly parts: readonly WordPart[] }
   | Parameter
   /** A command substitution, `$(…)`. */
@@ -19,10 +19,10 @@ export interface Parameter {
   readonly kind: "parameter";
   readonly name: string;
   readonly index?: ShellWord;
-  /** `length` for `${#name}`; `!` for `${!name}`; else the operator after the name. */
+  /** The operator after the name, such as `:-`. It is `length` for `${#name}`, and `!` for `${!name}`. */
   readonly operator?: string;
   readonly word?: ShellWord;
-  /** The replacement of `/`, the length of `:`. */
+  /** The second operand: the replacement in `${x/a/b}`, or the length in `${x:1:2}`. */
   readonly second?: ShellWord;
 }
 
@@ -85,7 +85,7 @@ export type ShellCommand = CommandBase &
 
 export interface ShellFunction {
   readonly body: ShellCommand;
-  /** The body as written in the script, for other shells that get the function. */
+  /** The body's source code, used to export the function to child shells. */
   readonly text: string;
 }
 

@@ -43,7 +43,7 @@ export class ShellVariables {
     for (const [name, value] of env) this.all.set(name, { value, isExported: true });
   }
 
-  /** A copy for another process. */
+  /** Copies the variables for a subshell. */
   fork(): ShellVariables {
     const copy = new ShellVariables();
     for (const [name, variable] of this.all)
@@ -132,7 +132,7 @@ export class ShellVariables {
     this.all.set(name, variable);
   }
 
-  /** The environment of commands. */
+  /** Returns the exported variables. */
   environment(): ReadonlyMap<string, string> {
     if (!this.exported) {
       const exported = new Map<string, string>();

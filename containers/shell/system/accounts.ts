@@ -143,7 +143,7 @@ export const addgroup: Program = (process) => {
   return 0;
 };
 
-/** Takes a user out of all groups, or out of one. */
+/** Removes a user from `group`, or from all groups if it is omitted. */
 export function removeFromGroups(process: Process, user: string, group?: string): void {
   changeLines(process, GROUP, (line) => {
     const [name, password, id, members = ""] = line.split(":");

@@ -39,7 +39,7 @@ export async function withTimeout<T>(process: Process, ms: number | undefined, w
 }
 
 export function wrapConnection(process: Process, stream: Duplex, address: string): ClientConnection {
-  // the program's reads and writes report the error
+  // Avoid an unhandled error event. The program sees the failure when it next reads or writes.
   stream.on("error", () => {});
   return {
     address,

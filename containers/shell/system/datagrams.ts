@@ -22,7 +22,7 @@ function streamTo(peer: UdpPeer, port: () => Datagrams): Duplex {
       done(error);
     },
   });
-  // the program's reads and writes report the error
+  // Avoid an unhandled error event. The program sees the failure when it next reads or writes.
   stream.on("error", () => {});
   return stream;
 }

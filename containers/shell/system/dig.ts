@@ -1,4 +1,4 @@
-/** BIND's commands with their common options. */
+/** The BIND tools `dig`, `host` and `nslookup`, with their common options. */
 import { unsimulatedOrUnknown, warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { strftime } from "../dates.js";
@@ -17,7 +17,7 @@ import { candidates, query, resolverConfig } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const toFqdn = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
-/** Which fields of a record are names, by its type. */
+/** For each record type, the indexes of the fields that hold domain names. */
 const NAMES: Readonly<Record<string, readonly number[]>> = {
   CNAME: [0],
   NS: [0],
@@ -50,7 +50,7 @@ async function queryWithSearch(
     if (answer.answers.length > 0) return { name: candidate, answer };
     first ??= { name: candidate, answer };
   }
-  // the error names what the user has typed
+  // Return the name as typed, without a search domain, for the error message.
   return first && { ...first, name };
 }
 

@@ -18,7 +18,7 @@ function openHere(process: Process, path: string): OpenedFile | undefined {
   return stream.file;
 }
 
-/** Waits for the lock; false when it does not come in time. */
+/** Waits up to `ms` for the lock. Returns false on timeout. */
 async function lock(process: Process, file: OpenedFile, isShared: boolean, ms: number): Promise<boolean> {
   const until = process.now() + ms;
   while (!tryLock(file, isShared)) {

@@ -70,7 +70,7 @@ function parseArguments(
 
 export const getopt: Program = async (process) => {
   const [, first] = process.args;
-  // the old form: letters, then words, without quotes in the output
+  // The traditional syntax, `getopt OPTSTRING ARGS…`, prints its output unquoted.
   const isOld = first !== undefined && !first.startsWith("-");
   const own = readOptions(
     isOld ? [] : process.args,

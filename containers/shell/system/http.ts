@@ -91,8 +91,8 @@ async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array,
 }
 
 /**
- * Calls `onAttempt` before connecting, and `onConnect` afterwards. Throws NameError, Unreachable, TlsError,
- * HttpProtocolError, or SystemError if the connection is lost.
+ * Sends an HTTP request, calling `onAttempt` before connecting and `onConnect` afterwards. Throws NameError,
+ * Unreachable, TlsError, HttpProtocolError, or SystemError if the connection is lost.
  */
 export async function sendRequest(
   process: Process,

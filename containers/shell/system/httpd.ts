@@ -44,7 +44,7 @@ interface Settings {
   readonly types: Readonly<Record<string, string>>;
 }
 
-/** Reads the lines of httpd.conf that change which files are sent. Throws CommandError for the others. */
+/** Reads the index, home and MIME type settings of httpd.conf. Throws CommandError for unsupported lines. */
 function settingsOf({ files }: Process, path: string, home: string): Settings {
   let settings: Settings = { home, index: "index.html", types: TYPES };
   if (files.kind(path) !== "file") return settings;
@@ -68,7 +68,7 @@ function errorResponse(status: number): WebResponse {
   return { status, headers: { Connection: "close", "Content-type": "text/html" }, body };
 }
 
-/** The bytes that a `Range` header asks for; undefined for all. */
+/** Parses a `Range` header. Returns undefined if the entire file should be sent. */
 function rangeOf(header: string | undefined, size: number): readonly [from: number, to: number] | undefined {
   const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(header ?? "") ?? [];
   const last = to ? Math.min(Number(to), size - 1) : size - 1;
@@ -92,7 +92,7 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
   return range ? { status: 206, headers, body: bytes.subarray(range[0], range[1] + 1) } : { headers, body: bytes };
 }
 
-/** Runs a script, whose output begins with headers. */
+/** Runs a CGI script and converts its output to a response. */
 async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
   const { files } = process;
   const steps = request.path.split("/").slice(1);

@@ -14,7 +14,10 @@ export interface InterfaceInfo {
   readonly hardware: string;
 }
 
-/** Each node has a /24 network, and CNI plugins derive the MAC address from the IP address. */
+/**
+ * Describes the pod's interface. It assumes a /24 per node, and derives the MAC address from the IP address as CNI
+ * plugins do.
+ */
 export function interfaceOf({ machine }: Process): InterfaceInfo {
   const { address } = machine.network;
   const numbers = address.split(".").map(Number);

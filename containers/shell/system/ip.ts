@@ -71,7 +71,7 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
   return `${lines.join(isOneLine ? "\\" : "\n")}\n`;
 }
 
-/** The devices that the words after `show` choose. */
+/** Filters the devices by the arguments of `ip … show`. */
 function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
   const all: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");

@@ -13,7 +13,7 @@ interface SignalArguments {
   readonly rest: readonly string[];
 }
 
-/** Reads `-9`, `-TERM`, `-s TERM` before the other words. */
+/** Splits off a leading signal option, such as `-9`, `-TERM` or `-s TERM`. */
 export function splitSignal(words: readonly string[]): { readonly name: string; readonly rest: readonly string[] } {
   const [first = "", second = ""] = words;
   const isNamed = first === "-s" || first === "-n";
@@ -36,7 +36,7 @@ export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signa
     ? machine.signal(pid, signal)
     : machine.processes().some((info) => (pid < 0 ? info.group === -pid : info.pid === pid));
 
-/** `kill -l`: all signals, or the names of numbers and the reverse. */
+/** Implements `kill -l`. Lists all signals, or converts between signal names and numbers. */
 function list(words: readonly string[]): string {
   if (words.length === 0) return NAMES.map((name) => `${String(SIGNALS[name]).padStart(2)}) ${name}\n`).join("");
   return words

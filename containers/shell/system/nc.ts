@@ -1,4 +1,4 @@
-/** Connects standard streams with a port. */
+/** Busybox's `nc` and `telnet`. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { readableDescriptor, writing } from "../../kernel/descriptor.js";

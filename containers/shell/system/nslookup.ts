@@ -5,7 +5,10 @@ import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } 
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
 import { addressesOf, isAddress, nameOfAddress, query, resolverConfig } from "./dns/resolver.js";
 
-/** The search list applies only to names without a dot, and all its domains are queried. */
+/**
+ * Lists the queries to send. Busybox applies the search list only to names without a dot, and then queries every
+ * domain.
+ */
 function questions(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
   const reverse = reverseName(name);
   const wanted: readonly RecordType[] = types.length > 0 ? types : reverse ? ["PTR"] : ["A", "AAAA"];
@@ -49,7 +52,7 @@ export const nslookup: Program = async (process) => {
   return replies.some(([, { rcode }]) => rcode !== 0) ? 1 : 0;
 };
 
-/** Up to busybox 1.28 it uses the search list as all programs do, and resolves the names of the addresses. */
+/** The nslookup of busybox 1.28 and earlier. It uses the normal resolver, and looks up each address in reverse. */
 export const nslookup128: Program = async (process) => {
   const { name, server } = readRequest(process.args);
   const address = await serverFor(process, server);

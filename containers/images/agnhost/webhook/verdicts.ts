@@ -21,7 +21,7 @@ export interface AdmissionRequest {
   readonly oldObject?: ReviewedObject | null;
 }
 
-/** Fields in Go's order. */
+/** An AdmissionResponse, with the fields in the order of Go's JSON. */
 export interface AgnhostVerdict {
   readonly allowed: boolean;
   readonly status?: {
@@ -43,7 +43,7 @@ const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict =
   allowed,
   status: { metadata: {}, message },
 });
-/** An error of the webhook itself. */
+/** Denies a request because the webhook could not process it. */
 const failed = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
 const patched = (text: string | undefined): AgnhostVerdict =>
   text === undefined

@@ -35,7 +35,7 @@ export class ClusterBus implements PeerHandler {
   readonly view: ClusterView;
   private readonly links: PeerLinks;
   private isClosed = false;
-  /** Counts messages. */
+  /** Message counters for `CLUSTER INFO`. */
   sent = 0;
   received = 0;
   /** The state as last broadcast, and as last saved. */
@@ -144,7 +144,8 @@ export class ClusterBus implements PeerHandler {
     this.replicateFrom(view.master);
     for (const { id, host, busPort, isLinked } of view.peers) if (!isLinked) links.dial(host, busPort, id);
     const message = view.gossip();
-    // each master announces only its own slot changes; a rejoining node gets all slots
+    // Ignore the slots of other nodes when deciding whether to broadcast, because each master announces its own
+    // changes. The message itself still has all slots, for nodes that rejoin.
     const text = JSON.stringify({
       ...message,
       nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })),

@@ -8,7 +8,7 @@ export interface RedisNodeInfo {
   readonly port: number;
   readonly busPort: number;
   readonly hostname: string;
-  /** The ID of its master. */
+  /** For a replica, the ID of its master. */
   readonly main?: string | undefined;
   /** The config epoch. If two masters claim a slot, the higher epoch wins. */
   readonly epoch: number;
@@ -20,17 +20,20 @@ export interface Ballot {
 }
 
 export interface RedisNode extends RedisNodeInfo {
-  /** `fail?` means that this node cannot reach it, `fail` that a majority of masters cannot. */
+  /**
+   * Empty if healthy. `fail?` means that the local node cannot reach this node, and `fail` that a majority of masters
+   * cannot.
+   */
   readonly health: "" | "fail?" | "fail";
   readonly isLinked: boolean;
   /** When the link last went up or down. */
   readonly since: number;
   readonly offset: number;
-  /** The nodes that it cannot reach. */
+  /** The IDs of the nodes that this node reports as unreachable. */
   readonly missing: readonly string[];
-  /** Set while it requests failover votes. */
+  /** Set while the node requests failover votes. */
   readonly candidacy?: Ballot | undefined;
-  /** Its last vote. */
+  /** The node's last failover vote. */
   readonly vote?: { readonly epoch: number; readonly id: string } | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { ClusterView } from "./view.js";
 export function describeNode(view: ClusterView, node: RedisNode, now: number): string {
   const { id, host, port, busPort, hostname, main, health, isLinked, since } = node;
   const isMe = id === view.me.id;
-  // a node learns its own address when it meets others
+  // Leave the host empty in a one-node cluster, because a real node learns its address from its peers.
   const address = `${view.nodes.size > 1 ? host : ""}:${port}@${busPort}${hostname === "" ? "" : `,${hostname}`}`;
   const flags = [...(isMe ? ["myself"] : []), main ? "slave" : "master", ...(health === "" ? [] : [health])].join(",");
   const epoch = view.nodes.get(main ?? "")?.epoch ?? node.epoch;

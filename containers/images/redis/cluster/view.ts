@@ -135,7 +135,7 @@ export class ClusterView {
     });
     this.applySlotClaims(sender);
     for (const report of peers) this.applyGossip(report, now);
-    // resolves epoch collisions, which would leave slot conflicts undecided
+    // If two masters share an epoch, neither would win a slot conflict. The one with the smaller ID takes a new epoch.
     const { me } = this;
     if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.bumpEpoch();
   }

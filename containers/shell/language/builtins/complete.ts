@@ -5,7 +5,7 @@ import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
 export interface CompletionRule {
-  /** A program that knows cobra's protocol. */
+  /** A program to query with cobra's completion protocol. */
   readonly cobra?: string;
   /** A program that prints the completions: `complete -C`. */
   readonly program?: string;

@@ -3,8 +3,8 @@ import type { Dialect } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
 /**
- * The output of `echo`. Options may contain only the letters `n`, `e` and `E`; dash knows only `-n`, and always
- * interprets backslashes.
+ * Formats the output of `echo`, with the options `-n`, `-e` and `-E`. Dash supports only `-n`, and always interprets
+ * backslashes.
  */
 export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
   const isDash = dialect === "dash";

@@ -25,7 +25,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const call = options.value("C");
   const delimiter = options.value("d");
   const end = delimiter === undefined ? 10 : (Buffer.from(delimiter)[0] ?? 0);
-  // with an origin, the other elements stay
+  // With `-O`, keep the array's existing elements.
   const lines = new Map(options.has("O") ? shell.variables.find(name)?.items : []);
   const memory = new Allocation(shell.process);
   for (let read = 0; read < skipped + max; read++) {

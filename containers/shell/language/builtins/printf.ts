@@ -5,7 +5,7 @@ import { encode } from "../bytes.js";
 import type { Dialect, PerDialect } from "../dialect.js";
 import { unescaped } from "../escapes.js";
 
-/** A directive after a percent sign; without a letter it is invalid. */
+/** Matches a `%` directive. The conversion letter is optional here, so that a missing letter can be reported. */
 const DIRECTIVE =
   /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
 
@@ -45,7 +45,7 @@ const badNumber = (value: string, isBegun: boolean): PerDialect<string> => [
 
 type PrintfContext = Pick<Process, "now" | "env">;
 
-/** Bash's `%(%F)T`: seconds since 1970. Without a number, or with a negative one, the time is now. */
+/** Formats a Unix time for bash's `%(format)T`. A missing or negative value means the current time. */
 function formatDate(format: string, value: string | undefined, process: PrintfContext): string {
   const seconds = Number(value ?? "-1") || 0;
   return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, parseTimeZone(process.env.get("TZ")));

@@ -61,7 +61,10 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
   return done(0);
 }
 
-/** The fields of the line; the last variable gets the whole rest. `\0` marks characters after a backslash. */
+/**
+ * Splits a line into at most `count` fields, with the remainder in the last one. In `line`, a `\0` precedes each
+ * backslash-escaped character.
+ */
 function fieldsOf(line: string, count: number, separators: string): string[] {
   const isBlank = (char: string): boolean => separators.includes(char) && /[ \t\n]/.test(char);
   const fields: string[] = [];

@@ -11,7 +11,7 @@ export interface Suggestion {
 
 export interface Suggestions {
   readonly all: readonly Suggestion[];
-  /** Another word follows directly, such as after `pod/`. */
+  /** Do not append a space, because the word continues, as after `pod/`. */
   readonly isOpen?: boolean;
   readonly hasFiles?: boolean;
   readonly hasFolders?: boolean;
@@ -19,7 +19,7 @@ export interface Suggestions {
   readonly extensions?: readonly string[];
 }
 
-/** The arguments that ask a program to complete these words; the last one is unfinished. */
+/** Builds the command line that asks a program for completions. The last of `words` is the word being completed. */
 export const completionArgs = (program: string, words: readonly string[]): readonly string[] => [
   program,
   "__complete",

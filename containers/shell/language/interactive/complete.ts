@@ -32,7 +32,7 @@ function formatCandidates(found: readonly Suggestion[], columns: number): string
     .join("");
 }
 
-/** Changes the line, and returns the text for the terminal. */
+/** Completes the word at the cursor, and returns the terminal output. */
 export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi): Promise<string> {
   const { textBeforeCursor: before } = line;
   const typed = typedWords(before);

@@ -58,9 +58,9 @@ export interface CompletionUi {
 
 interface LineEditorOptions {
   readonly history?: CommandHistory;
-  /** TAB: changes the line, and returns the text for the terminal. */
+  /** Handles TAB by editing the line. Returns the terminal output. */
   complete?(line: LineEditor, ui: CompletionUi): Promise<string>;
-  /** ^X^E: changes the text in an editor. */
+  /** Handles ^X^E by opening the line in an editor. Returns the edited line. */
   compose?(text: string): Promise<string>;
   /** Whether to enable bracketed paste, in which newlines do not end the line. */
   marksPastes?(): boolean;
@@ -132,7 +132,7 @@ export class Editor {
       argument: { back: 0, length: 0 },
     };
     await this.show(line.draw());
-    // attaching clients first resize the terminal, to make the shell redraw its prompt Source: kubectl attach
+    // kubectl attach resizes the terminal on connecting, to make the shell redraw its prompt. Source: kubectl attach
     terminal.redraw = () => (sink as ByteSink).put(encode(line.redraw()), () => {});
     for (;;) {
       const key = await keys.next();

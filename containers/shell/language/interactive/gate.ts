@@ -41,7 +41,7 @@ export class TerminalGate {
     return !this.writes;
   }
 
-  /** A background job can write, but not read. */
+  /** Changes the job's state, and resumes or holds back its I/O. A background job can write but not read. */
   set(state: "foreground" | "background" | "stopped"): void {
     this.reads = state === "foreground";
     this.writes = state !== "stopped";
@@ -59,7 +59,10 @@ export class TerminalGate {
     return isRead ? this.reads : this.writes;
   }
 
-  /** `run` starts the underlying call, passes its completion to `finish`, and returns a function that cancels it. */
+  /**
+   * Performs a read or write once the job's state allows it. `run` starts the operation, passes its completion to
+   * `finish`, and returns a function that cancels it.
+   */
   private call(isRead: boolean, run: (finish: (notify: () => void) => void) => () => void): () => void {
     const call: GateCall = {
       isRead,

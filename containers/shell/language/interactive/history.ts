@@ -63,7 +63,8 @@ export function onOneLine(text: string): string {
 }
 
 /**
- * Adds a line to the history and its file. Bash writes the file on exit, but a terminal can disconnect without notice.
+ * Adds a line to the history and appends it to the history file. Real bash saves on exit, but here a terminal can
+ * disconnect without notice.
  */
 export function rememberLine(shell: Shell, history: CommandHistory, text: string): void {
   if (

@@ -93,7 +93,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     text += `${line}\n`;
     typed += line.split("\n").length;
     const command = text;
-    // added before it runs, because `history` lists itself
+    // Add the command to the history before it runs, so that `history` lists itself.
     const remember = (): void =>
       rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
     if (await runIfComplete(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";

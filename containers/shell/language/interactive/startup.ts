@@ -28,7 +28,7 @@ export async function runStartupFiles(
       await source(shell, ["source", path]);
     } catch (error) {
       if (error instanceof ShellError || error instanceof ShellSyntaxError) await shell.reportError(error);
-      // ^C ends only the file
+      // ^C aborts only this startup file, not the shell.
       else if (error instanceof Interrupted) await shell.print("\n");
       else throw error;
       shell.reset();

@@ -59,7 +59,7 @@ async function runCompleter(
     shell.process.run({ ...findExecutableOrStub(shell.process.files, env, args), env, descriptors, leads: true }),
   );
   if (!child) return "";
-  // reads outside the process's own waits, because the wait below can be interrupted before the program exits
+  // Read without `process.until`, because ^C may abandon this read before the program exits.
   const take = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
   const read = async (): Promise<string> => {
     const chunks: Uint8Array[] = [];

@@ -30,7 +30,7 @@ class Crond {
     this.shell = process.env.get("SHELL") || "/bin/sh";
   }
 
-  /** The current jobs of all users. */
+  /** Reads the jobs from all users' crontabs. */
   async read(): Promise<readonly UserJob[]> {
     const { files } = this.process;
     const users = new Set(readUsers(files).map(({ name }) => name));
@@ -94,7 +94,7 @@ export const crond: Program = async (process) => {
   if (files.kind(folder) !== "directory")
     throw new CommandError(`can't change directory to '${folder}': No such file or directory`);
   const path = options.value("L");
-  // without a file, messages go to the system's log, which containers do not have
+  // Without `-L` or `-d`, crond logs to syslog, which containers do not have.
   const output: ProgramOutput | undefined =
     path !== undefined ? outputOf(process, path, true) : options.has("d") ? process.stderr : undefined;
   const level = Number(options.value("d") ?? options.value("l") ?? DEFAULT_LOG_LEVEL);

@@ -17,7 +17,7 @@ const DATA = ["d", "data-raw", "data-binary", "data-urlencode"];
 
 export const readCurl = (args: readonly string[]): CommandOptions => readOptions(args, OPTIONS);
 
-/** The data of one `--data…`; `@file` stands for a file's content. */
+/** Returns the bytes for one `--data…` option, reading `@file` from that file. */
 async function dataOf(process: Process, option: string, text: string): Promise<Buffer> {
   if (option === "data-urlencode") {
     const [name, value] = text.includes("=") ? text.split(/=(.*)/s) : ["", text];

@@ -1,4 +1,4 @@
-/** `curl -w`: prints facts about a transfer. */
+/** Expands the format string of `curl -w`. */
 import type { HttpResponse } from "../http.js";
 
 export interface Transfer {

@@ -164,7 +164,7 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
 
 export const isIPv4 = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(text);
 
-/** The reverse name of an address: `1.2.244.10.in-addr.arpa`; undefined when the text is not an address. */
+/** Returns the PTR name for an IP address, such as `1.2.244.10.in-addr.arpa`, or undefined if it is not an address. */
 export function reverseName(address: string): string | undefined {
   if (isIPv4(address)) return `${address.split(".").reverse().join(".")}.in-addr.arpa`;
   if (!/^[\da-f:]+$/i.test(address) || !address.includes(":")) return undefined;

@@ -28,7 +28,7 @@ export interface LookupRequest {
   readonly types: readonly RecordType[];
 }
 
-/** Reads `-type=srv`, `-q=a,aaaa`; the other accepted options do not change the answer. Throws UsageError. */
+/** Parses nslookup's arguments. Only the query type (`-type=srv`, `-q=a,aaaa`) has an effect. Throws UsageError. */
 export function readRequest(args: readonly string[]): LookupRequest {
   const types: RecordType[] = [];
   const words: string[] = [];

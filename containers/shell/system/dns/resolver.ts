@@ -35,7 +35,7 @@ const linesIn = (files: ProcessFiles, path: string): readonly (readonly string[]
         )
     : [];
 
-/** The lines of /etc/hosts: an address with its names, the full one first. */
+/** Parses /etc/hosts. Each entry holds an address, its canonical name, and any aliases. */
 export const hostsOf = (files: ProcessFiles): readonly (readonly string[])[] => linesIn(files, "/etc/hosts");
 
 export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
@@ -61,7 +61,7 @@ export function candidates(name: string, { search, ndots }: ResolvConfSettings):
 /** How long a resolver waits for an answer, in milliseconds. */
 const TIMEOUT = 5000;
 
-/** Sends a question to a name server in a pod; undefined when no answer comes. */
+/** Sends a query to a DNS server in a pod. Resolves to undefined if there is no response. */
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
   let onMessage: (answer?: Uint8Array) => void = () => {};
@@ -78,8 +78,8 @@ async function queryPod(process: Process, server: string, question: Uint8Array):
 }
 
 /**
- * Sends one query to a name server, by default to the pod's first one; undefined when no answer comes. Throws DnsError
- * for an invalid name.
+ * Sends one query, by default to the pod's first name server. Resolves to undefined if there is no response. Throws
+ * DnsError for an invalid name.
  */
 export async function query(
   process: Process,
@@ -129,7 +129,7 @@ export async function find(
 
 export const isAddress = (text: string): boolean => isIPv4(text) || reverseName(text) !== undefined;
 
-/** The canonical name and all addresses of a name. */
+/** Resolves a host name to its canonical name and addresses. */
 export async function lookUp(
   process: Process,
   name: string,
@@ -142,11 +142,10 @@ export async function lookUp(
   return { name: records[0]?.name ?? name, addresses: records.map(({ fields }) => fields[0]) };
 }
 
-/** All addresses of a name; empty when it has none. */
+/** Resolves a host name. Returns an empty list if it has no address. */
 export const addressesOf = async (process: Process, name: string): Promise<readonly string[]> =>
   (await lookUp(process, name)).addresses;
 
-/** The name of an address. */
 export async function nameOfAddress(process: Process, address: string): Promise<string | undefined> {
   const known = hostsOf(process.files).find(([hostAddress]) => hostAddress === address);
   if (known) return known[1];

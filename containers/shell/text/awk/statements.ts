@@ -24,10 +24,10 @@ export class Compiler extends ExpressionCompiler {
 
   program(program: AwkProgram): AwkEntryPoints {
     for (const [name, { parameters, body }] of program.functions) {
-      const entry = this.functionEntries.get(name) as Label & { readonly size: Label };
+      const entry = this.functionEntries.get(name) as Label & { readonly frameSize: Label };
       this.bindLabel(entry);
       this.locals = [...parameters];
-      this.frameSize = entry.size;
+      this.frameSize = entry.frameSize;
       this.frameSize.at = parameters.length;
       this.compileStatement(body);
       this.emit((machine) => {
