@@ -108,20 +108,20 @@ const image = (): Image => ({
   ),
 });
 
-const pet = (name: string): Image => {
+const createPetImage = (name: string): Image => {
   const picture = `${name}.jpg`;
   const html = folder({
     [picture]: file(Uint8Array.of(0xff, 0xd8, 0xff, 0xd9)),
     "data.json": file(`{\n  "image": "${picture}"\n}\n`),
   });
-  const plain = image();
-  return { ...plain, command: ["test-webserver"], layer: layers(plain.layer, html) };
+  const base = image();
+  return { ...base, command: ["test-webserver"], layer: layers(base.layer, html) };
 };
 
 export const AGNHOST: ImageCatalogue = {
   "e2e-test-images/agnhost": image,
-  "e2e-test-images/kitten": () => pet("kitten"),
-  "e2e-test-images/nautilus": () => pet("nautilus"),
+  "e2e-test-images/kitten": () => createPetImage("kitten"),
+  "e2e-test-images/nautilus": () => createPetImage("nautilus"),
   "e2e-test-images/nonewprivs": () => ({
     command: ["nnp"],
     layer: layers(

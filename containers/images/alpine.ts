@@ -67,10 +67,10 @@ export function alpineSystem(
   tag = "",
   { users = [], groups = [] }: Accounts = {},
   shells: readonly string[] = ["sh", "ash"],
-  present?: readonly string[],
+  preinstalled?: readonly string[],
 ): FolderEntry {
   const version = versionOf(tag, RELEASES);
-  const own = system({
+  const base = system({
     shells,
     lacks: MISSING_COMMANDS,
     folders: ["media", "mnt", "opt", "run", "sbin", "srv"],
@@ -89,7 +89,7 @@ export function alpineSystem(
       }),
     },
   });
-  return layers(own, ALPINE_APPLETS, CRON, packages(present), installed({ apk: installer }));
+  return layers(base, ALPINE_APPLETS, CRON, packages(preinstalled), installed({ apk: installer }));
 }
 
 export const ALPINE: ImageCatalogue = {

@@ -48,20 +48,20 @@ const busybox = (): Image => ({
  * The image for busybox 1.28 and earlier, whose nslookup uses the search list normally. That is why DNS tutorials ask
  * for `busybox:1.28`.
  */
-const old = (): Image => {
-  const plain = busybox();
-  return { ...plain, layer: layers(plain.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
+const legacyBusybox = (): Image => {
+  const base = busybox();
+  return { ...base, layer: layers(base.layer, folder({ bin: folder({ nslookup: executable(nslookup128) }) })) };
 };
 
-const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? old() : busybox());
+const byTag = (tag: string): Image => (/^1\.(?:1?\d|2[0-8])(?!\d)/.test(tag) ? legacyBusybox() : busybox());
 
 export const BUSYBOX: ImageCatalogue = {
   busybox: byTag,
   // These registries have the legacy version under every tag, because they were last updated in 2014.
   ...Object.fromEntries(
-    ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((place) => [
-      `${place}/busybox`,
-      old,
+    ["registry.k8s.io", "k8s.gcr.io", "google-containers", "google_containers"].map((registry) => [
+      `${registry}/busybox`,
+      legacyBusybox,
     ]),
   ),
 };

@@ -15,9 +15,9 @@ import { readScript } from "./script.js";
 const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 const SHELLS = set("sh ash bash dash");
 /** Commands without a visible effect. */
-const SILENT = set("sleep tail true : wait trap set exec export shift break continue");
+const SILENT_COMMANDS = set("sleep tail true : wait trap set exec export shift break continue");
 /** Commands that only write to the log, which can happen later. */
-const WRITING = set("echo printf date hostname id env printenv uname");
+const LOGGING_COMMANDS = set("echo printf date hostname id env printenv uname");
 /** Commands that may precede a server in a script, and that neither fail nor take time. */
 const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
@@ -35,13 +35,13 @@ interface ProgramNames {
   readonly known: ReadonlySet<string>;
   readonly installed: ReadonlySet<string>;
   /** Stubs that only report that the program is not simulated. */
-  readonly lacking: ReadonlySet<string>;
+  readonly stubs: ReadonlySet<string>;
 }
 
 const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 
 /** The names of mockube's programs in an image. */
-export function programsIn(layer: FolderEntry): ProgramNames {
+export function listPrograms(layer: FolderEntry): ProgramNames {
   const known = programNamesCache.get(layer);
   if (known) return known;
   const [found, missing, installed] = [new Set<string>(), new Set<string>(), new Set<string>()];
@@ -49,7 +49,7 @@ export function programsIn(layer: FolderEntry): ProgramNames {
   const walk = (entries: Readonly<Record<string, LayerEntry>>, path = ""): void => {
     for (const [name, entry] of Object.entries(entries)) {
       if (entry.kind === "directory") walk(entry.entries, `${path}/${name}`);
-      else if (entry.kind === "link") links.push([name, base(entry.target)]);
+      else if (entry.kind === "link") links.push([name, baseName(entry.target)]);
       else if (entry.kind === "file" && entry.program) {
         (entry.program === unsimulatedStub ? missing : found).add(name);
         if (path !== PACKAGE_FOLDER) installed.add(name);
@@ -64,12 +64,13 @@ export function programsIn(layer: FolderEntry): ProgramNames {
   return names;
 }
 
-const base = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
 /** Whether the command is a long sleep. */
 function isLongSleep([name = "", ...args]: readonly string[]): boolean {
-  if (base(name) === "tail") return args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word)) && args.at(-1) === "/dev/null";
-  if (base(name) !== "sleep") return false;
+  if (baseName(name) === "tail")
+    return args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word)) && args.at(-1) === "/dev/null";
+  if (baseName(name) !== "sleep") return false;
   const seconds = args.map((word) => {
     const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
     return number === undefined
@@ -87,16 +88,16 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
  */
 function isSkipped(image: Image, words: readonly string[], mountPaths: readonly string[]): boolean {
   const [path = ""] = words;
-  const name = base(path);
+  const name = baseName(path);
   const isInVolume = (mountPath: string): boolean =>
     path.startsWith("/")
       ? `${path}/`.startsWith(posix.join(mountPath, "/"))
-      : base(mountPath) === name ||
+      : baseName(mountPath) === name ||
         /\/s?bin\/?$/.test(mountPath) ||
         (name !== path && !mountPath.startsWith("/var/run/"));
   if (name === "$" || name === "nvidia-smi" || isBuiltin(name) || mountPaths.some(isInVolume)) return false;
   if (image.unsimulatedPrograms?.has(name)) return !image.canRun?.(words);
-  const { known, lacking: unsimulated } = programsIn(image.layer);
+  const { known, stubs: unsimulated } = listPrograms(image.layer);
   return image.isComplete || image.hasUnsimulated
     ? /^(?:\/usr\/.*bin\/)?[^/]+$/.test(path) && unsimulated.has(name)
     : !known.has(name);
@@ -107,10 +108,11 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   if (!script || script.hasSideEffects) return "acts";
   const { commands, hasLoops, hasBranches } = script;
   if (commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
-  const names = commands.map(([name]) => base(name));
-  if (hasLoops) return names.every((name) => SILENT.has(name)) && names.includes("sleep") ? "waits" : "acts";
+  const names = commands.map(([name]) => baseName(name));
+  if (hasLoops) return names.every((name) => SILENT_COMMANDS.has(name)) && names.includes("sleep") ? "waits" : "acts";
   const last = commands.at(-1) ?? [];
-  if (isLongSleep(last)) return names.every((name) => SILENT.has(name) || WRITING.has(name)) ? "waits" : "acts";
+  if (isLongSleep(last))
+    return names.every((name) => SILENT_COMMANDS.has(name) || LOGGING_COMMANDS.has(name)) ? "waits" : "acts";
   const isReached = names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE.has(name));
   return isReached && isSkipped(image, last, mountPaths) ? "none" : "acts";
 }
@@ -121,9 +123,9 @@ export function classifyCommand(
   words: readonly string[],
   mountPaths: readonly string[],
 ): ProgramActivity {
-  const name = base(words[0] ?? "");
-  const { known, installed } = programsIn(image.layer);
-  const isServer = (word = ""): boolean => image.servers?.has(base(word)) === true;
+  const name = baseName(words[0] ?? "");
+  const { known, installed } = listPrograms(image.layer);
+  const isServer = (word = ""): boolean => image.servers?.has(baseName(word)) === true;
   // the server can be the word after the entry point
   if (isServer(name) || (isServer(words[1]) && known.has(name) && !SHELLS.has(name)))
     return words.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(words) ? "acts" : "waits";

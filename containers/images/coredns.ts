@@ -8,7 +8,7 @@ import { serveHttp } from "./web/http.js";
 const PORT = 53;
 
 /** The path in `-conf FILE` or `-conf=FILE`. */
-function corefileOf(args: readonly string[]): string {
+function findCorefilePath(args: readonly string[]): string {
   const at = args.findIndex((word) => /^--?conf(=|$)/.test(word));
   return at < 0 ? "Corefile" : (/=(.*)/s.exec(args[at])?.[1] ?? args[at + 1] ?? "");
 }
@@ -37,7 +37,7 @@ function listen(process: Process, { answer, accept, pages }: PodNames): () => vo
 }
 
 export const coredns: Program = async (process) => {
-  const corefile = readTextFile(process, corefileOf(process.args));
+  const corefile = readTextFile(process, findCorefilePath(process.args));
   const { serveNames } = process.machine.network;
   if (corefile === "" || !serveNames) return simulated(process);
   // the process may have exited by the time a query is logged

@@ -38,7 +38,7 @@ export const APT = installed({ apt: installer, "apt-get": installer });
 export function debianSystem(
   tag = "",
   { users = [], groups = [] }: Accounts = {},
-  present?: readonly string[],
+  preinstalled?: readonly string[],
 ): FolderEntry {
   const names = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
   const name =
@@ -47,7 +47,7 @@ export function debianSystem(
         tag.includes(codename) || RELEASES[codename] === tag || tag.split("-")[0] === RELEASES[codename].split(".")[0],
     ) ?? names[0];
   const version = RELEASES[name].split(".")[0];
-  const own = system({
+  const base = system({
     shells: ["bash", "sh", "dash"],
     lacks: DEBIAN_LACKS,
     folders: DEBIAN_FOLDERS,
@@ -68,7 +68,7 @@ export function debianSystem(
       }),
     },
   });
-  return layers(own, DEBIAN_SKEL, packages(present), APT);
+  return layers(base, DEBIAN_SKEL, packages(preinstalled), APT);
 }
 
 export const DEBIAN: ImageCatalogue = { "library/debian": (tag) => ({ command: ["bash"], layer: debianSystem(tag) }) };

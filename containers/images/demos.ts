@@ -18,7 +18,7 @@ const logLine = (process: Process, text: string): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} ${text}\n`);
 
 /** Returns the headers with Go's canonical names, such as `User-Agent`. */
-const headersOf = ({ headers }: WebRequest): (readonly [string, string])[] =>
+const canonicalHeaders = ({ headers }: WebRequest): (readonly [string, string])[] =>
   Object.entries(headers).map(([name, value]) => [
     name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
     String(value),
@@ -58,7 +58,7 @@ const whoami: Program = async (process) => {
     verbose: false,
   });
   await logLine(process, `Starting up on port ${flags.port}`);
-  const answer: WebHandler = (request, { machine }) => {
+  const handleRequest: WebHandler = (request, { machine }) => {
     const { method, target, version, from, headers } = request;
     const named = flags.name ? [`Name: ${flags.name}`] : [];
     const head = [
@@ -69,13 +69,13 @@ const whoami: Program = async (process) => {
       `IP: ${machine.network.address}`,
       `RemoteAddr: ${from}`,
     ];
-    const own = headersOf(request).filter(([name]) => name !== "Host");
-    const shown = own.sort().map(([name, value]) => `${name}: ${value}`);
+    const otherHeaders = canonicalHeaders(request).filter(([name]) => name !== "Host");
+    const shown = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
     return createTextResponse(
       [...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...shown, "", ""].join("\n"),
     );
   };
-  return serveUntilStopped(process, Number(flags.port), answer, GO_STOPPED);
+  return serveUntilStopped(process, Number(flags.port), handleRequest, GO_STOPPED);
 };
 
 /** Source: github.com/kubernetes/ingress-nginx, images/echo. */
@@ -150,11 +150,11 @@ const helloApp =
   async (process) => {
     const port = process.env.get("PORT") ?? "8080";
     await logLine(process, `Server listening on port ${port}`);
-    const answer: WebHandler = async ({ path }, child) => {
+    const handleRequest: WebHandler = async ({ path }, child) => {
       await logLine(child, `Serving request: ${path}`);
       return createTextResponse(`Hello, world!\nVersion: ${version}\nHostname: ${child.machine.hostname}\n`);
     };
-    return serveUntilStopped(process, Number(port), answer, GO_STOPPED);
+    return serveUntilStopped(process, Number(port), handleRequest, GO_STOPPED);
   };
 
 /** The backend in "Connect a Frontend to a Backend Using Services" of kubernetes.io. */

@@ -6,7 +6,7 @@ import { withErrorReporting } from "../shell/complain.js";
 import { CommandError, readOptions } from "../shell/options.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
-import { HttpdConfigError, ignoredDirectives, type Listener, listenersOf } from "./httpd/config.js";
+import { HttpdConfigError, ignoredDirectives, type Listener, readListeners } from "./httpd/config.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { accessLine } from "./nginx/messages.js";
 import { waitForSignals } from "./signals.js";
@@ -30,7 +30,7 @@ const PAGES: Readonly<Record<number, readonly [title: string, text: string]>> = 
   404: ["Not Found", "The requested URL was not found on this server."],
 };
 
-function pageOf(status: number, location = ""): WebResponse {
+function errorPage(status: number, location = ""): WebResponse {
   const [title, text] = PAGES[status];
   const body = `<!DOCTYPE HTML PUBLIC "-//IETF//DTD HTML 2.0//EN">
 <html><head>
@@ -53,14 +53,14 @@ function logTime(ms: number): string {
   return `${day} ${month} ${date} ${new Date(ms).toISOString().slice(11, 23)}000 ${year}`;
 }
 
-function lookUp({ files }: Process, { root, identity }: Listener, path: string, host: string): WebResponse {
+function serveFile({ files }: Process, { root, identity }: Listener, path: string, host: string): WebResponse {
   const at = root + path;
   const kind = files.kind(at);
   if (kind === "directory" && !path.endsWith("/"))
-    return pageOf(301, `${identity ? "https" : "http"}://${host}${path}/`);
+    return errorPage(301, `${identity ? "https" : "http"}://${host}${path}/`);
   const found = kind === "directory" ? `${at}index.html` : at;
   if (files.kind(found) === undefined) {
-    if (kind !== "directory") return pageOf(404);
+    if (kind !== "directory") return errorPage(404);
     const items = files.names(at).map((name) => `<li><a href="${encodeURI(name)}"> ${name}</a></li>\n`);
     const text = `<html>\n <head>\n  <title>Index of ${path}</title>\n </head>\n <body>\n<h1>Index of ${path}</h1>\n<ul>${items.join("")}</ul>\n</body></html>\n`;
     return { headers: { "Content-Type": "text/html;charset=ISO-8859-1" }, body: text };
@@ -76,7 +76,7 @@ function lookUp({ files }: Process, { root, identity }: Listener, path: string, 
     return { headers: { ...headers, ...(type ? { "Content-Type": type } : {}) }, body: files.read(found) };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return pageOf(403);
+    return errorPage(403);
   }
 }
 
@@ -98,7 +98,7 @@ function writePidFile(process: Process): readonly string[] | undefined {
 }
 
 /** Source: server/listen.c make_sock, ap_setup_listeners. */
-function portTaken(port: number, isAlpine: boolean): string {
+function formatPortInUse(port: number, isAlpine: boolean): string {
   const reason = `(98)${isAlpine ? "Address in use" : "Address already in use"}: AH00072: make_sock: could not bind to address`;
   return `${reason} [::]:${port}\n${reason} 0.0.0.0:${port}\nno listening sockets available, shutting down\nAH00015: Unable to open logs\n`;
 }
@@ -115,13 +115,13 @@ const httpd =
     await warnOfIgnored(process, [...flags, ...ignoredDirectives(process.files)]);
     let listeners: readonly Listener[];
     try {
-      listeners = listenersOf(process.files);
+      listeners = readListeners(process.files);
     } catch (error) {
       if (!(error instanceof HttpdConfigError)) throw error;
       return finish(process.stderr, error.message, 1);
     }
     if (has("t")) return finish(process.stderr, "Syntax OK\n");
-    const answering =
+    const createHandler =
       (listener: Listener): WebHandler =>
       async (request, child) => {
         const isPlain = listener.identity !== undefined && !request.isSecure;
@@ -129,16 +129,16 @@ const httpd =
           status = 200,
           body = "",
           ...reply
-        } = isPlain ? pageOf(400) : lookUp(child, listener, request.path, request.headers.host ?? "localhost");
+        } = isPlain ? errorPage(400) : serveFile(child, listener, request.path, request.headers.host ?? "localhost");
         const size = Buffer.byteLength(body);
         await child.stdout.write(`${accessLine(request, child.now(), status, size)}\n`);
-        const own = { Date: new Date(child.now()).toUTCString(), Server: server };
-        return { status, headers: { ...own, ...reply.headers, "Content-Length": String(size) }, body };
+        const serverHeaders = { Date: new Date(child.now()).toUTCString(), Server: server };
+        return { status, headers: { ...serverHeaders, ...reply.headers, "Content-Length": String(size) }, body };
       };
     const open = (listener: Listener): boolean => {
       try {
         closing.push(
-          serveHttp(process, listener.port, answering(listener), { identity: listener.identity, isMixed: true }),
+          serveHttp(process, listener.port, createHandler(listener), { identity: listener.identity, isMixed: true }),
         );
         return true;
       } catch (error) {
@@ -146,7 +146,7 @@ const httpd =
         throw error;
       }
     };
-    const say = (module: string, text: string, level = "notice"): Promise<void> =>
+    const logLine = (module: string, text: string, level = "notice"): Promise<void> =>
       process.stderr.write(
         `[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`,
       );
@@ -155,17 +155,17 @@ const httpd =
     const closing: (() => void)[] = [];
     try {
       for (const listener of listeners)
-        if (!open(listener)) return await finish(process.stderr, portTaken(listener.port, isAlpine), 1);
+        if (!open(listener)) return await finish(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
       const next = waitForSignals(process, "TERM", "INT", "WINCH");
-      const fault = writePidFile(process);
-      if (fault) {
-        for (const text of fault) await say("core", text, "error");
+      const pidFileErrors = writePidFile(process);
+      if (pidFileErrors) {
+        for (const text of pidFileErrors) await logLine("core", text, "error");
         return 1;
       }
-      await say("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
-      await say("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
+      await logLine("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
+      await logLine("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
       const signal = await next();
-      await say(
+      await logLine(
         "mpm_event",
         signal === "WINCH"
           ? "AH00492: caught SIGWINCH, shutting down gracefully"

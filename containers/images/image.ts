@@ -69,10 +69,10 @@ const SYSTEM_COMMAND =
  */
 export function resolveCommand(
   { entrypoint = [], command = [], runsArguments }: Image,
-  own: readonly string[] = [],
+  containerCommand: readonly string[] = [],
   args: readonly string[] = [],
 ): readonly string[] {
-  if (own.length > 0) return [...own, ...args];
+  if (containerCommand.length > 0) return [...containerCommand, ...args];
   if (runsArguments && (SYSTEM_COMMAND.test(args[0] ?? "") || (args.length > 0 && args[0] === entrypoint[0])))
     return args;
   return [...entrypoint, ...(args.length > 0 ? args : command)];

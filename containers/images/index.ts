@@ -18,7 +18,7 @@ import { NGINX } from "./nginx.js";
 import { ALL_PACKAGES } from "./packages.js";
 import { PAUSE } from "./pause.js";
 import { POSTGRES } from "./postgres.js";
-import { incomplete, withUnsimulatedPrograms } from "./present.js";
+import { markIncomplete, withUnsimulatedPrograms } from "./present.js";
 import { REDIS } from "./redis.js";
 import { SAMPLE_API_SERVER } from "./sample-apiserver/index.js";
 import { simulatedImage } from "./simulated.js";
@@ -94,7 +94,7 @@ export function imageOf(name: string): Image {
   let image = cache.get(name);
   if (!image) {
     if (cache.size === MAX_CACHED_IMAGES) cache.clear();
-    image = lookUp(name) ?? incomplete(unknownImage(name));
+    image = lookUp(name) ?? markIncomplete(unknownImage(name));
     cache.set(name, image);
   }
   return image;

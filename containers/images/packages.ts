@@ -59,13 +59,15 @@ const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|
  * Builds a layer with every package's commands in the hidden folder, and those of the `preinstalled` packages also in
  * /usr/bin.
  */
-export function packages(present: readonly string[] = []): FolderEntry {
+export function packages(preinstalled: readonly string[] = []): FolderEntry {
   const all = new Set(Object.values(PACKAGES).flat());
-  const kept = Object.fromEntries(
+  const executables = Object.fromEntries(
     [...all].map((name) => [name, executable(PACKAGED_VARIANTS[name] ?? COMMANDS[name] ?? unsimulatedStub)]),
   );
-  const own = present.flatMap((name) => PACKAGES[name]).map((name) => [name, kept[name]]);
-  return folder({ usr: folder({ bin: folder(Object.fromEntries(own)), lib: folder({ mockube: folder(kept) }) }) });
+  const installedCommands = preinstalled.flatMap((name) => PACKAGES[name]).map((name) => [name, executables[name]]);
+  return folder({
+    usr: folder({ bin: folder(Object.fromEntries(installedCommands)), lib: folder({ mockube: folder(executables) }) }),
+  });
 }
 
 /** Installs a package's commands. Returns false if mockube does not have the package. */
@@ -87,7 +89,7 @@ function install({ files }: Process, name: string): boolean {
 const LOCK = "/var/lib/dpkg/lock-frontend";
 
 /** The error message and exit code for a user who may not install packages. */
-const refusal = (isAlpine: boolean, { message, code }: SystemError): readonly [text: string, code: number] =>
+const permissionError = (isAlpine: boolean, { message, code }: SystemError): readonly [text: string, code: number] =>
   isAlpine
     ? [`ERROR: Unable to lock database: ${message}\nERROR: Failed to open apk database: ${message}\n`, 99]
     : [
@@ -104,12 +106,12 @@ export const installer: Program = async (process) => {
     if (/^(?:add|install)$/.test(command)) {
       if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
       process.trace?.installedPackages();
-      const others = wanted.filter((name) => !install(process, name));
-      if (others.length > 0) return await skipped(process, `installing ${others.join(", ")}`);
+      const unsupported = wanted.filter((name) => !install(process, name));
+      if (unsupported.length > 0) return await skipped(process, `installing ${unsupported.join(", ")}`);
     } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return finish(process.stderr, ...refusal(process.args[0].endsWith("apk"), error));
+    return finish(process.stderr, ...permissionError(process.args[0].endsWith("apk"), error));
   }
   return finish(process.stderr, `mockube simulates this command: ${lineOf(process)}\n`);
 };

@@ -26,7 +26,7 @@ export type SendValue = (value: unknown) => void;
 /**
  * Reads values from a connection, and returns a function that writes one. A line that is not JSON ends the connection.
  */
-function exchange(process: Process, connection: Duplex, onMessage: (value: unknown) => void): SendValue {
+function openJsonChannel(process: Process, connection: Duplex, onMessage: (value: unknown) => void): SendValue {
   let text = "";
   const read = (line: string): void => {
     let value: unknown;
@@ -76,10 +76,10 @@ class PeerDialer {
   /** Dials an address, unless it is already being dialed. `isUrgent` skips the backoff. */
   dial(host: string, port: number, onConnect: (connection: Duplex) => void, isUrgent: boolean): void {
     const name = `${host}:${port}`;
-    const known = this.targets.get(name);
-    if (known) {
-      known.onConnect = onConnect;
-      if (known.isBackoffOver || isUrgent) known.wake?.();
+    const existing = this.targets.get(name);
+    if (existing) {
+      existing.onConnect = onConnect;
+      if (existing.isBackoffOver || isUrgent) existing.wake?.();
       return;
     }
     const target: DialTarget = { onConnect, isBackoffOver: false };
@@ -93,22 +93,22 @@ class PeerDialer {
 
   private async run(host: string, port: number, target: DialTarget): Promise<never> {
     const { process } = this;
-    for (let wait = MIN_BACKOFF_MS; ; wait = Math.min(2 * wait, MAX_BACKOFF_MS)) {
+    for (let backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
       try {
         const { stream } = await dialHost(process, host, port);
         const closed = new Promise<void>((resolve) => stream.once("close", resolve));
         target.onConnect(stream);
         await process.until(closed);
-        wait = MIN_BACKOFF_MS;
+        backoffMs = MIN_BACKOFF_MS;
       } catch (error) {
         if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
       }
-      const called = new Promise<void>((resolve) => (target.wake = resolve));
-      const stop = process.after(wait, () => {
+      const woken = new Promise<void>((resolve) => (target.wake = resolve));
+      const stop = process.after(backoffMs, () => {
         target.isBackoffOver = true;
         this.onRetry();
       });
-      await process.until(called);
+      await process.until(woken);
       stop();
       target.wake = undefined;
       target.isBackoffOver = false;
@@ -121,7 +121,7 @@ export interface PeerHandler {
   /** Handles a message and returns the sender's name. Undefined rejects the sender and closes its connection. */
   onMessage(message: unknown): string | undefined;
   /** Builds the state message for a peer, whose name may not be known yet. */
-  stateFor(to: string | undefined): unknown;
+  stateFor(peerName: string | undefined): unknown;
   /** The last connection to this peer has ended. */
   onDisconnect(name: string): void;
   /** Called after a change, and when a peer can be dialed again. */
@@ -151,7 +151,7 @@ export class PeerLinks {
 
   accept(connection: Duplex): PeerLink {
     const { handler, links } = this;
-    const send = exchange(this.process, connection, (message) => {
+    const send = openJsonChannel(this.process, connection, (message) => {
       if (handler.serve?.(message, send)) return;
       link.name = handler.onMessage(message);
       if (link.name === undefined) connection.destroy();
@@ -165,19 +165,20 @@ export class PeerLinks {
     connection.once("close", () => {
       links.delete(connection);
       const { name } = link;
-      if (this.isClosed || name === undefined || this.to(name)) return;
+      if (this.isClosed || name === undefined || this.findLink(name)) return;
       handler.onDisconnect(name);
       handler.onChange();
     });
     return link;
   }
 
-  private greet(link: PeerLink, to = link.name): void {
+  private greet(link: PeerLink, peerName = link.name): void {
     link.isGreeted = true;
-    link.send(this.handler.stateFor(to));
+    link.send(this.handler.stateFor(peerName));
   }
 
-  private to = (name: string): PeerLink | undefined => [...this.links.values()].find((link) => link.name === name);
+  private findLink = (name: string): PeerLink | undefined =>
+    [...this.links.values()].find((link) => link.name === name);
 
   /** Connects to a server, unless an attempt is in progress. `name` is omitted if it is not known yet. */
   dial(host: string, port: number, name?: string): void {
@@ -187,11 +188,11 @@ export class PeerLinks {
   /** Sends the current state to all peers. */
   broadcast(): void {
     for (const name of new Set([...this.links.values()].map((link) => link.name)))
-      if (name !== undefined) this.to(name)?.send(this.handler.stateFor(name));
+      if (name !== undefined) this.findLink(name)?.send(this.handler.stateFor(name));
   }
 
   send(name: string, message: unknown): void {
-    this.to(name)?.send(message);
+    this.findLink(name)?.send(message);
   }
 
   /** Ends the connections to a peer. */

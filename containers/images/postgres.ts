@@ -44,7 +44,7 @@ const TEMPORARY_SERVER_PID = 48;
 /** The last releases whose images required no password, from November 2019. */
 const LAST_PASSWORDLESS_RELEASES = ["12.1", "11.6", "10.11", "9.6.16", "9.5.20", "9.4.25"];
 
-function isOld(version: string): boolean {
+function allowsNoPassword(version: string): boolean {
   const last = LAST_PASSWORDLESS_RELEASES.find((release) => version.startsWith(release.replace(/\d+$/, "")));
   return last === undefined ? !isAtLeast(version, "10") : isAtLeast(last, version);
 }
@@ -69,7 +69,7 @@ async function setUp(
   const oldData = findOldData(process, build, data);
   if (oldData.length > 0) return finish(stderr, oldLayout(oldData), 1);
   if (
-    !isOld(build.version) &&
+    !allowsNoPassword(build.version) &&
     !settingOf(process, "POSTGRES_PASSWORD") &&
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
   )
@@ -87,16 +87,16 @@ async function setUp(
   const user = settingOf(process, "POSTGRES_USER") ?? "postgres";
   const database = settingOf(process, "POSTGRES_DB") ?? user;
   await stdout.write(` done\nserver started\n${database === "postgres" ? "" : "CREATE DATABASE\n\n"}\n`);
-  const say = (text: string): Promise<void> => stdout.write(`${text}\n`);
+  const printLine = (text: string): Promise<void> => stdout.write(`${text}\n`);
   if (listScripts(process).length === 0)
-    await say("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n");
+    await printLine("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n");
   else {
     // the real entry point has become the user postgres by now, which is psql's default user
     const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
     const client = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
     const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
     const code = await runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
-      runScripts(server, client, env, say),
+      runScripts(server, client, env, printLine),
     );
     if (code !== 0) return code;
   }

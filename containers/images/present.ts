@@ -6,14 +6,14 @@ import { executable, type FolderEntry, file, folder, mergeFolders, nested } from
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { COMMANDS } from "../shell/commands.js";
-import { programsIn } from "./classify.js";
+import { listPrograms } from "./classify.js";
 import type { Image } from "./image.js";
 
 /**
  * The programs of the base systems, separated by spaces. Sources: the required packages of Debian 12, and Alpine's
  * busybox configuration.
  */
-const DEBIAN = `\
+const DEBIAN_PROGRAMS = `\
 sh bash dash \
 add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key apt-mark badblocks base32 basenc blkdiscard blkid blkzone \
 blockdev captoinfo chage chattr chcon chcpu chfn chgpasswd chmem choom chpasswd chrt chsh clear_console cpgr cppw csplit ctrlaltdel deb-systemd-helper \
@@ -30,7 +30,7 @@ readprofile remove-shell renice resize2fs resizepart rgrep rmt-tar rtcwake run-p
 setpriv setterm sg shadowconfig shred start-stop-daemon stdbuf sulogin sum swaplabel swapoff swapon switch_root tabs taskset tempfile tic toe tput tset \
 tsort tune2fs tzselect uclampset uncompress unix_chkpwd unix_update unshare update-alternatives update-passwd update-rc.d update-shells useradd userdel \
 usermod users utmpdump vdir vigr vipw wall wdctl whereis who wipefs ypdomainname zcmp zdiff zdump zegrep zfgrep zforce zgrep zic zless zmore znew zramctl`;
-const ALPINE = `\
+const ALPINE_PROGRAMS = `\
 sh ash \
 addgroup adduser apk ascii bbconfig c_rehash crond crontab delgroup deluser dmesg flock getconf getfattr iconv ldconfig ldd nsenter openssl rfkill \
 rmmod run-parts scanelf uncompress unlzop update-ca-certificates`;
@@ -84,15 +84,15 @@ pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexd
 const isAlpine = ({ entries: { etc } }: FolderEntry): boolean =>
   etc?.kind === "directory" && Object.hasOwn(etc.entries, "alpine-release");
 
-const sets = new Map<string, ReadonlySet<string>>();
+const nameSetCache = new Map<string, ReadonlySet<string>>();
 /** Splits a list of names into a set, which is cached and shared between images. */
-function setOf(words: string): ReadonlySet<string> {
-  let found = sets.get(words);
-  if (!found) {
-    found = new Set(words.split(" "));
-    sets.set(words, found);
+function parseNameSet(nameList: string): ReadonlySet<string> {
+  let names = nameSetCache.get(nameList);
+  if (!names) {
+    names = new Set(nameList.split(" "));
+    nameSetCache.set(nameList, names);
   }
-  return found;
+  return names;
 }
 
 const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: file("") }));
@@ -101,33 +101,36 @@ const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: fi
  * Adds a marker file to an image whose programs are not all known. Any missing command is then reported as possibly
  * unsimulated instead of "not found" (see `mayExist` in kernel/find.ts).
  */
-export const incomplete = (image: Image): Image =>
+export const markIncomplete = (image: Image): Image =>
   image.isComplete || !image.layer.entries.usr
     ? image
     : { ...image, layer: mergeFolders(image.layer, INCOMPLETE_LAYER) };
 
-const LACKING = executable(unsimulatedStub);
+const UNSIMULATED_STUB = executable(unsimulatedStub);
 
 /**
  * Adds the real image's remaining programs to the catalogue image `name`, mostly as stubs. An image-specific program
  * gets mockube's implementation if one exists.
  */
 export function withUnsimulatedPrograms(image: Image, name: string): Image {
-  if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return incomplete(image);
-  const [own, system] = [setOf(IMAGE_PROGRAMS[name]), setOf(isAlpine(image.layer) ? ALPINE : DEBIAN)];
-  const { installed } = programsIn(image.layer);
-  const others = [...own, ...system]
+  if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return markIncomplete(image);
+  const [imagePrograms, basePrograms] = [
+    parseNameSet(IMAGE_PROGRAMS[name]),
+    parseNameSet(isAlpine(image.layer) ? ALPINE_PROGRAMS : DEBIAN_PROGRAMS),
+  ];
+  const { installed } = listPrograms(image.layer);
+  const addedEntries = [...imagePrograms, ...basePrograms]
     .filter((program) => program !== "" && !installed.has(program))
     .map((program) => [
       program,
-      own.has(program) && Object.hasOwn(COMMANDS, program) ? executable(COMMANDS[program]) : LACKING,
+      imagePrograms.has(program) && Object.hasOwn(COMMANDS, program) ? executable(COMMANDS[program]) : UNSIMULATED_STUB,
     ]);
   return {
     ...image,
     layer: mergeFolders(
-      nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(others))),
+      nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(addedEntries))),
       image.layer,
     ),
-    hasUnsimulated: (program) => own.has(program) || system.has(program),
+    hasUnsimulated: (program) => imagePrograms.has(program) || basePrograms.has(program),
   };
 }

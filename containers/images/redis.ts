@@ -48,9 +48,9 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, level: 
     );
   log(level, "User requested shutdown...");
   const all = replicas.list();
-  const inStep = all.filter(({ acknowledged }) => acknowledged === stream.offset);
+  const inSync = all.filter(({ acknowledged }) => acknowledged === stream.offset);
   if (all.length > 0 && server.isSince(7))
-    log("*", `${inStep.length} of ${all.length} replicas are in sync when shutting down.`);
+    log("*", `${inSync.length} of ${all.length} replicas are in sync when shutting down.`);
   if (disk.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
   if (config.get("save") !== "") {
     log("*", "Saving the final RDB snapshot before exiting.");
@@ -72,11 +72,11 @@ async function serve(server: RedisServer, level: RedisLogLevel): Promise<number>
   if (!server.disk.load()) return 1;
   const work = async (): Promise<number> => {
     log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
-    const leave = server.cluster?.open();
+    const closeClusterBus = server.cluster?.open();
     try {
       return await shutDown(server, await Promise.race([process.until(stopped), server.link.run()]), level);
     } finally {
-      leave?.();
+      closeClusterBus?.();
     }
   };
   try {
@@ -155,25 +155,25 @@ function image(tag: string): Image {
 /** The follower of Kubernetes' guestbook tutorial; `leader` is the name of the leader's service. */
 const follower = (leader: string) => (): Image => {
   const follow: Program = (process) => process.become(["redis-server", "--slaveof", hostOf(process, leader), "6379"]);
-  const plain = image("6.0.5");
-  return { ...plain, command: ["run.sh"], layer: layers(plain.layer, installed({ "run.sh": follow })) };
+  const base = image("6.0.5");
+  return { ...base, command: ["run.sh"], layer: layers(base.layer, installed({ "run.sh": follow })) };
 };
 
-const page = (): Image => ({
+const guestbookFrontend = (): Image => ({
   command: ["apache2-foreground"],
   servers: new Set(["apache2-foreground"]),
   layer: layers(debianSystem(""), installed({ "apache2-foreground": frontend })),
 });
 
 const bitnami = (tag: string): Image => {
-  const plain = image(tag.replace("alpine", ""));
+  const base = image(tag.replace("alpine", ""));
   return {
-    ...plain,
+    ...base,
     entrypoint: [],
     command: ["run.sh"],
     uid: 1001,
     workingDir: "/",
-    layer: layers(plain.layer, installed({ "run.sh": run }), folders),
+    layer: layers(base.layer, installed({ "run.sh": run }), folders),
   };
 };
 
@@ -183,5 +183,5 @@ export const REDIS: ImageCatalogue = {
   "bitnamilegacy/redis": bitnami,
   "gb-redis-follower": follower("redis-leader"),
   "gb-redisslave": follower("redis-master"),
-  "gb-frontend": page,
+  "gb-frontend": guestbookFrontend,
 };

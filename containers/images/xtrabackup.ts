@@ -1,7 +1,7 @@
 /** Percona XtraBackup, with which a new replica of MySQL copies the data of a running server. */
 import type { Process, Program } from "../program.js";
 import { CommandError, readOptions } from "../shell/options.js";
-import { take, takeLine } from "../shell/streams.js";
+import { takeBytes, takeLine } from "../shell/streams.js";
 import { ncat } from "../shell/system/ncat.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
@@ -59,7 +59,7 @@ const xbstream: Program = async (process) => {
     const early = (): never => {
       throw new CommandError("the stream ends too early");
     };
-    for await (const bytes of take(process.stdin, Number(size), early)) extract(process, path, bytes, true);
+    for await (const bytes of takeBytes(process.stdin, Number(size), early)) extract(process, path, bytes, true);
   }
   return 0;
 };

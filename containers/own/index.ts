@@ -2,7 +2,7 @@
 import { debianSystem } from "../images/debian.js";
 import { type Image, nameSuffixes } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";
-import { incomplete } from "../images/present.js";
+import { markIncomplete } from "../images/present.js";
 import { installed, layers } from "../images/system.js";
 import type { Program } from "../program.js";
 import { wrapPodProgram, wrapWebProgram } from "./run.js";
@@ -17,7 +17,7 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
     return run(process);
   };
   const layer = layers(debianSystem("", {}, ALL_PACKAGES), installed({ [command]: main }));
-  return incomplete({
+  return markIncomplete({
     entrypoint: [command],
     layer,
     main,

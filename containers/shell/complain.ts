@@ -1,8 +1,8 @@
 /** Helpers with which commands report errors. */
 import { SystemError } from "../errors.js";
 import type { Process, Program } from "../program.js";
-import { hint, toGnuMessage, usageCode } from "./gnu.js";
-import { CommandError, HelpWanted, UsageError } from "./options.js";
+import { toGnuMessage, usageCode, usageHint } from "./gnu.js";
+import { CommandError, HelpRequested, UsageError } from "./options.js";
 import { isGnu } from "./users.js";
 
 /** The command's name in messages, without the path that it was called with. */
@@ -23,14 +23,14 @@ export const withErrorReporting =
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       const name = commandName(process);
-      if (error instanceof HelpWanted) {
+      if (error instanceof HelpRequested) {
         await process.stdout.write(
           `Usage: ${name} [OPTION]... [ARGUMENT]...\n\n${name} has these options here:\n${error.lines.map((line) => `  ${line}\n`).join("")}`,
         );
         return 0;
       }
       const isGnuUsageError = isGnu(process.files) && error instanceof UsageError;
-      await printError(process, error.message, isGnuUsageError ? hint(name, error.message) : "");
+      await printError(process, error.message, isGnuUsageError ? usageHint(name, error.message) : "");
       return isGnuUsageError ? usageCode(name) : 1;
     }
   };
@@ -54,7 +54,7 @@ export const withErrorExitCode =
       return await program(process);
     } catch (error) {
       if (
-        error instanceof HelpWanted ||
+        error instanceof HelpRequested ||
         !(error instanceof CommandError || (error instanceof SystemError && error.code !== "EPIPE"))
       )
         throw error;

@@ -7,8 +7,8 @@ const rules = (...all: readonly (readonly [string | RegExp, string])[]): readonl
 
 const OPEN = "can't open '(.*)': (.*)$";
 /** Matches a message of the form `path: reason`. */
-const PLAIN = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized |option )(.*): ([A-Z][^:]*)$";
-const NOT_RUN = "can't execute '(.*)': (.*)$";
+const PATH_AND_REASON = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized |option )(.*): ([A-Z][^:]*)$";
+const CANNOT_EXECUTE = "can't execute '(.*)': (.*)$";
 const NUMBER = "invalid number '(.*)'$";
 
 const COMMON_RULES = rules(
@@ -16,20 +16,20 @@ const COMMON_RULES = rules(
   ["can't stat '", "cannot stat '"],
   ["can't create directory '", "cannot create directory '"],
   ["can't remove '", "cannot remove '"],
-  [NOT_RUN, "failed to run command '$1': $2"],
+  [CANNOT_EXECUTE, "failed to run command '$1': $2"],
 );
-const SHOWING = rules(
+const HEAD_TAIL_RULES = rules(
   [/^can't open '(.*)': (Is a directory)$/s, "error reading '$1': $2"],
   [OPEN, "cannot open '$1' for reading: $2"],
   ["(.*): (Is a directory)$", "error reading '$1': $2"],
-  [PLAIN, "cannot open '$1' for reading: $2"],
+  [PATH_AND_REASON, "cannot open '$1' for reading: $2"],
   [NUMBER, "invalid number of lines: '$1'"],
 );
-const ACCESS = rules([PLAIN, "cannot access '$1': $2"]);
-const OWNING = rules(
+const ACCESS = rules([PATH_AND_REASON, "cannot access '$1': $2"]);
+const OWNERSHIP_RULES = rules(
   ["unknown user(?:/group)? (.*)$", "invalid user: '$1'"],
   ["unknown group (.*)$", "invalid group: '$1'"],
-  [PLAIN, "cannot access '$1': $2"],
+  [PATH_AND_REASON, "cannot access '$1': $2"],
 );
 const STAT = rules(["can't stat '(.*)': (.*)$", "$1: $2"]);
 const GZIP = rules(
@@ -39,9 +39,9 @@ const GZIP = rules(
 const DURATION = rules([NUMBER, "invalid time interval '$1'"]);
 
 const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
-  chgrp: OWNING,
-  chmod: rules(["invalid mode '", "invalid mode: '"], [PLAIN, "cannot access '$1': $2"]),
-  chown: OWNING,
+  chgrp: OWNERSHIP_RULES,
+  chmod: rules(["invalid mode '", "invalid mode: '"], [PATH_AND_REASON, "cannot access '$1': $2"]),
+  chown: OWNERSHIP_RULES,
   cp: rules(
     [OPEN, "cannot open '$1' for reading: $2"],
     ["can't create (?=')", "cannot create regular file "],
@@ -52,30 +52,30 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
   cut: rules(["expected a list", "you must specify a list"]),
   dd: rules([OPEN, "failed to open '$1': $2"], ["invalid argument '", "unrecognized operand '"]),
   date: STAT,
-  df: rules([PLAIN, "$1: $2"]),
+  df: rules([PATH_AND_REASON, "$1: $2"]),
   diff: STAT,
   du: ACCESS,
-  env: rules([NOT_RUN, "'$1': $2"]),
+  env: rules([CANNOT_EXECUTE, "'$1': $2"]),
   find: rules(
     ["unrecognized: (.*)$", "paths must precede expression: `$1'"],
     ["(-.*) requires an argument$", "missing argument to `$1'"],
     ["unknown user (.*)$", "'$1' is not the name of a known user"],
     ["unknown group (.*)$", "'$1' is not the name of an existing group"],
     ["invalid argument '(.*)' to '-type'$", "Unknown argument to -type: $1"],
-    [PLAIN, "'$1': $2"],
+    [PATH_AND_REASON, "'$1': $2"],
   ),
   gunzip: GZIP,
   gzip: GZIP,
-  head: SHOWING,
+  head: HEAD_TAIL_RULES,
   id: rules(["unknown user (.*)$", "'$1': no such user"]),
   rm: rules(["'(.*)' is a directory$", "cannot remove '$1': Is a directory"]),
   rmdir: rules(["'", "failed to remove '"]),
-  sed: rules([/^can't open '(.*)': (.*)$/s, "couldn't open file $1: $2"], [PLAIN, "can't read $1: $2"]),
+  sed: rules([/^can't open '(.*)': (.*)$/s, "couldn't open file $1: $2"], [PATH_AND_REASON, "can't read $1: $2"]),
   seq: rules([NUMBER, "invalid floating point argument: '$1'"]),
   sleep: DURATION,
-  sort: rules([PLAIN, "cannot read: $1: $2"]),
+  sort: rules([PATH_AND_REASON, "cannot read: $1: $2"]),
   stat: rules(["can't stat '", "cannot statx '"]),
-  tail: SHOWING,
+  tail: HEAD_TAIL_RULES,
   tar: rules(
     [OPEN, "$1: Cannot open: $2\ntar: Error is not recoverable: exiting now"],
     ["error exit delayed from previous errors", "Exiting with failure status due to previous errors"],
@@ -86,10 +86,10 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
       "(.*): not found in archive$",
       "$1: Not found in archive\ntar: Exiting with failure status due to previous errors",
     ],
-    [PLAIN, "$1: Cannot stat: $2"],
+    [PATH_AND_REASON, "$1: Cannot stat: $2"],
   ),
   timeout: DURATION,
-  touch: rules([PLAIN, "cannot touch '$1': $2"]),
+  touch: rules([PATH_AND_REASON, "cannot touch '$1': $2"]),
   truncate: rules(["you must specify '-s'$", "you must specify either '--size' or '--reference'"]),
 };
 
@@ -104,14 +104,14 @@ export function toGnuMessage(command: string, text: string): string {
 }
 
 /** The "Try --help" line after a usage error. */
-export const hint = (command: string, text: string): string =>
+export const usageHint = (command: string, text: string): string =>
   /^(?:missing|extra|option|you must|must specify|expected a list|empty archive)/.test(text)
     ? `Try '${command} --help'${command === "tar" ? " or 'tar --usage'" : ""} for more information.\n`
     : "";
 
-const CODES: Readonly<Record<string, number>> = {
+const USAGE_EXIT_CODES: Readonly<Record<string, number>> = {
   ...{ chroot: 125, env: 125, nice: 125, nohup: 125, timeout: 125 },
   ...{ cmp: 2, diff: 2, expr: 2, getopt: 2, grep: 2, ls: 2, sort: 2, tar: 2 },
 };
 /** The exit code for an error in the command line. */
-export const usageCode = (command: string): number => CODES[command] ?? 1;
+export const usageCode = (command: string): number => USAGE_EXIT_CODES[command] ?? 1;

@@ -37,7 +37,7 @@ export class Allocation {
   }
 }
 
-const NEGLIGIBLE = 64 * 1024;
+const MIN_BYTES_BETWEEN_MEASUREMENTS = 64 * 1024;
 
 /**
  * The memory of an interpreter's variables. It is measured again whenever it may have grown by a quarter, so deletions
@@ -55,9 +55,9 @@ export class VariableMemory {
   }
 
   /** Records the bytes written by an assignment. */
-  wrote(bytes: number): void {
+  recordWrite(bytes: number): void {
     this.written += bytes;
-    if (this.written < NEGLIGIBLE + this.allocation.size / 4) return;
+    if (this.written < MIN_BYTES_BETWEEN_MEASUREMENTS + this.allocation.size / 4) return;
     this.written = 0;
     this.allocation.resize(this.measure());
   }

@@ -9,7 +9,7 @@ const SPECIAL = [
 ] as const;
 
 /** Formats a mode, such as `drwxr-xr-x`. */
-export function modeText({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
+export function formatMode({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
   const text = SPECIAL.map(([bit, withX, without], i) => {
     const bits = mode >> (6 - 3 * i);
     const last = mode & bit ? (bits & 1 ? withX : without) : bits & 1 ? "x" : "-";
@@ -18,11 +18,11 @@ export function modeText({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mo
   return (pipe ? "p" : isDevice ? "c" : KINDS[kind]) + text.join("");
 }
 
-const WHO: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
-const WHAT: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111, s: 0o6000, t: 0o1000 };
+const CLASS_MASKS: Readonly<Record<string, number>> = { u: 0o4700, g: 0o2070, o: 0o1007, a: 0o7777 };
+const PERMISSION_BITS: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x: 0o111, s: 0o6000, t: 0o1000 };
 
 /** Copies the permission bits of one class (`u`, `g` or `o`) to all three. */
-function copied(mode: number, from: string): number {
+function copyClassBits(mode: number, from: string): number {
   const bits = (mode >> { u: 6, g: 3, o: 0 }[from as "u" | "g" | "o"]) & 7;
   return bits * 0o111;
 }
@@ -31,19 +31,20 @@ function copied(mode: number, from: string): number {
  * Applies a chmod mode such as `u+x,go-w` or `0644`. Returns undefined if it is invalid. The umask applies to clauses
  * without `u`, `g`, `o` or `a`.
  */
-export function changedMode(text: string, mode: number, { umask = 0, isFolder = false } = {}): number | undefined {
+export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder = false } = {}): number | undefined {
   if (/^[0-7]{1,5}$/.test(text)) return Number.parseInt(text, 8) & 0o7777;
   let result = mode;
   for (const clause of text.split(",")) {
     const [, who, actions] = /^([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)$/.exec(clause) ?? [];
     if (actions === undefined) return undefined;
-    const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, letter) => bits | WHO[letter], 0);
+    const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
     for (const [, sign, what] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
-      const from = /^[ugo]$/.test(what) ? copied(result, what) : 0;
+      const from = /^[ugo]$/.test(what) ? copyClassBits(result, what) : 0;
       const wanted =
         from ||
         [...what].reduce(
-          (bits, letter) => bits | (letter === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (WHAT[letter] ?? 0)),
+          (bits, letter) =>
+            bits | (letter === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (PERMISSION_BITS[letter] ?? 0)),
           0,
         );
       if (sign === "+") result |= wanted & mask;

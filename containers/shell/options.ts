@@ -9,7 +9,7 @@ export class CommandError extends Error {}
 export class UsageError extends CommandError {}
 
 /** Thrown for `--help`, with the options that the simulated command supports. */
-export class HelpWanted extends UsageError {
+export class HelpRequested extends UsageError {
   constructor(readonly lines: readonly string[]) {
     super(notSimulatedMessage("option --help"));
   }
@@ -32,9 +32,9 @@ export interface CommandOptionRule {
 }
 
 /** Parses an option specification (see `readOptions`) into rules, keyed by each name. */
-export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> => {
+export const parseOptionSpec = memoize((spec): ReadonlyMap<string, CommandOptionRule> => {
   const rules = new Map<string, CommandOptionRule>();
-  for (const [, names, takes] of known.matchAll(/([^\s:+]+)(:*)/g)) {
+  for (const [, names, takes] of spec.matchAll(/([^\s:+]+)(:*)/g)) {
     if (/^--|,/.test(names)) {
       const all = names.replace("--", "").split(",");
       for (const name of all) rules.set(name, { name: all[0], takes });
@@ -46,7 +46,7 @@ export const rulesOf = memoize((known): ReadonlyMap<string, CommandOptionRule> =
 });
 
 /** Formats a help line for each option, such as `-n, --lines VALUE`. */
-function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string[] {
+function formatOptionHelp(rules: ReadonlyMap<string, CommandOptionRule>): readonly string[] {
   const names = new Map<string, string[]>();
   for (const [name, rule] of rules)
     names.set(rule.name, [...(names.get(rule.name) ?? []), name.length > 1 ? `--${name}` : `-${name}`]);
@@ -57,45 +57,45 @@ function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string
 }
 
 /**
- * Parses options according to `known`, such as `n,lines: q,quiet,silent --color:: ab`. Commas separate aliases, `:`
+ * Parses options according to `spec`, such as `n,lines: q,quiet,silent --color:: ab`. Commas separate aliases, `:`
  * marks a required value and `::` an optional one, and `ab` declares the flags `-a` and `-b`. A leading `+` stops
  * parsing at the first operand. Throws UsageError.
  */
-export function readOptions(args: readonly string[], known: string): CommandOptions {
-  const rules = rulesOf(known);
-  const found = new Map<string, string[]>();
+export function readOptions(args: readonly string[], spec: string): CommandOptions {
+  const rules = parseOptionSpec(spec);
+  const valuesByName = new Map<string, string[]>();
   const rest: string[] = [];
-  const left = args.slice(1);
-  const take = (name: string, { name: first, takes }: CommandOptionRule, value: string | undefined): void => {
-    const text = takes === "" ? "" : (value ?? (takes === "::" ? "" : left.shift()));
+  const remaining = args.slice(1);
+  const recordOption = (name: string, { name: first, takes }: CommandOptionRule, value: string | undefined): void => {
+    const text = takes === "" ? "" : (value ?? (takes === "::" ? "" : remaining.shift()));
     if (text === undefined) throw new UsageError(`option requires an argument -- '${name}'`);
-    found.set(first, [...(found.get(first) ?? []), text]);
+    valuesByName.set(first, [...(valuesByName.get(first) ?? []), text]);
   };
-  while (left.length > 0) {
-    const word = left.shift() as string;
-    if (word === "--") rest.push(...left.splice(0));
+  while (remaining.length > 0) {
+    const word = remaining.shift() as string;
+    if (word === "--") rest.push(...remaining.splice(0));
     else if (word.startsWith("--")) {
       const [name = "", value] = word.slice(2).split(/=(.*)/s, 2);
       const rule = name.length > 1 ? rules.get(name) : undefined;
-      if (!rule && name === "help") throw new HelpWanted(helpFor(rules));
+      if (!rule && name === "help") throw new HelpRequested(formatOptionHelp(rules));
       if (!rule) throw new UsageError(unsimulatedOrUnknown(`option --${name}`));
-      take(name, rule, value);
+      recordOption(name, rule, value);
     } else if (word.startsWith("-") && word !== "-") {
       for (let i = 1; i < word.length; i++) {
         const rule = rules.get(word[i]);
         if (!rule) throw new UsageError(unsimulatedOrUnknown(`option -${word[i]}`));
-        take(word[i], rule, word.slice(i + 1) || undefined);
+        recordOption(word[i], rule, word.slice(i + 1) || undefined);
         if (rule.takes) break;
       }
     } else {
       rest.push(word);
-      if (known.startsWith("+")) rest.push(...left.splice(0));
+      if (spec.startsWith("+")) rest.push(...remaining.splice(0));
     }
   }
   return {
-    has: (name) => found.has(name),
-    value: (name) => found.get(name)?.at(-1),
-    values: (name) => found.get(name) ?? [],
+    has: (name) => valuesByName.has(name),
+    value: (name) => valuesByName.get(name)?.at(-1),
+    values: (name) => valuesByName.get(name) ?? [],
     rest,
   };
 }

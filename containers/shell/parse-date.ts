@@ -36,7 +36,7 @@ function applyRelative(from: number, text: string): number | undefined {
 const WORDS: Readonly<Record<string, number>> = { now: 0, today: 0, yesterday: -86_400_000, tomorrow: 86_400_000 };
 
 /** Parses `MMDDhhmm[[CC]YY][.ss]`, the numeric format of `date`. */
-function digitsOnly(text: string, year: number): number | undefined {
+function parseNumericDate(text: string, year: number): number | undefined {
   const [, month, day, hour, minute, century = "", yy, seconds = "0"] =
     /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
   if (month === undefined) return undefined;
@@ -47,12 +47,12 @@ function digitsOnly(text: string, year: number): number | undefined {
 /** Returns milliseconds since the epoch, or undefined for an invalid date. `zone` is the default time zone. */
 export function parseDate(text: string, now: number, zone: DateZone): number | undefined {
   const trimmed = text.trim();
-  const shift = zone.offset * 60_000;
+  const zoneOffsetMs = zone.offset * 60_000;
   const seconds = /^@(-?\d+)(?:\.\d+)?$/.exec(trimmed);
   if (seconds) return Number(seconds[1]) * 1000;
-  const midnight = Math.floor((now + shift) / 86_400_000) * 86_400_000 - shift;
-  const digits = digitsOnly(trimmed, new Date(now + shift).getUTCFullYear());
-  if (digits !== undefined) return digits - shift;
+  const midnight = Math.floor((now + zoneOffsetMs) / 86_400_000) * 86_400_000 - zoneOffsetMs;
+  const digits = parseNumericDate(trimmed, new Date(now + zoneOffsetMs).getUTCFullYear());
+  if (digits !== undefined) return digits - zoneOffsetMs;
   const [, first = "", others = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
   if (first) return applyRelative(now + WORDS[first.toLowerCase()], others);
   const iso =
@@ -60,25 +60,25 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
       trimmed,
     );
   if (iso) {
-    const [, year, month, day, hour = "0", minute = "0", second = "0", own, rest = ""] = iso;
+    const [, year, month, day, hour = "0", minute = "0", second = "0", explicitZone, rest = ""] = iso;
     const ms = Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second));
     const date = new Date(ms);
     // rejects dates such as 31 February
     if (date.getUTCMonth() !== Number(month) - 1 || date.getUTCDate() !== Number(day)) return undefined;
-    return applyRelative(ms - (own === undefined ? shift : offsetOf(own)), rest);
+    return applyRelative(ms - (explicitZone === undefined ? zoneOffsetMs : parseZoneOffset(explicitZone)), rest);
   }
   const clock = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(trimmed);
   if (clock) return midnight + (Number(clock[1]) * 3600 + Number(clock[2]) * 60 + Number(clock[3] ?? 0)) * 1000;
-  return parseTextualDate(trimmed, shift) ?? applyRelative(now, trimmed);
+  return parseTextualDate(trimmed, zoneOffsetMs) ?? applyRelative(now, trimmed);
 }
 
-function offsetOf(zone: string): number {
+function parseZoneOffset(zone: string): number {
   const [, sign, hours, minutes = "0"] = /^([-+])(\d\d):?(\d\d)?$/.exec(zone) ?? [];
   return sign === undefined ? 0 : (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }
 
 /** Parses a date with a month name, such as `Fri, 02 Jan 2026 03:04:05 GMT` or `Jan 2 2026`. */
-function parseTextualDate(text: string, shift: number): number | undefined {
+function parseTextualDate(text: string, zoneOffsetMs: number): number | undefined {
   const month = MONTHS.findIndex((name) => new RegExp(`\\b${name.slice(0, 3)}`, "i").test(text));
   const day = /(?:^|\s)(\d{1,2})(?=[\s,]|$)/.exec(text);
   const year = /\b(\d{4})\b/.exec(text.replace(/[-+]\d{4}/, ""));
@@ -92,6 +92,6 @@ function parseTextualDate(text: string, shift: number): number | undefined {
     Number(time?.[2] ?? 0),
     Number(time?.[3] ?? 0),
   );
-  const own = /([-+]\d{4}|\b(?:GMT|UTC|Z)\b)/.exec(text);
-  return ms - (own ? offsetOf(own[1]) : shift);
+  const explicitZone = /([-+]\d{4}|\b(?:GMT|UTC|Z)\b)/.exec(text);
+  return ms - (explicitZone ? parseZoneOffset(explicitZone[1]) : zoneOffsetMs);
 }

@@ -2,7 +2,7 @@
 import { SystemError } from "../errors.js";
 import { NULL } from "../kernel/descriptor.js";
 import type { Program } from "../program.js";
-import { folderOf } from "./language/builtins/folders.js";
+import { logicalWorkingDir } from "./language/builtins/folders.js";
 import { setOptions } from "./language/builtins/settings.js";
 import { decode } from "./language/bytes.js";
 import { type Dialect, forDialect } from "./language/dialect.js";
@@ -12,7 +12,7 @@ import type { StartupOptions } from "./language/interactive/startup.js";
 import { Shell } from "./language/shell.js";
 import { importFunctions, runInput, runText } from "./language/source.js";
 
-export const shellOf =
+export const createShellProgram =
   (dialect: Dialect): Program =>
   (process) => {
     const shell = new Shell(process, dialect);
@@ -21,10 +21,10 @@ export const shellOf =
         await process.stdout.write(`GNU bash, version ${shell.get("BASH_VERSION")} (x86_64-pc-linux-gnu)\n`);
         return 0;
       }
-      const { args, startup } = startupOf(process.args);
-      const { next, found } = setOptions(shell, args, 1, "cilsh");
+      const { args, startup } = extractStartupOptions(process.args);
+      const { next, extraFlags: found } = setOptions(shell, args, 1, "cilsh");
       const rest = args.slice(args[next] === "--" || args[next] === "-" ? next + 1 : next);
-      prepare(shell);
+      initializeVariables(shell);
       if (shell.isBash) await importFunctions(shell);
       if (shell.isBash && found.includes("c")) shell.textName = "-c";
       if (found.includes("c")) {
@@ -60,12 +60,15 @@ export const shellOf =
       shell.name = path;
       shell.isNamed = true;
       shell.positional = positional;
-      return runText(shell, await scriptOf(shell, path), true);
+      return runText(shell, await readScriptFile(shell, path), true);
     });
   };
 
 /** Takes bash's long options out of the command line. */
-function startupOf(words: readonly string[]): { readonly args: readonly string[]; readonly startup: StartupOptions } {
+function extractStartupOptions(words: readonly string[]): {
+  readonly args: readonly string[];
+  readonly startup: StartupOptions;
+} {
   const args = [...words];
   const take = (name: string): boolean => {
     const at = args.indexOf(name, 1);
@@ -84,11 +87,11 @@ function startupOf(words: readonly string[]): { readonly args: readonly string[]
   };
 }
 
-function prepare(shell: Shell): void {
+function initializeVariables(shell: Shell): void {
   const { variables, isDash } = shell;
   // the environment must not change IFS
   variables.set("IFS", " \t\n");
-  variables.set("PWD", folderOf(shell));
+  variables.set("PWD", logicalWorkingDir(shell));
   variables.export("PWD");
   if (isDash) return;
   const level = Number(variables.find("SHLVL")?.value ?? 0);
@@ -96,7 +99,7 @@ function prepare(shell: Shell): void {
   variables.export("SHLVL");
 }
 
-async function scriptOf(shell: Shell, path: string): Promise<string> {
+async function readScriptFile(shell: Shell, path: string): Promise<string> {
   try {
     return decode(shell.process.files.read(path));
   } catch (error) {

@@ -44,11 +44,11 @@ const FACTORS: Readonly<Record<string, number>> = {
 };
 
 /** Parses a size such as `10`, `4k` or `1MB` into bytes. Returns undefined if it is invalid. */
-export function sizeOf(text: string): number | undefined {
+export function parseSize(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
   const factor = FACTORS[unit.toLowerCase().replace(/ib$/, "")];
   return digits === undefined || factor === undefined ? undefined : Number(digits) * factor;
 }
 
 /** The size of a file on disk, in whole blocks of 4 KiB. */
-export const onDisk = (size: number): number => Math.ceil(size / 4096) * 4096;
+export const roundUpToBlocks = (size: number): number => Math.ceil(size / 4096) * 4096;

@@ -32,25 +32,25 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 }
 
 /** Adapts a byte source to a program's input. */
-export const readerOf = (process: Process, source: ByteSource): ProgramInput => ({
+export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
   // an empty chunk would mean EOF
   unread: (bytes) => void (bytes.length > 0 && source.untake(bytes)),
 });
 
 /** Adapts a byte sink to a program's output. Writes throw `closedError` once the reader has closed it. */
-export const writerOf = (process: Process, sink: ByteSink, broken: Errno = "EPIPE"): ProgramOutput => ({
+export const toProgramOutput = (process: Process, sink: ByteSink, closedError: Errno = "EPIPE"): ProgramOutput => ({
   async write(data) {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    if (!(await process.until(new Promise((resolve) => sink.put(bytes, resolve))))) throw new SystemError(broken);
+    if (!(await process.until(new Promise((resolve) => sink.put(bytes, resolve))))) throw new SystemError(closedError);
   },
 });
 
 /** Opens a path for reading; `-` is standard input. Throws SystemError. */
-export function inputOf(process: Process, path: string): ProgramInput & { close(): void } {
+export function openInput(process: Process, path: string): ProgramInput & { close(): void } {
   const stream = path === "-" ? process.descriptors.get(0) : open(process, path, { read: true });
   if (!stream?.source) throw new SystemError(path === "-" ? "EBADF" : "EINVAL");
-  const { read, unread } = readerOf(process, stream.source);
+  const { read, unread } = toProgramInput(process, stream.source);
   return {
     async read() {
       await process.turn();
@@ -64,11 +64,11 @@ export function inputOf(process: Process, path: string): ProgramInput & { close(
 /**
  * Opens a path for writing, and empties the file unless `append` is set; `-` is standard output. Throws SystemError.
  */
-export function outputOf(process: Process, path: string, append = false): ProgramOutput & { close(): void } {
+export function openOutputFile(process: Process, path: string, append = false): ProgramOutput & { close(): void } {
   if (path === "-") return { ...process.stdout, close: () => {} };
   const stream = open(process, path, { write: true, create: true, append, truncate: !append });
   if (!stream.sink) throw new SystemError("EINVAL");
-  const { write } = writerOf(process, stream.sink);
+  const { write } = toProgramOutput(process, stream.sink);
   return {
     async write(data) {
       await process.turn();
@@ -79,12 +79,12 @@ export function outputOf(process: Process, path: string, append = false): Progra
 }
 
 /** The bytes of an input, in chunks as they arrive. */
-export async function* chunksOf(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
+export async function* readChunks(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
   for (let bytes = await input.read(); bytes; bytes = await input.read()) yield bytes;
 }
 
 /** Yields the next `length` bytes in chunks, leaving the rest unread. Calls `onEarlyEof` on a premature EOF. */
-export async function* take(
+export async function* takeBytes(
   input: ProgramInput,
   length: number,
   onEarlyEof = (): void => {},
@@ -127,15 +127,15 @@ export async function readLine(process: Process, input: ProgramInput): Promise<B
 
 /** Adapts a generator of chunks to a program's input. */
 export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): ProgramInput {
-  const back: Uint8Array[] = [];
+  const pushedBack: Uint8Array[] = [];
   return {
-    read: async () => back.pop() ?? ((await chunks.next()).value || undefined),
-    unread: (bytes) => void (bytes.length > 0 && back.push(bytes)),
+    read: async () => pushedBack.pop() ?? ((await chunks.next()).value || undefined),
+    unread: (bytes) => void (bytes.length > 0 && pushedBack.push(bytes)),
   };
 }
 
 /** Yields the lines of an input, without their newlines. */
-export async function* linesOf(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
+export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
   for await (const { lines } of lineBatches(process, input))
     for (const line of lines) yield { line: fromBinaryString(line) };
 }
@@ -145,7 +145,7 @@ export async function readAll(process: Process, input: ProgramInput): Promise<Bu
   const chunks: Uint8Array[] = [];
   const memory = new Allocation(process);
   try {
-    for await (const bytes of chunksOf(input)) {
+    for await (const bytes of readChunks(input)) {
       memory.grow(bytes.length);
       chunks.push(bytes);
     }
@@ -166,16 +166,16 @@ export async function eachInput(
   process: Process,
   paths: readonly string[],
   use: (input: ProgramInput, path: string) => Promise<void>,
-  say = (path: string, error: SystemError): string => readingError(process, path, error),
+  formatError = (path: string, error: SystemError): string => readingError(process, path, error),
 ): Promise<number> {
   let code = 0;
   for (const path of paths.length > 0 ? paths : ["-"])
     try {
-      const input = inputOf(process, path);
+      const input = openInput(process, path);
       await use(input, path).finally(() => input.close());
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
-      await printError(process, say(path, error));
+      await printError(process, formatError(path, error));
       code = 1;
     }
   return code;

@@ -1,7 +1,7 @@
-import { matches, patternOf } from "./language/pattern.js";
+import { compileGlob, matches } from "./language/pattern.js";
 
 /** Compiles a glob with `*`, `?` and `[a-z]` into a predicate on entire strings, like fnmatch. */
 export function wildcard(pattern: string, { ignoreCase = false } = {}): (text: string) => boolean {
-  const known = patternOf(ignoreCase ? pattern.toLowerCase() : pattern);
+  const known = compileGlob(ignoreCase ? pattern.toLowerCase() : pattern);
   return (text) => matches(known, ignoreCase ? text.toLowerCase() : text);
 }

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { dial, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
-import { addressesOf } from "../../shell/system/dns/resolver.js";
+import { resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { FlagError, readFlags } from "../go/flags.js";
 import { readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
@@ -31,7 +31,7 @@ export const entrypointTester: AgnhostCommand = (process) => finish(process.stdo
 const METHODS = ["GET", "POST", "PUT"];
 const NAMESPACES = ["kube-system", "default", "ns"];
 const LETTERS = "bcdfghjklmnpqrstvwxz2456789";
-const upTo = (number: number): number => Math.floor(Math.random() * number);
+const randomBelow = (number: number): number => Math.floor(Math.random() * number);
 
 export const logsGenerator: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(
@@ -56,21 +56,26 @@ export const logsGenerator: AgnhostCommand = async (process, words) => {
   }
   const since = process.now();
   for (let id = 0; id < total; id++) {
-    const name = Array.from({ length: 3 + upTo(2) }, () => LETTERS[upTo(LETTERS.length)]).join("");
-    const path = `/api/v1/namespaces/${NAMESPACES[upTo(3)]}/pods/${name}`;
-    await log(process, `${id} ${METHODS[upTo(3)]} ${path} ${200 + upTo(400)}`, "I", "logs_generator.go:76");
+    const name = Array.from({ length: 3 + randomBelow(2) }, () => LETTERS[randomBelow(LETTERS.length)]).join("");
+    const path = `/api/v1/namespaces/${NAMESPACES[randomBelow(3)]}/pods/${name}`;
+    await log(
+      process,
+      `${id} ${METHODS[randomBelow(3)]} ${path} ${200 + randomBelow(400)}`,
+      "I",
+      "logs_generator.go:76",
+    );
     await process.sleep(Math.max(0, since + ((id + 1) * duration) / total - process.now()));
   }
   return 0;
 };
 
-const read = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
+const readTextFile = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 /** Prints the values of a resolv.conf directive. */
 const resolverLine =
   (key: string): AgnhostCommand =>
   async (process) => {
-    const line = read(process, "/etc/resolv.conf")
+    const line = readTextFile(process, "/etc/resolv.conf")
       .split("\n")
       .find((candidate) => candidate.startsWith(key));
     if (line === undefined) return finish(process.stderr, "panic: Could not find DNS search list!\n", 2);
@@ -80,7 +85,7 @@ const resolverLine =
 export const dnsSuffix = resolverLine("search");
 export const dnsServerList = resolverLine("nameserver");
 
-export const etcHosts: AgnhostCommand = (process) => finish(process.stdout, `${read(process, "/etc/hosts")}\n`);
+export const etcHosts: AgnhostCommand = (process) => finish(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
 
 export const connect: AgnhostCommand = async (process, words) => {
   const { flags, rest } = readFlags(words, {
@@ -89,27 +94,27 @@ export const connect: AgnhostCommand = async (process, words) => {
     "udp-data": "hostname",
     "sctp-data": "hostname",
   });
-  const say = (text: string): Promise<number> => finish(process.stderr, `${text}\n`, 1);
-  if (rest.length !== 1) return say(`Error: accepts 1 arg(s), received ${rest.length}`);
+  const fail = (text: string): Promise<number> => finish(process.stderr, `${text}\n`, 1);
+  if (rest.length !== 1) return fail(`Error: accepts 1 arg(s), received ${rest.length}`);
   const [target] = rest;
   const [, host, port] = /^(?:\[(?=.*\]))?(.*?)\]?:(\d+)$/.exec(target) ?? [];
-  if (port === undefined) return say(`UNKNOWN: address ${target}: missing port in address`);
-  const [address] = await addressesOf(process, host);
-  if (address === undefined) return say(`DNS: lookup ${host}: no such host`);
+  if (port === undefined) return fail(`UNKNOWN: address ${target}: missing port in address`);
+  const [address] = await resolveAddresses(process, host);
+  if (address === undefined) return fail(`DNS: lookup ${host}: no such host`);
   const limit = readDuration(flags.timeout) || undefined;
-  if (!["tcp", "udp", ""].includes(flags.protocol)) return say("TIMEOUT");
+  if (!["tcp", "udp", ""].includes(flags.protocol)) return fail("TIMEOUT");
   try {
     if (flags.protocol === "udp")
       return (await exchangeByUdp(process, address, Number(port), `${flags["udp-data"]}\n`, limit))
         ? 0
-        : await say("REFUSED");
+        : await fail("REFUSED");
     (await withTimeout(process, limit, dial(process, address, Number(port)))).destroy();
     return 0;
   } catch (error) {
-    if (error instanceof OperationTimeoutError) return say("TIMEOUT");
+    if (error instanceof OperationTimeoutError) return fail("TIMEOUT");
     if (!(error instanceof SystemError)) throw error;
-    if (error.code === "ECONNREFUSED") return say("REFUSED");
-    if (error.code === "ETIMEDOUT") return say("TIMEOUT");
-    return say(`OTHER: dial tcp ${target}: connect: ${error.message.toLowerCase()}`);
+    if (error.code === "ECONNREFUSED") return fail("REFUSED");
+    if (error.code === "ETIMEDOUT") return fail("TIMEOUT");
+    return fail(`OTHER: dial tcp ${target}: connect: ${error.message.toLowerCase()}`);
   }
 };

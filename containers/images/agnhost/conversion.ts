@@ -7,11 +7,11 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
-import { jsonOf } from "../go/format.js";
+import { marshalJson } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../web/http.js";
-import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "./identity.js";
+import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "./identity.js";
 import { readReview } from "./reviews.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
@@ -54,7 +54,7 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
   let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];
   try {
     const all = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
-    if (all.length > 0) objects = `[${all.map(jsonOf).join(",")}]`;
+    if (all.length > 0) objects = `[${all.map(marshalJson).join(",")}]`;
   } catch (error) {
     // upstream's handler panics for input that it does not expect
     if (!(error instanceof AgnhostConversionError)) return CLOSE_CONNECTION;
@@ -67,10 +67,10 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
 }
 
 async function convert(process: Process, type: string, body: string): Promise<WebResponse> {
-  const undecoded = (reason: string): string => `failed to deserialize body (${body}) with error ${reason}`;
+  const formatDecodeError = (reason: string): string => `failed to deserialize body (${body}) with error ${reason}`;
   const review =
     type === "application/json"
-      ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, undecoded)
+      ? readReview<ConversionReview>(body, "ConversionReview", REVIEWS, formatDecodeError)
       : `invalid Content-Type header \`${type}\``;
   if (typeof review !== "string") return reviewResponse(review);
   await log(process, review, "E", "framework.go:139");
@@ -91,19 +91,19 @@ function inClusterConfigError({ env, files }: Process): string | undefined {
 
 export const crdConversionWebhook: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443 }, { v: "v" });
-  const lack = inClusterConfigError(process);
-  if (lack !== undefined) {
-    await log(process, lack, "F", "config.go:31");
+  const configError = inClusterConfigError(process);
+  if (configError !== undefined) {
+    await log(process, configError, "F", "config.go:31");
     return FATAL;
   }
-  const identity = await identityOf(process, flags, "config.go:43");
+  const identity = await loadTlsIdentity(process, flags, "config.go:43");
   if (!identity) return FATAL;
-  const answer: WebHandler = async ({ path, headers, body }, child) => {
+  const handleRequest: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
     if (path !== "/crdconvert") return notFound();
     const text = body.toString();
     if (flags.v >= 2) await log(child, `handling request: ${text}`, "I", "framework.go:135");
     return convert(child, headers["content-type"] ?? "", text);
   };
-  return serve(process, [[flags.port, answer, identity]]);
+  return serve(process, [[flags.port, handleRequest, identity]]);
 };

@@ -8,7 +8,7 @@ import { finish } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 
 export const portForwardTester: AgnhostCommand = async (process) => {
-  const say = (text: string, code = 0): Promise<number> => finish(process.stdout, `${text}\n`, code);
+  const printLine = (text: string, code = 0): Promise<number> => finish(process.stdout, `${text}\n`, code);
   const port = Number(process.env.get("BIND_PORT"));
   let close = (): void => {};
   const accepted = new Promise<Duplex>((resolve) => {
@@ -17,7 +17,7 @@ export const portForwardTester: AgnhostCommand = async (process) => {
   try {
     const connection = await process.until(accepted);
     connection.on("error", () => connection.destroy());
-    await say("Accepted client connection");
+    await printLine("Accepted client connection");
     const expected = process.env.get("EXPECTED_CLIENT_DATA") ?? "";
     if (expected !== "") {
       let data = "";
@@ -32,22 +32,22 @@ export const portForwardTester: AgnhostCommand = async (process) => {
       });
       await process.until(received);
       if (data.length < expected.length)
-        return await say(
+        return await printLine(
           `Expected to read ${expected.length} bytes from client, but got ${data.length} instead. err=EOF`,
           2,
         );
       if (!data.startsWith(expected))
-        return await say(
+        return await printLine(
           `Expect to read ${quote(expected)}, but got ${quote(data.slice(0, expected.length))}. err=<nil>`,
           3,
         );
-      await say("Received expected client data");
+      await printLine("Received expected client data");
     }
     const numbers: number[] = [];
     for (const name of ["CHUNKS", "CHUNK_SIZE", "CHUNK_INTERVAL"]) {
       const text = process.env.get(name) ?? "";
       if (!/^-?\d+$/.test(text))
-        return await say(
+        return await printLine(
           `Error parsing ${name} ${quote(text)}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`,
           1,
         );
@@ -58,9 +58,9 @@ export const portForwardTester: AgnhostCommand = async (process) => {
       await process.until(new Promise<void>((resolve) => connection.write("x".repeat(size), () => resolve())));
       if (i + 1 < chunks) await process.sleep(interval);
     }
-    await say("Shutting down connection");
+    await printLine("Shutting down connection");
     connection.end();
-    return await say("Done");
+    return await printLine("Done");
   } finally {
     close();
   }

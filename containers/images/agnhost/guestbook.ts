@@ -2,7 +2,7 @@
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
-import { jsonOf } from "../go/format.js";
+import { marshalJson } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
 import { fetchText } from "../web/client.js";
@@ -18,7 +18,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   const backend = Number(flags["backend-port"]);
   const replicas: string[] = [];
   const store = new Map<string, string>();
-  const ask = (child: Process, host: string, target: string): Promise<string> =>
+  const fetchFromBackend = (child: Process, host: string, target: string): Promise<string> =>
     fetchText(child, host, backend, target);
 
   /** Registers with the primary server, and copies its data. */
@@ -28,7 +28,9 @@ export const guestbook: AgnhostCommand = async (process, words) => {
       try {
         const target = `register?host=${child.machine.network.address}`;
         await log(child, `Registering to primary: ${primary}:${backend}/${target}`);
-        const { data } = JSON.parse(await ask(child, primary, `/${target}`)) as { data: Record<string, string> };
+        const { data } = JSON.parse(await fetchFromBackend(child, primary, `/${target}`)) as {
+          data: Record<string, string>;
+        };
         for (const [key, value] of Object.entries(data)) store.set(key, value);
         await log(child, `Registered to node: ${primary}`);
         return 0;
@@ -40,7 +42,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
     return 1;
   };
 
-  const answer: WebHandler = async ({ path, query }, child) => {
+  const handleRequest: WebHandler = async ({ path, query }, child) => {
     const [cmd, key, value] = [
       (query.get("cmd") ?? "").toLowerCase(),
       query.get("key") ?? "",
@@ -51,18 +53,19 @@ export const guestbook: AgnhostCommand = async (process, words) => {
       await log(child, `GET /register?host=${host}`);
       replicas.push(host);
       await log(child, `Node '${host}' registered.`);
-      return createTextResponse(jsonOf({ data: Object.fromEntries(store) }));
+      return createTextResponse(marshalJson({ data: Object.fromEntries(store) }));
     }
     if (path === "/get") {
       await log(child, `GET /get?key=${key}`);
-      return createTextResponse(jsonOf({ data: key === "" ? Object.fromEntries(store) : (store.get(key) ?? "") }));
+      return createTextResponse(marshalJson({ data: key === "" ? Object.fromEntries(store) : (store.get(key) ?? "") }));
     }
     if (path === "/set") {
       await log(child, `GET /set?key=${key}&value=${value}`);
       if (key === "") return httpError("cannot set with empty key.", 400);
       store.set(key, value);
-      for (const replica of replicas) await ask(child, replica, `/set?${new URLSearchParams({ key, value })}`);
-      return createTextResponse(jsonOf({ message: "Updated" }));
+      for (const replica of replicas)
+        await fetchFromBackend(child, replica, `/set?${new URLSearchParams({ key, value })}`);
+      return createTextResponse(marshalJson({ message: "Updated" }));
     }
     if (path !== "/guestbook") return notFound();
     await log(child, `GET /guestbook?cmd=${cmd}&key=${key}&value=${value}`);
@@ -70,7 +73,7 @@ export const guestbook: AgnhostCommand = async (process, words) => {
     if (cmd === "set" && key === "") return httpError("cannot set with empty key.", 400);
     try {
       return createTextResponse(
-        await ask(
+        await fetchFromBackend(
           child,
           cmd === "get" ? "agnhost-replica" : "agnhost-primary",
           `/${cmd}?${new URLSearchParams({ key, value })}`,
@@ -85,5 +88,5 @@ export const guestbook: AgnhostCommand = async (process, words) => {
     const registered = process.run({ args: process.args, program: register }).exited;
     process.background(registered.then((code) => code !== 0 && process.machine.signal(process.pid, "TERM")));
   }
-  return serve(process, [[Number(flags["http-port"]), answer]]);
+  return serve(process, [[Number(flags["http-port"]), handleRequest]]);
 };

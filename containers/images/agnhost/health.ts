@@ -22,10 +22,10 @@ const [OK, NOT_FOUND, UNIMPLEMENTED] = [0, 5, 12];
 const PREFIX = 5;
 
 /** Extracts the service name from a HealthCheckRequest, skipping gRPC's five-byte message prefix. */
-const serviceIn = (message: Buffer): string =>
+const parseServiceName = (message: Buffer): string =>
   message[PREFIX] === 0x0a ? message.subarray(PREFIX + 2, PREFIX + 2 + message[PREFIX + 1]).toString() : "";
 
-function answer(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
+function respond(stream: ServerHttp2Stream, code: number, text: string, status?: number): void {
   const trailers = { "grpc-status": String(code), ...(text ? { "grpc-message": text } : {}) };
   if (status === undefined) {
     stream.respond({ ":status": 200, "content-type": "application/grpc", ...trailers }, { endStream: true });
@@ -50,14 +50,14 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
     stream.on("error", () => stream.destroy());
     stream.on("data", (chunk: Buffer) => chunks.length < 100 && chunks.push(chunk));
     stream.on("end", () => {
-      if (headers[":path"] !== "/grpc.health.v1.Health/Check") answer(stream, UNIMPLEMENTED, "unimplemented");
-      else if (serviceIn(Buffer.concat(chunks)) !== flags.service) answer(stream, NOT_FOUND, "unknown service");
-      else answer(stream, OK, "", isUnhealthy() ? NOT_SERVING : SERVING);
+      if (headers[":path"] !== "/grpc.health.v1.Health/Check") respond(stream, UNIMPLEMENTED, "unimplemented");
+      else if (parseServiceName(Buffer.concat(chunks)) !== flags.service) respond(stream, NOT_FOUND, "unknown service");
+      else respond(stream, OK, "", isUnhealthy() ? NOT_SERVING : SERVING);
     });
   });
   const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
 
-  const mark = (isFailing: boolean) => async (child: Process) => {
+  const setHealth = (isFailing: boolean) => async (child: Process) => {
     await log(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
     isForced = isFailing;
     return createTextResponse(formatDuration(child.now() - since));
@@ -69,7 +69,11 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
       [
         flags["http-port"],
         ({ path }, child) =>
-          path === "/make-not-serving" ? mark(true)(child) : path === "/make-serving" ? mark(false)(child) : notFound(),
+          path === "/make-not-serving"
+            ? setHealth(true)(child)
+            : path === "/make-serving"
+              ? setHealth(false)(child)
+              : notFound(),
       ],
     ]);
   } finally {

@@ -15,7 +15,7 @@ export const FATAL = 255;
 /**
  * Loads the certificate and key. On failure, logs a fatal error with the source location `from`, and returns undefined.
  */
-export async function identityOf(
+export async function loadTlsIdentity(
   process: Process,
   flags: Readonly<typeof TLS_FLAGS>,
   from: string,

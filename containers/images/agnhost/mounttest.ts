@@ -3,7 +3,7 @@ import { quote } from "../../../api/machinery/field.js";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
-import { modeOf, permOf } from "../go/format.js";
+import { formatGoMode, formatGoPerm } from "../go/format.js";
 
 const FLAGS = {
   fs_type: "",
@@ -95,8 +95,8 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     }
     await content(path);
   }
-  await step(mode, () => `mode of file ${quote(mode)}: ${modeOf(files.stat(mode))}`, statError(mode));
-  await step(perm, () => `perms of file ${quote(perm)}: ${permOf(files.stat(perm))}`, statError(perm));
+  await step(mode, () => `mode of file ${quote(mode)}: ${formatGoMode(files.stat(mode))}`, statError(mode));
+  await step(perm, () => `perms of file ${quote(perm)}: ${formatGoPerm(files.stat(perm))}`, statError(perm));
   await step(
     owner,
     () => {

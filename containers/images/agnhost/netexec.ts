@@ -9,12 +9,12 @@ import type { Process } from "../../program.js";
 import { readAll } from "../../shell/streams.js";
 import { NameError, Unreachable } from "../../shell/system/connection.js";
 import { readFlags } from "../go/flags.js";
-import { jsonOf, readDuration } from "../go/format.js";
+import { marshalJson, readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { fetchText } from "../web/client.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
-import { identityOf, TLS_FLAGS } from "./identity.js";
+import { loadTlsIdentity, TLS_FLAGS } from "./identity.js";
 import { serve } from "./serving.js";
 import { dialUdp, serveUdp, UdpError } from "./udp.js";
 
@@ -92,12 +92,12 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
       errors.push(`Get "http://${host}:${port}/${path}": ${text}`);
     }
   return createTextResponse(
-    jsonOf({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }),
+    marshalJson({ ...(responses.at(-1) ? { responses } : {}), ...(errors.length > 0 ? { errors } : {}) }),
   );
 }
 
 /** Extracts the uploaded file from a multipart form. */
-function uploaded({ headers, body }: WebRequest): Buffer | undefined {
+function extractUpload({ headers, body }: WebRequest): Buffer | undefined {
   const [, boundary] = /boundary="?([^";]+)"?/.exec(headers["content-type"] ?? "") ?? [];
   if (boundary === undefined) return undefined;
   const text = body.toString("latin1");
@@ -116,23 +116,23 @@ export async function netexec(process: Process, words: readonly string[]): Promi
   let isStopping = false;
   /** Stops the server with an exit code, or with undefined after a signal. */
   let exit: (code: number | undefined) => void = () => {};
-  const over = new Promise<number | undefined>((resolve) => (exit = resolve));
+  const exitRequested = new Promise<number | undefined>((resolve) => (exit = resolve));
 
   type Handler = (child: Process, request: WebRequest) => WebResponse | Promise<WebResponse>;
   const hostname: Handler = ({ machine }) => createTextResponse(machine.hostname);
-  const quiet =
+  const withLog =
     (text: string, handler: Handler): Handler =>
     async (child, request) => {
       await log(child, text);
       return handler(child, request);
     };
   const routes: Readonly<Record<string, Handler>> = {
-    "/clientip": quiet("GET /clientip", (_, { from }) => createTextResponse(from)),
-    "/serverport": quiet("GET /serverport", () => createTextResponse(String(port))),
-    "/hostname": quiet("GET /hostname", hostname),
-    "/hostName": quiet("GET /hostName", hostname),
-    "/healthz": quiet("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
-    "/readyz": quiet("GET /readyz", () =>
+    "/clientip": withLog("GET /clientip", (_, { from }) => createTextResponse(from)),
+    "/serverport": withLog("GET /serverport", () => createTextResponse(String(port))),
+    "/hostname": withLog("GET /hostname", hostname),
+    "/hostName": withLog("GET /hostName", hostname),
+    "/healthz": withLog("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
+    "/readyz": withLog("GET /readyz", () =>
       isStopping
         ? createTextResponse("shutting down", 503)
         : isReady
@@ -156,7 +156,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
         name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
         [value].flat(),
       ]);
-      return createTextResponse(jsonOf(Object.fromEntries(named)));
+      return createTextResponse(marshalJson(Object.fromEntries(named)));
     },
     async "/exit"(child, request) {
       const [code, timeout, wait] = [
@@ -201,16 +201,16 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       await log(child, `GET /shell?cmd=${command}`);
       const result = await shell(child, command);
       await log(child, `Output: ${goPlain(result)}`);
-      return createTextResponse(jsonOf(result));
+      return createTextResponse(marshalJson(result));
     },
     async "/upload"(child, request) {
       await log(child, "GET /upload");
-      const file = uploaded(request);
-      if (!file) return createTextResponse(jsonOf({ error: "Unable to upload file." }));
+      const file = extractUpload(request);
+      if (!file) return createTextResponse(marshalJson({ error: "Unable to upload file." }));
       const path = `/uploads/upload${Math.floor(Math.random() * 1e9)}`;
       child.files.write(path, file, { mode: 0o700 });
       await log(child, `Wrote upload to ${path}`);
-      return createTextResponse(jsonOf({ output: path }), 201);
+      return createTextResponse(marshalJson({ output: path }), 201);
     },
   };
   const route: Handler = async (child, request) => {
@@ -219,7 +219,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
     return createTextResponse(`NOW: ${nowText(child, since)}`);
   };
   const override = flags["http-override"];
-  const answer: WebHandler = (request, child) => {
+  const handleRequest: WebHandler = (request, child) => {
     if (override === "") return route(child, request);
     const [path = "", query = ""] = override.split(/\?(.*)/s, 2);
     return path.startsWith("/")
@@ -227,16 +227,16 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       : notFound();
   };
 
-  const identity = flags["tls-cert-file"] === "" ? undefined : await identityOf(process, flags, "log.go:245");
+  const identity = flags["tls-cert-file"] === "" ? undefined : await loadTlsIdentity(process, flags, "log.go:245");
   if (flags["tls-cert-file"] !== "" && !identity) return 1;
   await log(process, `Started HTTP server on port ${port}`);
   const closeUdp = flags["udp-port"] === -1 ? undefined : await serveUdp(process, flags["udp-port"]);
-  const end = async (): Promise<number> => {
+  const waitForExit = async (): Promise<number> => {
     process.on("TERM", () => {
       isStopping = true;
       exit(undefined);
     });
-    const code = await process.until(over);
+    const code = await process.until(exitRequested);
     const delay = flags["delay-shutdown"];
     if (code === undefined && delay > 0) {
       await log(process, `Sleeping ${delay} seconds before terminating...`);
@@ -245,7 +245,7 @@ export async function netexec(process: Process, words: readonly string[]): Promi
     return code ?? 0;
   };
   try {
-    return await serve(process, [[port, answer, identity]], end);
+    return await serve(process, [[port, handleRequest, identity]], waitForExit);
   } finally {
     closeUdp?.();
   }

@@ -4,7 +4,7 @@
 import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
-import { jsonOf } from "../go/format.js";
+import { marshalJson } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
@@ -34,7 +34,7 @@ interface Endpoints {
   }[];
 }
 
-const count = (counts: Record<string, number> | null, name: string): Record<string, number> => ({
+const increment = (counts: Record<string, number> | null, name: string): Record<string, number> => ({
   ...counts,
   [name]: (counts?.[name] ?? 0) + 1,
 });
@@ -48,7 +48,7 @@ async function contactOthers(
   const note = (text: string): void => {
     state.Log = [...(state.Log ?? []), text].slice(-MAX_LINES);
   };
-  const find = async (): Promise<readonly string[]> => {
+  const findPeers = async (): Promise<readonly string[]> => {
     try {
       const { status, text } = await fetchFromApi(process, `/api/v1/namespaces/${namespace}/endpoints/${service}`);
       if (status !== 200) throw new Error((JSON.parse(text) as { message: string }).message);
@@ -66,23 +66,23 @@ async function contactOthers(
     note(`Attempting to contact ${peer}`);
     try {
       const { text } = await fetchPage(process, new URL(`${peer}/write`), {
-        body: Buffer.from(jsonOf({ Dest: peer, Source: state.Hostname })),
+        body: Buffer.from(marshalJson({ Dest: peer, Source: state.Hostname })),
       });
-      state.Sent = count(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
+      state.Sent = increment(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       note(`Warning: unable to contact the endpoint "${peer}": ${(error as Error).message}`);
     }
   };
   for (const since = process.now(); process.now() - since < TIMEOUT_MS; await process.sleep(PAUSE_MS)) {
-    const found = await find();
+    const found = await findPeers();
     if (found.length >= peers) break;
     note(
       `${namespace}/${service} has ${found.length} endpoints ([${found.join(" ")}]), which is less than ${peers} as expected. Waiting for all endpoints to come up.`,
     );
   }
   for (let i = 0; i < ROUNDS; i++) {
-    for (const peer of await find()) await contact(peer);
+    for (const peer of await findPeers()) await contact(peer);
     await process.sleep(PAUSE_MS);
   }
   state.StillContactingPeers = false;
@@ -102,8 +102,8 @@ export const nettest: AgnhostCommand = async (process, words) => {
     state.Errors = [...(state.Errors ?? []), text];
   };
   let quit = (_: number): void => {};
-  const asked = new Promise<number>((resolve) => (quit = resolve));
-  const answer: WebHandler = ({ path, body }) => {
+  const quitRequested = new Promise<number>((resolve) => (quit = resolve));
+  const handleRequest: WebHandler = ({ path, body }) => {
     if (path === "/quit") {
       quit(0);
       return createTextResponse("");
@@ -120,9 +120,9 @@ export const nettest: AgnhostCommand = async (process, words) => {
     } catch (error) {
       fail((error as Error).message);
     }
-    if (typeof source === "string" && source !== "") state.Received = count(state.Received, source);
+    if (typeof source === "string" && source !== "") state.Received = increment(state.Received, source);
     else fail(`${state.Hostname}: Got request with no source`);
-    return createTextResponse(`${jsonOf({ Hostname: state.Hostname })}\n`);
+    return createTextResponse(`${marshalJson({ Hostname: state.Hostname })}\n`);
   };
   const stopped = async (): Promise<number> => {
     await trapStopSignals(process)();
@@ -134,5 +134,5 @@ export const nettest: AgnhostCommand = async (process, words) => {
   };
   // Contact the peers in the background, ignoring the rejection when the process ends.
   contactOthers(process, state, flags).catch(() => {});
-  return serve(process, [[flags.port, answer]], () => Promise.race([asked, stopped()]));
+  return serve(process, [[flags.port, handleRequest]], () => Promise.race([quitRequested, stopped()]));
 };

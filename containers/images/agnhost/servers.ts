@@ -3,7 +3,7 @@ import { formatDuration } from "../../../api/kinds/time.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
-import { jsonOf } from "../go/format.js";
+import { marshalJson } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
@@ -59,7 +59,7 @@ function fileReply({ files }: Process, path: string): WebResponse {
   );
 }
 
-const OPEN = {
+const CORS_HEADERS = {
   "Cache-Control": "private",
   "Access-Control-Allow-Origin": "*",
   "Access-Control-Allow-Credentials": "true",
@@ -69,11 +69,11 @@ const OPEN = {
 
 export const testWebserver: AgnhostCommand = (process, words) => {
   const { flags } = readFlags(words, { port: 80 });
-  const answer: WebHandler = ({ path }, child) => {
+  const handleRequest: WebHandler = ({ path }, child) => {
     const reply = fileReply(child, path);
-    return { ...reply, headers: { ...OPEN, ...reply.headers } };
+    return { ...reply, headers: { ...CORS_HEADERS, ...reply.headers } };
   };
-  return serve(process, [[flags.port, answer]]);
+  return serve(process, [[flags.port, handleRequest]]);
 };
 
 export const serveHostname: AgnhostCommand = async (process, words) => {
@@ -90,7 +90,7 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
     await process.sleep(60_000);
     return 0;
   };
-  const answer: WebHandler = async ({ from }, child) => {
+  const handleRequest: WebHandler = async ({ from }, child) => {
     await log(child, `HTTP request from ${from}`);
     return createTextResponse(hostname, 200, flags.close ? { Connection: "close" } : {});
   };
@@ -103,7 +103,7 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
     : undefined;
   try {
     await log(process, `Serving on port ${flags.port}.\n`);
-    return await serve(process, flags.http ? [[flags.port, answer]] : [], end);
+    return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], end);
   } finally {
     close?.();
     udp?.close();
@@ -120,23 +120,23 @@ export const porter: AgnhostCommand = async (process, words) => {
   const { env, files } = process;
   const [cert, key] = [env.get("CERT_FILE"), env.get("KEY_FILE")];
   let identity: TlsIdentity | undefined;
-  const known = (): TlsIdentity =>
+  const getIdentity = (): TlsIdentity =>
     (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
   const sites = [...env].flatMap(([name, value]): (readonly [number, WebHandler, TlsIdentity?])[] => {
     const [, isSecure, port] = PORT.exec(name) ?? [];
-    const answer: WebHandler = ({ method }) =>
+    const handleRequest: WebHandler = ({ method }) =>
       flags["json-response"]
-        ? createTextResponse(jsonOf({ Method: method, Body: value }), 200, { "Content-Type": "application/json" })
+        ? createTextResponse(marshalJson({ Method: method, Body: value }), 200, { "Content-Type": "application/json" })
         : createTextResponse(value);
-    return port === undefined ? [] : [[Number(port), answer, isSecure ? known() : undefined]];
+    return port === undefined ? [] : [[Number(port), handleRequest, isSecure ? getIdentity() : undefined]];
   });
   for (const [name, value] of env) {
     const [, port] = UDP_PORT.exec(name) ?? [];
     if (port === undefined) continue;
     // The socket is never closed here, because the container closes it when this main program exits.
-    const own = process.machine.network.bind(
+    const socket = process.machine.network.bind(
       Number(port),
-      (_, from) => void own.send(Buffer.from(value), from.address, from.port),
+      (_, from) => void socket.send(Buffer.from(value), from.address, from.port),
     );
     await log(process, `Started UDP server on port ${port}`);
   }

@@ -3,10 +3,10 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { NameError, OperationTimeoutError, withTimeout, wrapConnection } from "../../shell/system/connection.js";
 import { connectUdp } from "../../shell/system/datagrams.js";
-import { addressesOf } from "../../shell/system/dns/resolver.js";
+import { resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { log } from "../go/log.js";
 
-function answerTo(
+function handleUdpCommand(
   text: string,
   from: string,
   hostname: string,
@@ -22,15 +22,15 @@ function answerTo(
 /** Serves until the returned function is called. */
 export async function serveUdp(process: Process, port: number): Promise<() => void> {
   const { hostname, network } = process.machine;
-  const own = network.bind(port, (message, from) => {
+  const socket = network.bind(port, (message, from) => {
     const text = Buffer.from(message).toString().trim().toLowerCase();
-    const [answer, note] = answerTo(text, `${from.address}:${from.port}`, hostname, port);
+    const [answer, note] = handleUdpCommand(text, `${from.address}:${from.port}`, hostname, port);
     // the process may have ended by now
     if (note) log(process, note).catch(() => {});
-    if (answer !== undefined) void own.send(Buffer.from(answer), from.address, from.port);
+    if (answer !== undefined) void socket.send(Buffer.from(answer), from.address, from.port);
   });
   await log(process, `Started UDP server on port  ${port}`);
-  return () => own.close();
+  return () => socket.close();
 }
 
 /** A UDP request got no reply. */
@@ -58,7 +58,7 @@ export async function exchangeByUdp(
 
 /** Sends a UDP request to a host and returns the reply. Throws NameError or UdpError. */
 export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
-  const [address] = await addressesOf(process, host);
+  const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new NameError(host);
   const failed = (reason: string): UdpError =>
     new UdpError(

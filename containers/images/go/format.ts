@@ -1,16 +1,16 @@
 /** Values as Go's standard library prints them. */
 import { parseDuration } from "../../../api/kinds/time.js";
 import type { Stat } from "../../files/files.js";
-import { modeText } from "../../shell/modes.js";
+import { formatMode } from "../../shell/modes.js";
 
 /** Formats permissions like Go's `fs.FileMode.Perm().String()`. */
-export const permOf = ({ mode }: Stat): string => modeText({ kind: "file", mode: mode & 0o777 });
+export const formatGoPerm = ({ mode }: Stat): string => formatMode({ kind: "file", mode: mode & 0o777 });
 
 /** Formats a mode like Go's `fs.FileMode.String()`. */
-export function modeOf(stat: Stat): string {
+export function formatGoMode(stat: Stat): string {
   const { kind, mode } = stat;
   const special = `${kind === "directory" ? "d" : kind === "link" ? "L" : ""}${mode & 0o4000 ? "u" : ""}${mode & 0o2000 ? "g" : ""}${mode & 0o1000 ? "t" : ""}`;
-  return (special || "-") + permOf(stat).slice(1);
+  return (special || "-") + formatGoPerm(stat).slice(1);
 }
 
 /** Parses a duration into milliseconds like Go's time.ParseDuration. Returns undefined if it is invalid. */
@@ -23,7 +23,7 @@ export function readDuration(text: string): number | undefined {
 }
 
 /** Serializes like Go's json.Marshal, which sorts map keys and escapes HTML characters. */
-export const jsonOf = (value: unknown): string =>
+export const marshalJson = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) =>
     typeof part === "object" && part !== null && !Array.isArray(part)
       ? Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)))

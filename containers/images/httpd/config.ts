@@ -25,7 +25,7 @@ const FILE = `${ROOT}/conf/httpd.conf`;
 const DEFAULT_PORT = 80;
 const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1] ?? DEFAULT_PORT);
 
-function directivesOf(text: string): readonly HttpdDirective[] {
+function parseDirectives(text: string): readonly HttpdDirective[] {
   let host: number | undefined;
   return text.split("\n").flatMap((written, i) => {
     const [, name, quoted, word = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(written) ?? [];
@@ -51,7 +51,7 @@ function load(files: ProcessFiles, { line, value }: HttpdDirective, name: string
 }
 
 const readDirectives = (files: ProcessFiles): readonly HttpdDirective[] =>
-  directivesOf(files.kind(FILE) === "file" ? Buffer.from(files.read(FILE)).toString() : "");
+  parseDirectives(files.kind(FILE) === "file" ? Buffer.from(files.read(FILE)).toString() : "");
 
 /** Implemented directives, sections, and directives that do not change a response. */
 const ACCEPTED = /^(?:<|listen$|documentroot$|ssl(?:engine|certificate)|loadmodule$|server|user$|group$)|log/;
@@ -60,7 +60,7 @@ export const ignoredDirectives = (files: ProcessFiles): string[] =>
   readDirectives(files).flatMap(({ name }) => (ACCEPTED.test(name) ? [] : name));
 
 /** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
-export function listenersOf(files: ProcessFiles): readonly Listener[] {
+export function readListeners(files: ProcessFiles): readonly Listener[] {
   const all = readDirectives(files);
   const ports = new Set(all.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {

@@ -1,7 +1,7 @@
 /** The clients `mysql` and `mysqladmin`. */
 import type { Process, Program } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";
-import { inputOf } from "../../shell/streams.js";
+import { openInput } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
 import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { readText } from "../sql/entrypoint.js";
@@ -114,7 +114,7 @@ export const mysqlClient =
         const [word, argument] = command.split(/\s+/);
         if (/^(?:exit|quit|\\q)$/i.test(word)) return 0;
         if (/^source$/i.test(word) && depth < 20) {
-          const code = await run(readScript(process, inputOf(process, argument), false), depth + 1);
+          const code = await run(readScript(process, openInput(process, argument), false), depth + 1);
           if (code !== undefined) return code;
           continue;
         }

@@ -1,6 +1,6 @@
 /** The option files of MySQL's programs. */
 import type { Process } from "../../program.js";
-import { type CommandOptions, readOptions, rulesOf } from "../../shell/options.js";
+import { type CommandOptions, parseOptionSpec, readOptions } from "../../shell/options.js";
 import { readText } from "../sql/entrypoint.js";
 import { filesIn } from "../write.js";
 
@@ -33,7 +33,7 @@ function withOptionFiles(process: Process, groups: readonly string[], args = pro
 /** Parses a client's options. Unknown options in option files are ignored, because other clients share those files. */
 export function readClientOptions(process: Process, group: string, known: string): CommandOptions {
   const isKnown = (word: string): boolean =>
-    process.args.includes(word) || rulesOf(known).has(word.replace(/^--|=.*/gs, ""));
+    process.args.includes(word) || parseOptionSpec(known).has(word.replace(/^--|=.*/gs, ""));
   return readOptions(withOptionFiles(process, ["client", group]).filter(isKnown), known);
 }
 

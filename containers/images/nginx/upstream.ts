@@ -6,7 +6,7 @@ import { ProcessEnded, SystemError } from "../../errors.js";
 import type { NetworkAddress } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../../shell/system/connection.js";
-import { addressesOf, isAddress } from "../../shell/system/dns/resolver.js";
+import { isAddress, resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { bodyOf } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
@@ -54,7 +54,7 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
     at: string,
   ): Promise<readonly NetworkAddress[]> => {
     const { name, port } = resolveServers(host, scheme);
-    const addresses = await addressesOf(process, name);
+    const addresses = await resolveAddresses(process, name);
     if (addresses.length === 0) throw new NginxConfigError(`host not found in upstream "${shown}" in ${at}`);
     return addresses.map((address) => ({ address, port }));
   };
@@ -93,7 +93,7 @@ async function resolveUpstream(
   const { name, port } = resolveServers(host, scheme);
   if (isAddress(name)) return { servers: [{ address: name, port }], nextIndex: 0 };
   if (settingOf(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
-  const addresses = await addressesOf(process, `${name}.`);
+  const addresses = await resolveAddresses(process, `${name}.`);
   return addresses.length > 0
     ? { servers: addresses.map((address) => ({ address, port })), nextIndex: 0 }
     : `${name} could not be resolved (3: Host not found)`;

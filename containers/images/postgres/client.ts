@@ -1,7 +1,7 @@
 /** The clients `psql` and `pg_isready`. */
 import type { Process, Program } from "../../program.js";
 import { type CommandOptions, readOptions } from "../../shell/options.js";
-import { inputOf } from "../../shell/streams.js";
+import { openInput } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
 import { readUsers } from "../../shell/users.js";
 import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
@@ -33,7 +33,7 @@ function parseConnection(name: string): Record<string, string | undefined> {
   return pairs.length > 0 ? Object.fromEntries(pairs) : { dbname: name };
 }
 
-function targetOf({ env, files }: Process, options: CommandOptions): PostgresTarget {
+function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
   const operands = [...options.rest];
   const given = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
   const account = readUsers(files).find(({ fields }) => Number(fields[2]) === files.user.uid)?.name;
@@ -94,31 +94,36 @@ class Psql {
     this.stopsOnError = options.values("v").some((assignment) => /^ON_ERROR_STOP=(?:1|on|true)$/i.test(assignment));
   }
 
-  /** Logs in, prompting for the password if `isAsked` is set. Returns an error message on failure. */
-  async login(target: PostgresTarget, isAsked = false): Promise<string | undefined> {
-    const password = isAsked ? await askPassword(this.process, `Password for user ${target.user}: `) : target.password;
+  /** Logs in, prompting for the password if `shouldPrompt` is set. Returns an error message on failure. */
+  async login(target: PostgresTarget, shouldPrompt = false): Promise<string | undefined> {
+    const password = shouldPrompt
+      ? await askPassword(this.process, `Password for user ${target.user}: `)
+      : target.password;
     const session = await connect(this.process, { ...target, password });
     if (typeof session === "string")
-      return session.includes("fe_sendauth") && !isAsked && !this.options.has("w") ? this.login(target, true) : session;
+      return session.includes("fe_sendauth") && !shouldPrompt && !this.options.has("w")
+        ? this.login(target, true)
+        : session;
     this.session?.channel.close();
     [this.session, this.target, this.transaction] = [session, { ...target, password }, undefined];
     return undefined;
   }
 
   private *format({ columns = [], rows = [], title, footer }: SqlReply): Generator<string> {
-    const isBare = this.options.has("t");
+    const isTuplesOnly = this.options.has("t");
     const names = columns.map(({ name }) => name);
     const count = `(${rows.length} row${rows.length === 1 ? "" : "s"})`;
-    const ending = isBare ? "" : (footer ?? [count]).map((line) => `${line}\n`).join("");
+    const ending = isTuplesOnly ? "" : (footer ?? [count]).map((line) => `${line}\n`).join("");
     if (this.options.has("A")) {
-      for (const row of isBare ? rows : [...(title ? [[title]] : []), names, ...rows])
+      for (const row of isTuplesOnly ? rows : [...(title ? [[title]] : []), names, ...rows])
         yield `${row.join(this.options.value("F") ?? "|")}\n`;
       return yield ending;
     }
     const widths = widthsOf([names, ...rows], "");
     const rule = widths.map((width) => "-".repeat(width + 2)).join("+");
-    if (title && !isBare) yield `${centered(title, rule.length)}\n`;
-    if (!isBare) yield ` ${names.map((name, i) => pad(centered(name, widths[i]), widths[i])).join(" | ")} \n${rule}\n`;
+    if (title && !isTuplesOnly) yield `${centered(title, rule.length)}\n`;
+    if (!isTuplesOnly)
+      yield ` ${names.map((name, i) => pad(centered(name, widths[i]), widths[i])).join(" | ")} \n${rule}\n`;
     for (const row of rows)
       yield ` ${row.map((cell, i) => pad(cell ?? "", i === row.length - 1 && !columns[i].isNumber ? 0 : widths[i], columns[i].isNumber)).join(" | ")}\n`;
     yield `${ending}\n`;
@@ -134,7 +139,9 @@ class Psql {
     this.transaction = reply.transaction;
     if (notice) await stderr.write(`${prefix}${isCommand ? "" : "NOTICE:  "}${notice}\n`);
     if (error) {
-      const text = isCommand ? error.message : `ERROR:  ${error.message.replace(/$/m, () => pointAt(sql, error.at))}`;
+      const text = isCommand
+        ? error.message
+        : `ERROR:  ${error.message.replace(/$/m, () => formatErrorPosition(sql, error.at))}`;
       return finish(stderr, `${prefix}${text}\n`, 1);
     }
     if (columns) await writeAll(stdout, this.format(reply));
@@ -156,7 +163,7 @@ class Psql {
     }
     if (word === "\\echo") return finish(process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
     if (word === "\\i" && depth < 20)
-      return this.run(readScript(process, inputOf(process, args[0]), true), args[0], depth + 1);
+      return this.run(readScript(process, openInput(process, args[0]), true), args[0], depth + 1);
     if (word !== "\\set" || args[0] !== "ON_ERROR_STOP")
       return word === "\\g" ? 0 : this.query([word, ...args].join(" "), prefix);
     this.stopsOnError = !/^(?:off|0|false)$/.test(args[1]);
@@ -192,7 +199,7 @@ class Psql {
 }
 
 /** Formats the two lines that point at an error's position. libpq shows at most 60 characters. */
-function pointAt(sql: string, at: number | undefined): string {
+function formatErrorPosition(sql: string, at: number | undefined): string {
   if (at === undefined) return "";
   const before = sql.slice(0, at).split("\n");
   const [line, column] = [sql.split("\n")[before.length - 1], before[before.length - 1].length];
@@ -207,7 +214,7 @@ export const psql =
   async (process) => {
     const options = readOptions(process.args, PSQL_OPTIONS);
     if (options.has("V")) return finish(process.stdout, `psql (PostgreSQL) ${version}\n`);
-    const client = new Psql(process, options, targetOf(process, options));
+    const client = new Psql(process, options, resolveTarget(process, options));
     const problem = await client.login(client.target, options.has("W"));
     if (problem) return finish(process.stderr, `psql: error: ${problem}`, 2);
     try {
@@ -216,7 +223,7 @@ export const psql =
       for (const file of options.values("f")) {
         if (file !== "-" && !process.files.kind(file))
           return await finish(process.stderr, `psql: error: ${file}: No such file or directory\n`, 1);
-        code ||= await client.run(readScript(process, inputOf(process, file), true), file === "-" ? "<stdin>" : file);
+        code ||= await client.run(readScript(process, openInput(process, file), true), file === "-" ? "<stdin>" : file);
       }
       if (["c", "f", "l"].some(options.has)) return code;
       if (!isInteractive(process)) return await client.run(readScript(process, process.stdin, true));
@@ -235,10 +242,10 @@ export const isReady =
   async (process) => {
     const options = readOptions(process.args, `${CONNECTION_OPTIONS} t,timeout:`);
     if (options.has("V")) return finish(process.stdout, `pg_isready (PostgreSQL) ${version}\n`);
-    const target = targetOf(process, options);
+    const target = resolveTarget(process, options);
     const channel = await dial(process, { ...target, timeout: Number(options.value("t") ?? 3) });
-    const isThere = channel instanceof SqlChannel;
-    if (isThere) channel.close();
-    const text = `${target.host}:${target.port} - ${isThere ? "accepting connections" : "no response"}\n`;
-    return finish(process.stdout, options.has("q") ? "" : text, isThere ? 0 : 2);
+    const isReachable = channel instanceof SqlChannel;
+    if (isReachable) channel.close();
+    const text = `${target.host}:${target.port} - ${isReachable ? "accepting connections" : "no response"}\n`;
+    return finish(process.stdout, options.has("q") ? "" : text, isReachable ? 0 : 2);
   };

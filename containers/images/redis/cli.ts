@@ -2,7 +2,7 @@
 import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
 import { Editor } from "../../shell/language/interactive/editor.js";
-import { inputOf, linesOf, readAll } from "../../shell/streams.js";
+import { openInput, readAll, readTextLines } from "../../shell/streams.js";
 import { finish } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 import { formatRawReply, formatReply } from "./format.js";
@@ -11,7 +11,7 @@ import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, wordsOf } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
 
-const bytes = (text: string): string => Buffer.from(text).toString("latin1");
+const toBinary = (text: string): string => Buffer.from(text).toString("latin1");
 
 /** Whether the reply is a multi-line report, which is printed unquoted. */
 const isReport = ([name = "", word = ""]: readonly string[]): boolean =>
@@ -71,7 +71,7 @@ class RedisConsole {
 
   /** Runs an input line. Returns false if it ends the session. */
   async runLine(text: string): Promise<boolean> {
-    const words = wordsOf(bytes(text));
+    const words = wordsOf(toBinary(text));
     if (!words) await this.process.stdout.write("Invalid argument(s)\n");
     else if (/^(?:quit|exit)$/i.test(words[0] ?? "")) return false;
     else if (/^clear$/i.test(words[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
@@ -133,24 +133,24 @@ export const redisCli =
     const client = new RedisClient(process, options);
     const input = process.descriptors.get(0);
     const isRaw = options.isRaw ?? process.descriptors.get(1)?.terminal === undefined;
-    const conversation = new RedisConsole(process, options, client, isRaw);
+    const redisConsole = new RedisConsole(process, options, client, isRaw);
     try {
       if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
-      const words = options.command.map(bytes);
+      const words = options.command.map(toBinary);
       if (options.isLastRead) words.push((await readAll(process, process.stdin)).toString("latin1"));
-      if (words.length > 0) return await conversation.run(words);
+      if (words.length > 0) return await redisConsole.run(words);
       if (input?.terminal) {
         await client.ensureConnected().catch((error: unknown) => {
           if (!(error instanceof RedisConnectionError)) throw error;
           return process.stderr.write(error.message);
         });
-        await conversation.runInteractive(input as Descriptor & { readonly terminal: Terminal });
+        await redisConsole.runInteractive(input as Descriptor & { readonly terminal: Terminal });
         return 0;
       }
       await client.ensureConnected();
-      for await (const { line: runLine } of linesOf(process, inputOf(process, "-")))
-        if (!(await conversation.runLine(runLine))) break;
-      return conversation.code;
+      for await (const { line } of readTextLines(process, openInput(process, "-")))
+        if (!(await redisConsole.runLine(line))) break;
+      return redisConsole.code;
     } catch (error) {
       if (!(error instanceof RedisConnectionError)) throw error;
       return finish(process.stderr, error.message, 1);

@@ -44,18 +44,18 @@ export interface RedisCommand {
 
 const KEY = /^(?:key|source|destination)$/;
 
-export function commandsOf(groups: readonly CommandGroup[]): ReadonlyMap<string, RedisCommand> {
+export function buildCommandTable(groups: readonly CommandGroup[]): ReadonlyMap<string, RedisCommand> {
   const all = new Map<string, RedisCommand>();
   for (const group of groups)
     for (const kind of ["reads", "writes", "open"] as const)
       for (const [usage, run] of Object.entries(group[kind] ?? {})) {
         const [name, ...words] = usage.split(" ");
-        const isOpen = words.at(-1) === "...";
-        const min = words.length - Number(isOpen);
+        const isVariadic = words.at(-1) === "...";
+        const min = words.length - Number(isVariadic);
         all.set(name, {
           name,
           min,
-          max: isOpen ? Number.POSITIVE_INFINITY : min,
+          max: isVariadic ? Number.POSITIVE_INFINITY : min,
           kind,
           hasKey: KEY.test(words[0] ?? ""),
           run,
@@ -72,7 +72,7 @@ export function parseInteger(text: string, errorMessage = "ERR value is not an i
   throw new RedisError(errorMessage);
 }
 
-export function float(text: string, errorMessage = "ERR value is not a valid float"): number {
+export function parseDouble(text: string, errorMessage = "ERR value is not a valid float"): number {
   const number = /^[+-]?inf(?:inity)?$/i.test(text)
     ? text.startsWith("-")
       ? Number.NEGATIVE_INFINITY
@@ -95,18 +95,18 @@ export function toSliceRange(length: number, first: string, last: string): [from
 }
 
 /**
- * Parses the options after a command's fixed arguments. `known` maps each option to its number of values. Throws a
+ * Parses the options after a command's fixed arguments. `arities` maps each option to its number of values. Throws a
  * syntax error for an unknown option.
  */
-export function optionsOf(
+export function parseCommandOptions(
   words: readonly string[],
-  known: Readonly<Record<string, number>>,
+  arities: Readonly<Record<string, number>>,
 ): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, readonly string[]>();
   for (let i = 0; i < words.length; i++) {
     const name = words[i].toUpperCase();
-    if (!Object.hasOwn(known, name) && isRealOption(name)) throw unsimulatedError(`the option ${name}`);
-    const count = Object.hasOwn(known, name) ? known[name] : Number.POSITIVE_INFINITY;
+    if (!Object.hasOwn(arities, name) && isRealOption(name)) throw unsimulatedError(`the option ${name}`);
+    const count = Object.hasOwn(arities, name) ? arities[name] : Number.POSITIVE_INFINITY;
     if (i + count >= words.length) throw syntaxError();
     found.set(name, words.slice(i + 1, i + 1 + count));
     i += count;
@@ -119,11 +119,11 @@ export function optionsOf(
  */
 export function scanFilter(cursor: string, words: readonly string[]): (name: string) => boolean {
   parseInteger(cursor, "ERR invalid cursor");
-  return wildcard(optionsOf(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
+  return wildcard(parseCommandOptions(words, { MATCH: 1, COUNT: 1 }).get("MATCH")?.[0] ?? "*");
 }
 
 /** Splits `field value field value` into pairs. */
-export function pairsOf(words: readonly string[], command: string): [string, string][] {
+export function toPairs(words: readonly string[], command: string): [string, string][] {
   if (words.length % 2 !== 0) throw new RedisError(`ERR wrong number of arguments for '${command}' command`);
   return Array.from({ length: words.length / 2 }, (_, i) => [words[2 * i], words[2 * i + 1]]);
 }

@@ -4,8 +4,8 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { BlockedClients } from "./blocked-clients.js";
 import type { ClusterBus } from "./cluster/bus.js";
-import { keysOf, redirection } from "./cluster/route.js";
-import { commandsOf, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
+import { extractKeys, findRedirection } from "./cluster/route.js";
+import { buildCommandTable, type RedisCall, type RedisCommand, type RedisResult } from "./command.js";
 import { CLUSTER } from "./commands/cluster.js";
 import { CONNECTION } from "./commands/connection.js";
 import { HASHES } from "./commands/hashes.js";
@@ -29,7 +29,7 @@ import { RedisSession } from "./session.js";
 import { newId, ReplicationStream } from "./stream.js";
 import { isRealCommand, unsimulatedError } from "./unsimulated.js";
 
-const COMMANDS = commandsOf([
+const COMMANDS = buildCommandTable([
   STRINGS,
   KEYS,
   LISTS,
@@ -172,8 +172,8 @@ export class RedisServer {
     const { isAsking, isReading } = session;
     session.isAsking = false;
     const has = (key: string): boolean => this.databases[0].find(key) !== undefined;
-    const error = redirection(view, {
-      keys: keysOf(command, args),
+    const error = findRedirection(view, {
+      keys: extractKeys(command, args),
       isWrite: command.kind === "writes",
       isAsking,
       isReading,

@@ -8,7 +8,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { goJson } from "../../../api/machinery/go-json.js";
 import { executable, folder } from "../../files/layer.js";
 import type { Program } from "../../program.js";
-import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../agnhost/identity.js";
+import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../agnhost/identity.js";
 import { serve } from "../agnhost/serving.js";
 import { debianSystem } from "../debian.js";
 import { readFlags } from "../go/flags.js";
@@ -150,7 +150,7 @@ const FLAGS = {
 
 const sampleApiServer: Program = async (process) => {
   const { flags } = readFlags(process.args.slice(1), FLAGS, { v: "v" });
-  const identity = await identityOf(process, flags, "run.go:72");
+  const identity = await loadTlsIdentity(process, flags, "run.go:72");
   if (!identity) return FATAL;
   const objects = new SampleObjectStore(() => process.now());
   const respond: WebHandler = (request) => answer(objects, request);

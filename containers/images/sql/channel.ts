@@ -5,7 +5,7 @@ import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { takeLine } from "../../shell/streams.js";
 import { type ClientConnection, openConnection, wrapConnection } from "../../shell/system/connection.js";
-import { addressesOf } from "../../shell/system/dns/resolver.js";
+import { resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { SqlError, type SqlFailure } from "./errors.js";
 
 export interface SqlLogin {
@@ -130,7 +130,7 @@ export async function dialSql(
   seconds = CONNECT_SECONDS,
 ): Promise<SqlChannel | SqlDialFailure> {
   let failure: SqlDialFailure = {};
-  for (const address of await addressesOf(process, host))
+  for (const address of await resolveAddresses(process, host))
     try {
       return new SqlChannel(process, await openConnection(process, address, port), address);
     } catch (error) {

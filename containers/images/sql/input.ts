@@ -2,7 +2,7 @@
 import type { Process, ProgramInput } from "../../program.js";
 import { Editor } from "../../shell/language/interactive/editor.js";
 import { CommandError } from "../../shell/options.js";
-import { linesOf, takeLine } from "../../shell/streams.js";
+import { readTextLines, takeLine } from "../../shell/streams.js";
 import { findTerminal } from "../../shell/terminal/full-screen.js";
 import { MAX_STATEMENT } from "./connection.js";
 import { tokenize } from "./tokens.js";
@@ -74,7 +74,7 @@ export async function* readScript(
 ): AsyncGenerator<SqlInput> {
   const splitter = new StatementSplitter(isPostgres);
   if (typeof script === "string") for (const line of script.split("\n")) yield* splitter.feed(line);
-  else for await (const { line } of linesOf(process, script)) yield* splitter.feed(line);
+  else for await (const { line } of readTextLines(process, script)) yield* splitter.feed(line);
   yield splitter.flush();
 }
 

@@ -1,7 +1,7 @@
 import type { Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
-import { chunksOf, eachInput } from "../streams.js";
+import { eachInput, readChunks } from "../streams.js";
 
 const WIDTH = 76;
 
@@ -13,7 +13,7 @@ export const base64: Program = async (process) => {
   const failed = await eachInput(process, options.rest.slice(0, 1), async (input) => {
     let [text, isEmpty] = ["", true];
     let leftover: Uint8Array = Buffer.alloc(0);
-    for await (const bytes of chunksOf(input)) {
+    for await (const bytes of readChunks(input)) {
       if (options.has("d")) {
         // decodes in groups of four characters, and keeps the remainder for the next chunk
         text += Buffer.from(bytes)

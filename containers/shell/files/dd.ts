@@ -3,8 +3,8 @@ import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
-import { formatHumanSize, sizeOf } from "../sizes.js";
-import { inputOf, outputOf } from "../streams.js";
+import { formatHumanSize, parseSize } from "../sizes.js";
+import { openInput, openOutputFile } from "../streams.js";
 import { parseCount } from "../text/numbers.js";
 
 const KEYS = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", "conv", "iflag", "oflag", "status"];
@@ -23,7 +23,7 @@ function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
 
 /** Reads an input in blocks of `size` bytes. The last block may be shorter. */
 async function* readBlocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
-  const input = inputOf(process, path);
+  const input = openInput(process, path);
   let buffered: Uint8Array[] = [];
   let length = 0;
   const memory = new Allocation(process);
@@ -52,7 +52,7 @@ function openOutput(
   from: number,
   keepsRest: boolean,
 ): { write(bytes: Uint8Array): void | Promise<void>; close(): void } {
-  if (path === undefined || path.startsWith("/dev/")) return outputOf(process, path ?? "-");
+  if (path === undefined || path.startsWith("/dev/")) return openOutputFile(process, path ?? "-");
   const handle = process.files.open(path, { write: true, create: true });
   if (!keepsRest) handle.truncate(from);
   handle.seek(from);
@@ -115,7 +115,7 @@ export const truncate: Program = async (process) => {
   const options = readOptions(process.args, "c,no-create s,size:");
   const text = options.value("s");
   const [, sign, digits = ""] = /^([-+]?)(.*)$/.exec(text ?? "") ?? [];
-  const size = sizeOf(digits);
+  const size = parseSize(digits);
   if (size === undefined)
     throw new UsageError(text === undefined ? "you must specify '-s'" : `invalid number '${text}'`);
   return forEachOperand(process, options.rest, (path) => {

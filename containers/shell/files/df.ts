@@ -2,7 +2,7 @@ import type { MountInfo } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { tryOrReport } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, roundUpToBlocks } from "../sizes.js";
 import { isGnu } from "../users.js";
 import { findMount } from "./stat.js";
 
@@ -82,7 +82,7 @@ export const df: Program = async (process) => {
   const mounts = await selectMounts(process, options);
   const validMounts = mounts
     .filter((mount) => mount !== undefined)
-    .map((mount) => ({ ...mount, used: onDisk(mount.used) }));
+    .map((mount) => ({ ...mount, used: roundUpToBlocks(mount.used) }));
   if (validMounts.length > 0 || options.rest.length === 0)
     await process.stdout.write((isGnu(process.files) ? formatGnuTable : formatBusyboxTable)(validMounts, options));
   return validMounts.length < mounts.length ? 1 : 0;

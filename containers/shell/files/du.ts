@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { tryOrReport } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, roundUpToBlocks } from "../sizes.js";
 import { isGnu } from "../users.js";
 import { join } from "./copying.js";
 
@@ -24,7 +24,7 @@ class DiskUsage {
     await this.process.turn();
     const sum = await tryOrReport(this.process, path, async () => {
       const stat = files.lstat(path);
-      let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : onDisk(stat.size);
+      let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : roundUpToBlocks(stat.size);
       const isFolder = stat.kind === "directory";
       if (isFolder) for (const name of files.names(path)) bytes += await this.measure(join(path, name), depth + 1);
       const max = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);

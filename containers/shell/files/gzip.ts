@@ -3,13 +3,13 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { chunksOf, inputOf, outputOf } from "../streams.js";
+import { openInput, openOutputFile, readChunks } from "../streams.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
 
 const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet v,verbose 1,fast 9,best n2345678";
 
 async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
-  const input = inputOf(process, path);
+  const input = openInput(process, path);
   const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
   const target =
     path === "-" || options.has("c")
@@ -17,9 +17,9 @@ async function convert(process: Process, path: string, options: CommandOptions, 
       : decompress
         ? path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar")
         : `${path}.gz`;
-  const output = options.has("t") ? { write: async () => {}, close: () => {} } : outputOf(process, target);
+  const output = options.has("t") ? { write: async () => {}, close: () => {} } : openOutputFile(process, target);
   try {
-    for await (const bytes of streamThroughZlib(process, chunksOf(input), engine)) await output.write(bytes);
+    for await (const bytes of streamThroughZlib(process, readChunks(input), engine)) await output.write(bytes);
   } finally {
     input.close();
     output.close();

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { changedMode } from "../modes.js";
+import { applyModeSpec } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { lookUpId, readGroups, readUsers } from "../users.js";
 import { baseName, copy, join } from "./copying.js";
@@ -12,7 +12,7 @@ export const install: Program = async (process) => {
     "d,directory p,preserve-timestamps v,verbose m,mode: o,owner: g,group: t,target-directory: cDs",
   );
   const { files } = process;
-  const mode = changedMode(options.value("m") ?? "755", 0);
+  const mode = applyModeSpec(options.value("m") ?? "755", 0);
   const [owner, group] = [options.value("o"), options.value("g")];
   const [uid, gid] = [owner && lookUpId(readUsers(files), owner), group && lookUpId(readGroups(files), group)];
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);

@@ -2,9 +2,9 @@ import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { parseTimeZone, strftime } from "../dates.js";
-import { modeText } from "../modes.js";
+import { formatMode } from "../modes.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { formatGnuSize, formatHumanSize, formatRoundedSize, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, formatRoundedSize, roundUpToBlocks } from "../sizes.js";
 import { textWidth } from "../terminal/width.js";
 import { compareValues } from "../text/order.js";
 import { isGnu, lookUpName, readGroups, readUsers } from "../users.js";
@@ -154,7 +154,7 @@ class Listing {
     const { stat } = item;
     const cells: LsColumn[] = [];
     if (options.has("i")) cells.push(cell(stat.inode, 7));
-    if (options.has("s")) cells.push(cell(stat.kind === "link" ? 0 : onDisk(stat.size) / 1024, 6));
+    if (options.has("s")) cells.push(cell(stat.kind === "link" ? 0 : roundUpToBlocks(stat.size) / 1024, 6));
     if (!this.isLong) return cells;
     const [user, group] = options.has("n") ? [] : [lookUpName(this.users, stat.uid), lookUpName(this.groups, stat.gid)];
     const owner = [user ?? stat.uid, group ?? stat.gid].map(
@@ -164,7 +164,7 @@ class Listing {
     if (options.has("g")) owner.shift();
     return [
       ...cells,
-      cell(modeText(stat), 0),
+      cell(formatMode(stat), 0),
       cell(stat.links, 4),
       ...owner,
       this.size(item),
@@ -208,7 +208,7 @@ class Listing {
 
   private formatTotal(items: readonly LsFile[]): string {
     if (!this.isLong && !this.options.has("s")) return "";
-    const bytes = items.reduce((sum, { stat }) => sum + (stat.kind === "link" ? 0 : onDisk(stat.size)), 0);
+    const bytes = items.reduce((sum, { stat }) => sum + (stat.kind === "link" ? 0 : roundUpToBlocks(stat.size)), 0);
     return `total ${this.options.has("h") ? (this.isGnu ? formatGnuSize(bytes) : formatRoundedSize(bytes).padEnd(7)) : bytes / 1024}\n`;
   }
 

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { changedMode } from "../modes.js";
+import { applyModeSpec } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
@@ -26,7 +26,7 @@ export const mkdir: Program = async (process) => {
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const { files } = process;
   const text = options.value("m");
-  const mode = text === undefined ? undefined : changedMode(text, 0o777, { isFolder: true, umask: files.umask });
+  const mode = text === undefined ? undefined : applyModeSpec(text, 0o777, { isFolder: true, umask: files.umask });
   if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   return forEachOperand(
     process,

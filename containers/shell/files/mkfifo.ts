@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { changedMode } from "../modes.js";
+import { applyModeSpec } from "../modes.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
@@ -8,7 +8,7 @@ export const mkfifo: Program = async (process) => {
   const options = readOptions(process.args, "m,mode:");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const text = options.value("m");
-  const mode = text === undefined ? undefined : changedMode(text, 0o666);
+  const mode = text === undefined ? undefined : applyModeSpec(text, 0o666);
   if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   const { files } = process;
   return forEachOperand(

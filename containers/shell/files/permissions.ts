@@ -1,7 +1,7 @@
 /** Commands that change a file's mode or owner. */
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
-import { changedMode, modeText } from "../modes.js";
+import { applyModeSpec, formatMode } from "../modes.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../users.js";
 import { join } from "./copying.js";
@@ -38,13 +38,14 @@ export const chmod: Program = async (process) => {
   const [text, ...paths] =
     referencePath === undefined ? options.rest : [files.stat(referencePath).mode.toString(8), ...options.rest];
   if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
-  if (changedMode(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
+  if (applyModeSpec(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
-    const mode = changedMode(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
+    const mode =
+      applyModeSpec(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
     const name = (bits: number): string =>
-      `${bits.toString(8).padStart(4, "0")} (${modeText({ kind: stat.kind, mode: bits }).slice(1)})`;
+      `${bits.toString(8).padStart(4, "0")} (${formatMode({ kind: stat.kind, mode: bits }).slice(1)})`;
     const withGnu = isGnu(files);
     if (options.has("v") && withGnu && mode === stat.mode)
       await process.stdout.write(`mode of '${path}' retained as ${name(mode)}\n`);

@@ -3,9 +3,9 @@ import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { parseTimeZone, strftime } from "../dates.js";
-import { modeText } from "../modes.js";
+import { formatMode } from "../modes.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
-import { onDisk } from "../sizes.js";
+import { roundUpToBlocks } from "../sizes.js";
 import { checkedWidth } from "../text/numbers.js";
 import { decodeSedEscapes } from "../text/sed/replace.js";
 import { lookUpName, readGroups, readUsers } from "../users.js";
@@ -32,11 +32,11 @@ function directives(process: Process, path: string, stat: Stat): Readonly<Record
     N: () => (stat.kind === "link" ? `'${path}' -> '${files.readLink(path)}'` : `'${path}'`),
     L: () => `${path}${target()}`,
     s: () => stat.size,
-    b: () => (stat.kind === "link" ? 0 : onDisk(stat.size) / 512),
+    b: () => (stat.kind === "link" ? 0 : roundUpToBlocks(stat.size) / 512),
     B: () => 512,
     o: () => 4096,
     a: () => stat.mode.toString(8),
-    A: () => modeText(stat),
+    A: () => formatMode(stat),
     f: () => (stat.mode | TYPE_BITS[stat.kind]).toString(16),
     F: () => (stat.kind === "file" && stat.size === 0 ? "regular empty file" : KINDS[stat.kind]),
     u: () => stat.uid,

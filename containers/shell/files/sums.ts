@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
 import { readOptions } from "../options.js";
-import { chunksOf, eachInput, inputOf, linesOf } from "../streams.js";
+import { eachInput, openInput, readChunks, readTextLines } from "../streams.js";
 import { isGnu } from "../users.js";
 
 async function computeChecksum(input: ProgramInput, algorithm: string): Promise<string> {
   const hash = createHash(algorithm);
-  for await (const bytes of chunksOf(input)) hash.update(bytes);
+  for await (const bytes of readChunks(input)) hash.update(bytes);
   return hash.digest("hex");
 }
 
@@ -15,7 +15,7 @@ async function computeChecksum(input: ProgramInput, algorithm: string): Promise<
 async function verifyChecksums(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
   let [total, failures] = [0, 0];
   const length = createHash(algorithm).digest().length * 2;
-  for await (const { line } of linesOf(process, inputOf(process, path))) {
+  for await (const { line } of readTextLines(process, openInput(process, path))) {
     const [, expected, name] = /^([\da-f]+) [ *](.*)$/i.exec(line) ?? [];
     if (name === undefined || expected.length !== length) continue;
     total++;

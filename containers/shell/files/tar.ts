@@ -2,9 +2,9 @@ import { createGunzip, createGzip } from "node:zlib";
 import type { Process, Program, ProgramInput, ProgramOutput } from "../../program.js";
 import { printError, tryOrReport } from "../complain.js";
 import { parseTimeZone, strftime } from "../dates.js";
-import { modeText } from "../modes.js";
+import { formatMode } from "../modes.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
-import { chunksOf, inputFromChunks, inputOf, linesOf, outputOf } from "../streams.js";
+import { inputFromChunks, openInput, openOutputFile, readChunks, readTextLines } from "../streams.js";
 import { isGnu } from "../users.js";
 import { wildcard } from "../wildcard.js";
 import { createArchive } from "./archive/create.js";
@@ -20,7 +20,7 @@ const OPTIONS = `
 `;
 
 /** Expands old-style options, as in `tar cf FILE …`, whose values follow the bundled letters in order. */
-function withDashes(args: readonly string[]): readonly string[] {
+function expandOldStyleOptions(args: readonly string[]): readonly string[] {
   const [name, first = "", ...rest] = args;
   if (first === "" || first.startsWith("-")) return args;
   return [
@@ -36,14 +36,14 @@ function formatMember(member: Member, isLong: boolean, text: (ms: number) => str
   const target =
     member.kind === "link" ? ` -> ${member.target}` : member.kind === "join" ? ` link to ${member.target}` : "";
   const owner = `${member.user || member.uid}/${member.group || member.gid}`;
-  return `${modeText({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${text(member.modified)} ${member.name}${target}\n`;
+  return `${formatMode({ kind, mode: member.mode })} ${owner} ${String(member.size).padStart(9)} ${text(member.modified)} ${member.name}${target}\n`;
 }
 
 /** Reads the lines of the files that an option names. */
-async function linesIn(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
+async function readListFiles(process: Process, options: CommandOptions, letter: string): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const path of options.values(letter))
-    for await (const { line } of linesOf(process, inputOf(process, path))) if (line !== "") lines.push(line);
+    for await (const { line } of readTextLines(process, openInput(process, path))) if (line !== "") lines.push(line);
   return lines;
 }
 
@@ -72,7 +72,7 @@ async function create(
   archive: ProgramOutput,
   isZipped: boolean,
 ): Promise<number> {
-  const paths = [...options.rest, ...(await linesIn(process, options, "T"))];
+  const paths = [...options.rest, ...(await readListFiles(process, options, "T"))];
   if (paths.length === 0) throw new UsageError("empty archive");
   let code = 0;
   const how = { follow: options.has("h"), isExcluded, onMember, warn: (text: string) => printError(process, text) };
@@ -86,16 +86,19 @@ async function create(
 }
 
 /** Unpacks an archive if its first bytes show that it is compressed. */
-async function unzipped(process: Process, input: ProgramInput): Promise<ProgramInput> {
+async function gunzipIfNeeded(process: Process, input: ProgramInput): Promise<ProgramInput> {
   const first = await input.read();
   if (first) input.unread(first);
   return first?.[0] === 0x1f && (first.length < 2 || first[1] === 0x8b)
-    ? inputFromChunks(streamThroughZlib(process, chunksOf(input), createGunzip()))
+    ? inputFromChunks(streamThroughZlib(process, readChunks(input), createGunzip()))
     : input;
 }
 
-async function read({ process, options, isExcluded, onMember }: TarTask, archive: ProgramInput): Promise<number> {
-  const wanted = [...options.rest, ...(await linesIn(process, options, "T"))].map((name) =>
+async function extractOrList(
+  { process, options, isExcluded, onMember }: TarTask,
+  archive: ProgramInput,
+): Promise<number> {
+  const requestedNames = [...options.rest, ...(await readListFiles(process, options, "T"))].map((name) =>
     name.replace(/(?<=.)\/+$/, ""),
   );
   const seen = new Set<string>();
@@ -109,17 +112,17 @@ async function read({ process, options, isExcluded, onMember }: TarTask, archive
     keepOld: options.has("k"),
   });
   let code = 0;
-  await readArchive(await unzipped(process, archive), async (member, bytes) => {
+  await readArchive(await gunzipIfNeeded(process, archive), async (member, bytes) => {
     const name = member.name.replace(/(?<=.)\/+$/, "");
-    const asked = wanted.find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
-    if ((wanted.length > 0 && asked === undefined) || isExcluded(name)) return;
-    if (asked !== undefined) seen.add(asked);
+    const matchedName = requestedNames.find((prefix) => name === prefix || name.startsWith(`${prefix}/`));
+    if ((requestedNames.length > 0 && matchedName === undefined) || isExcluded(name)) return;
+    if (matchedName !== undefined) seen.add(matchedName);
     await onMember(member);
     if (options.has("t")) return;
     if (options.has("O")) for await (const piece of bytes) await process.stdout.write(piece);
     else if (!(await extract(member, bytes))) code = 1;
   });
-  for (const name of wanted)
+  for (const name of requestedNames)
     if (!seen.has(name)) {
       await printError(process, `${name}: not found in archive`);
       code = 1;
@@ -134,7 +137,7 @@ export const tar: Program = async (process) => {
 };
 
 async function run(process: Process): Promise<number> {
-  const options = readOptions(withDashes(process.args), OPTIONS);
+  const options = readOptions(expandOldStyleOptions(process.args), OPTIONS);
   const modes = ["c", "x", "t"].filter(options.has);
   if (modes.length !== 1) throw new UsageError("must specify one of -c, -x and -t");
   const path = options.value("f") ?? "-";
@@ -147,7 +150,7 @@ async function run(process: Process): Promise<number> {
   const job: TarTask = {
     process,
     options,
-    isExcluded: createExcludeFilter([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
+    isExcluded: createExcludeFilter([...options.values("exclude"), ...(await readListFiles(process, options, "X"))]),
     onMember: async (member) => {
       const level = verbose + (options.has("t") ? 1 : 0);
       if (level > 0)
@@ -161,7 +164,7 @@ async function run(process: Process): Promise<number> {
   const archive = await tryOrReport<(ProgramOutput | ProgramInput) & { close(): void }>(
     process,
     `can't open '${path}'`,
-    () => (isCreating ? outputOf(process, path) : inputOf(process, path)),
+    () => (isCreating ? openOutputFile(process, path) : openInput(process, path)),
   );
   if (!archive) return 1;
   const folder = options.value("C");
@@ -171,7 +174,7 @@ async function run(process: Process): Promise<number> {
   };
   try {
     if (!(await tryOrReport(process, `can't change directory to '${folder}'`, enter))) return 1;
-    if (!("write" in archive)) return await read(job, archive);
+    if (!("write" in archive)) return await extractOrList(job, archive);
     return await create(job, archive, options.has("z") || (options.has("a") && /\.t?gz$/.test(path)));
   } catch (error) {
     if (!(error instanceof ArchiveError || error instanceof ZipError)) throw error;

@@ -3,7 +3,7 @@ import type { Gunzip, Gzip } from "node:zlib";
 import type { Process } from "../../program.js";
 
 /** The input chunk size. It is small because decompression can expand it a thousandfold. */
-const PIECE = 8192;
+const INPUT_CHUNK_BYTES = 8192;
 
 /** The input is not compressed, or is broken. */
 export class ZipError extends Error {}
@@ -13,9 +13,9 @@ export async function* streamThroughZlib(
   chunks: AsyncIterable<Uint8Array>,
   engine: Gzip | Gunzip,
 ): AsyncGenerator<Uint8Array, void> {
-  const made: Uint8Array[] = [];
+  const outputChunks: Uint8Array[] = [];
   let failure: ZipError | undefined;
-  engine.on("data", (bytes: Uint8Array) => made.push(bytes));
+  engine.on("data", (bytes: Uint8Array) => outputChunks.push(bytes));
   engine.on("error", ({ code }: NodeJS.ErrnoException) => {
     failure ??= new ZipError(code === "Z_BUF_ERROR" ? "unexpected end of file" : "invalid magic");
   });
@@ -33,12 +33,12 @@ export async function* streamThroughZlib(
   };
   try {
     for await (const bytes of chunks)
-      for (let at = 0; at < bytes.length; at += PIECE) {
-        await step((done) => engine.write(bytes.subarray(at, at + PIECE), () => done()));
-        yield* made.splice(0);
+      for (let at = 0; at < bytes.length; at += INPUT_CHUNK_BYTES) {
+        await step((done) => engine.write(bytes.subarray(at, at + INPUT_CHUNK_BYTES), () => done()));
+        yield* outputChunks.splice(0);
       }
     await step(() => engine.end());
-    yield* made.splice(0);
+    yield* outputChunks.splice(0);
   } finally {
     engine.destroy();
   }

@@ -44,10 +44,10 @@ const MAX_LOOKUPS = 100;
 /** An error in an expression, with its position. */
 class ArithmeticError extends Error {
   constructor(
-    readonly words: readonly [dash: string, ash: string, bash: string],
+    readonly messages: readonly [dash: string, ash: string, bash: string],
     readonly from: number,
   ) {
-    super(words[1]);
+    super(messages[1]);
   }
 }
 
@@ -104,18 +104,18 @@ function parseLiteral(text: string): bigint | undefined {
   }
   let value = 0n;
   for (const digit of Number(base) <= 36 ? digits.toLowerCase() : digits) {
-    const worth = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_".indexOf(digit);
-    if (worth < 0 || worth >= Number(base)) return undefined;
-    value = wrap(value * BigInt(base) + BigInt(worth));
+    const digitValue = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_".indexOf(digit);
+    if (digitValue < 0 || digitValue >= Number(base)) return undefined;
+    value = wrap(value * BigInt(base) + BigInt(digitValue));
   }
   return value;
 }
 
 class ArithmeticParser {
-  private at = 0;
-  private next: string | undefined;
+  private position = 0;
+  private token: string | undefined;
   private from = 0;
-  private before = 0;
+  private previousTokenStart = 0;
   private depth = 0;
 
   constructor(
@@ -128,30 +128,30 @@ class ArithmeticParser {
 
   /** The error for an unexpected token. */
   private unexpectedToken(dash = "expecting primary", bash = "syntax error: operand expected"): ArithmeticError {
-    return new ArithmeticError([dash, SYNTAX, bash], this.next === undefined ? this.before : this.from);
+    return new ArithmeticError([dash, SYNTAX, bash], this.token === undefined ? this.previousTokenStart : this.from);
   }
 
-  read(): ArithmeticExpression {
-    if (this.next === undefined) return () => 0n;
+  parse(): ArithmeticExpression {
+    if (this.token === undefined) return () => 0n;
     const result = this.comma();
-    if (this.next !== undefined) throw this.unexpectedToken("expecting EOF", "syntax error in expression");
+    if (this.token !== undefined) throw this.unexpectedToken("expecting EOF", "syntax error in expression");
     return result;
   }
 
   private advance(): void {
-    this.before = this.from;
-    this.from = this.at + (/^\s*/.exec(this.text.slice(this.at, this.at + 100))?.[0].length ?? 0);
+    this.previousTokenStart = this.from;
+    this.from = this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
     const token = this.isDash ? DASH_TOKEN : TOKEN;
-    token.lastIndex = this.at;
+    token.lastIndex = this.position;
     const found = token.exec(this.text);
-    if (!found && this.text.slice(this.at).trim() !== "")
+    if (!found && this.text.slice(this.position).trim() !== "")
       throw new ArithmeticError(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
-    this.next = found?.[1] ?? found?.[2] ?? found?.[3];
-    if (found) this.at = token.lastIndex;
+    this.token = found?.[1] ?? found?.[2] ?? found?.[3];
+    if (found) this.position = token.lastIndex;
   }
 
-  private take(token: string): boolean {
-    if (this.next !== token) return false;
+  private accept(token: string): boolean {
+    if (this.token !== token) return false;
     this.advance();
     return true;
   }
@@ -159,7 +159,7 @@ class ArithmeticParser {
   private comma(): ArithmeticExpression {
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     let result = this.conditional();
-    while (this.take(",")) {
+    while (this.accept(",")) {
       const [first, second] = [result, this.conditional()];
       result = (context) => {
         first(context);
@@ -172,9 +172,9 @@ class ArithmeticParser {
 
   private conditional(): ArithmeticExpression {
     const test = this.binary(0);
-    if (!this.take("?")) return test;
+    if (!this.accept("?")) return test;
     const yes = this.comma();
-    if (!this.take(":")) throw this.unexpectedToken();
+    if (!this.accept(":")) throw this.unexpectedToken();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     const no = this.conditional();
     this.depth--;
@@ -184,7 +184,7 @@ class ArithmeticParser {
   private binary(level: number): ArithmeticExpression {
     if (level === LEVELS.length) return this.exponentiation();
     let left = this.binary(level + 1);
-    for (let operator = this.next; operator !== undefined && LEVELS[level].includes(operator); operator = this.next) {
+    for (let operator = this.token; operator !== undefined && LEVELS[level].includes(operator); operator = this.token) {
       this.advance();
       const { from } = this;
       const [a, b, by] = [left, this.binary(level + 1), operator];
@@ -197,22 +197,22 @@ class ArithmeticParser {
 
   private exponentiation(): ArithmeticExpression {
     const base = this.unary();
-    if (!this.take("**")) return base;
+    if (!this.accept("**")) return base;
     const { from } = this;
     const exponent = this.exponentiation();
     return (context) => combine("**", base(context), exponent(context), from);
   }
 
   private unary(): ArithmeticExpression {
-    const operator = this.next;
+    const operator = this.token;
     if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.primary();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     this.advance();
     if (operator === "++" || operator === "--") {
-      const parseVariable = this.parseVariable();
+      const variable = this.parseVariable();
       const step = operator === "++" ? 1n : -1n;
       this.depth--;
-      return (context) => parseVariable.set(context, wrap(parseVariable.get(context) + step));
+      return (context) => variable.set(context, wrap(variable.get(context) + step));
     }
     const value = this.unary();
     this.depth--;
@@ -222,53 +222,52 @@ class ArithmeticParser {
   }
 
   private primary(): ArithmeticExpression {
-    if (this.take("(")) {
+    if (this.accept("(")) {
       const inside = this.comma();
-      if (!this.take(")")) throw this.unexpectedToken();
+      if (!this.accept(")")) throw this.unexpectedToken();
       return inside;
     }
-    if (this.next !== undefined && /^\d/.test(this.next)) {
-      const value = parseLiteral(this.next);
+    if (this.token !== undefined && /^\d/.test(this.token)) {
+      const value = parseLiteral(this.token);
       if (value === undefined)
-        throw new ArithmeticError(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
+        throw new ArithmeticError(["expecting EOF", SYNTAX, `${this.token}: value too great for base`], this.from);
       this.advance();
       return () => value;
     }
-    const parseVariable = this.parseVariable();
-    const sign = this.next;
+    const variable = this.parseVariable();
+    const sign = this.token;
     if (sign === "++" || sign === "--") {
       this.advance();
       return (context) => {
-        const value = parseVariable.get(context);
-        parseVariable.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
+        const value = variable.get(context);
+        variable.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
         return value;
       };
     }
-    if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return parseVariable.get;
+    if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return variable.get;
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     const { from } = this;
     const value = this.conditional();
     this.depth--;
-    if (sign === "=") return (context) => parseVariable.set(context, value(context));
-    return (context) =>
-      parseVariable.set(context, combine(sign.slice(0, -1), parseVariable.get(context), value(context), from));
+    if (sign === "=") return (context) => variable.set(context, value(context));
+    return (context) => variable.set(context, combine(sign.slice(0, -1), variable.get(context), value(context), from));
   }
 
   private parseVariable(): ArithmeticVariable {
-    const name = this.next;
+    const name = this.token;
     if (name === undefined || !/^[A-Za-z_]/.test(name)) throw this.unexpectedToken();
     this.advance();
     let index: ((context: ArithmeticContext) => ArrayIndex) | undefined;
-    if (this.take("[")) {
+    if (this.accept("[")) {
       const { from } = this;
       const value = this.comma();
       const text = this.text.slice(from, this.from).trim();
-      if (!this.take("]")) throw this.unexpectedToken();
+      if (!this.accept("]")) throw this.unexpectedToken();
       index = (context) => ({ text, number: () => value(context) });
     }
     return {
-      get: (context) => numberIn(context.get(name, index?.(context)), context, this.lookups),
+      get: (context) => evaluateValue(context.get(name, index?.(context)), context, this.lookups),
       set: (context, value) => {
         context.set(name, String(value), index?.(context));
         return value;
@@ -277,7 +276,7 @@ class ArithmeticParser {
   }
 }
 
-function numberIn(text: string | undefined, context: ArithmeticContext, lookups: number): bigint {
+function evaluateValue(text: string | undefined, context: ArithmeticContext, lookups: number): bigint {
   const trimmed = text?.trim() ?? "";
   if (trimmed === "") return 0n;
   const value = parseLiteral(trimmed);
@@ -287,17 +286,17 @@ function numberIn(text: string | undefined, context: ArithmeticContext, lookups:
   return evaluateExpression(trimmed, context, lookups + 1);
 }
 
-const [parsed, parsedByDash] = [false, true].map((isDash) =>
-  memoize((text) => new ArithmeticParser(text, isDash, 1).read()),
+const [compileCached, compileCachedForDash] = [false, true].map((isDash) =>
+  memoize((text) => new ArithmeticParser(text, isDash, 1).parse()),
 );
 
 function evaluateExpression(text: string, context: ArithmeticContext, lookups: number): bigint {
   try {
-    if (lookups === 1) return (context.isDash ? parsedByDash : parsed)(text)(context);
-    return new ArithmeticParser(text, context.isDash, lookups).read()(context);
+    if (lookups === 1) return (context.isDash ? compileCachedForDash : compileCached)(text)(context);
+    return new ArithmeticParser(text, context.isDash, lookups).parse()(context);
   } catch (error) {
     if (!(error instanceof ArithmeticError)) throw error;
-    const [dash, ash, bash] = error.words;
+    const [dash, ash, bash] = error.messages;
     const message = bash.includes("too great") ? bash : `${text}: ${bash}`;
     throw new ShellError([
       `arithmetic expression: ${dash}: "${text}"`,
@@ -308,4 +307,4 @@ function evaluateExpression(text: string, context: ArithmeticContext, lookups: n
 }
 
 /** Evaluates an arithmetic expression. Throws ShellError. */
-export const calculate = (text: string, context: ArithmeticContext): bigint => numberIn(text, context, 0);
+export const evaluateArithmetic = (text: string, context: ArithmeticContext): bigint => evaluateValue(text, context, 0);

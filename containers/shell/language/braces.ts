@@ -1,6 +1,6 @@
 /** `{a,b}` and `{1..5}`: turns one word into several, before all other expansions. */
 import { ShellError } from "./errors.js";
-import { PartCollector, wordOf } from "./scanner.js";
+import { createWord, PartCollector } from "./scanner.js";
 import type { ShellWord, WordPart } from "./tree.js";
 
 /** An unquoted character, or a word part that brace expansion leaves unchanged. */
@@ -15,12 +15,12 @@ export function expandBraces(word: ShellWord): readonly ShellWord[] {
     part.kind === "text" && !part.isQuoted ? [...part.text] : [part],
   );
   const spread = expandAtoms(atoms);
-  return spread.length === 1 ? [word] : spread.map((alternative) => wordOf(partsOf(alternative)));
+  return spread.length === 1 ? [word] : spread.map((alternative) => createWord(toWordParts(alternative)));
 }
 
 function expandAtoms(atoms: readonly Atom[]): Atom[][] {
   for (let from = atoms.indexOf("{"); from >= 0; from = atoms.indexOf("{", from + 1)) {
-    const group = groupAt(atoms, from);
+    const group = parseBraceGroup(atoms, from);
     if (!group) continue;
     const heads = group.choices.map((choice) => [...atoms.slice(0, from), ...choice]);
     const tails = expandAtoms(atoms.slice(group.end + 1));
@@ -30,7 +30,7 @@ function expandAtoms(atoms: readonly Atom[]): Atom[][] {
   return [[...atoms]];
 }
 
-function groupAt(
+function parseBraceGroup(
   atoms: readonly Atom[],
   from: number,
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
@@ -46,14 +46,14 @@ function groupAt(
           end: at,
         };
       const inside = atoms.slice(from + 1, at);
-      const sequence = inside.every((atom) => typeof atom === "string") ? sequenceOf(inside.join("")) : undefined;
+      const sequence = inside.every((atom) => typeof atom === "string") ? expandSequence(inside.join("")) : undefined;
       return sequence && { choices: sequence.map((text) => [...text]), end: at };
     }
   }
   return undefined;
 }
 
-function sequenceOf(text: string): string[] | undefined {
+function expandSequence(text: string): string[] | undefined {
   const [all, first, last, from, to, by] = SEQUENCE.exec(text) ?? [];
   if (all === undefined) return undefined;
   const [start, end] = from === undefined ? [Number(first), Number(last)] : [from.charCodeAt(0), to.charCodeAt(0)];
@@ -69,10 +69,10 @@ function sequenceOf(text: string): string[] | undefined {
   });
 }
 
-function partsOf(atoms: readonly Atom[]): WordPart[] {
+function toWordParts(atoms: readonly Atom[]): WordPart[] {
   const parts = new PartCollector(false);
   for (const atom of atoms)
     if (typeof atom === "string") parts.addText(atom);
     else parts.add(atom);
-  return parts.done();
+  return parts.finish();
 }

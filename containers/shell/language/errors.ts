@@ -9,13 +9,13 @@ export class ShellSyntaxError extends Error {
   file: string | undefined;
 
   constructor(
-    readonly words: PerDialect<string>,
+    readonly messages: PerDialect<string>,
     readonly line: number,
     readonly isUnfinished = false,
     /** The line with the error, which bash prints. */
     readonly place?: string,
   ) {
-    super(forDialect(words, "ash"));
+    super(forDialect(messages, "ash"));
   }
 }
 
@@ -25,10 +25,10 @@ export class ShellError extends Error {
   command: string | undefined;
 
   constructor(
-    readonly words: PerDialect<string>,
+    readonly messages: PerDialect<string>,
     readonly status: PerDialect<number> = [2, 2, 1],
   ) {
-    super(forDialect(words, "ash"));
+    super(forDialect(messages, "ash"));
   }
 }
 
@@ -49,7 +49,7 @@ export class ShellExit extends Error {
 export class Interrupted extends Error {}
 
 /** Thrown by `exec`, to replace the shell with another program. */
-export class Replaced extends Error {
+export class ExecRequest extends Error {
   constructor(
     readonly args: readonly string[],
     readonly env: ReadonlyMap<string, string>,

@@ -20,7 +20,7 @@ const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8
  * Expands backslash escapes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and `printf` formats (`\101`, `\"`).
  * Unknown escapes are kept. `isStopped` is set if `\c` ended the output.
  */
-export function unescaped(
+export function expandEscapes(
   text: string,
   where: "echo" | "quotes" | "format",
   dialect: Dialect = "bash",
@@ -45,7 +45,7 @@ export function unescaped(
         : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
     }
     if (char === undefined) {
-      if (where === "quotes") return control(all);
+      if (where === "quotes") return decodeControlEscape(all);
       isStopped = true;
       return "";
     }
@@ -56,5 +56,5 @@ export function unescaped(
 }
 
 /** Decodes a control-character escape, such as `\cA` in `$'…'`. */
-const control = (all: string): string =>
-  all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + unescaped(all.slice(3), "quotes").text;
+const decodeControlEscape = (all: string): string =>
+  all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + expandEscapes(all.slice(3), "quotes").text;

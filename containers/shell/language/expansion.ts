@@ -1,9 +1,9 @@
 /** Turns the words of a script into the arguments of a command. */
 import { readUsers } from "../users.js";
-import { type ArithmeticContext, calculate } from "./arithmetic.js";
+import { type ArithmeticContext, evaluateArithmetic } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
 import { type FieldCollector, FieldJoiner, FieldSplitter, unquoted } from "./fields.js";
-import { isGlob, pathsOf } from "./glob.js";
+import { expandGlob, isGlob } from "./glob.js";
 import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
@@ -12,7 +12,7 @@ import type { Parameter, ShellWord, WordPart } from "./tree.js";
 const DEFAULT_SEPARATORS = " \t\n";
 
 /** Fully expands words, including field splitting and globbing. */
-export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
+export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   const result: string[] = [];
   for (const word of words) {
     if (word.plain !== undefined && word.parts.length > 0) {
@@ -20,14 +20,14 @@ export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<stri
       continue;
     }
     const fields = new FieldSplitter(shell.get("IFS") ?? DEFAULT_SEPARATORS);
-    yield* collect(shell, withHome(shell, word.parts, false), fields, false);
-    fields.next();
-    for (const text of fields.done) {
+    yield* expandParts(shell, expandTilde(shell, word.parts, false), fields, false);
+    fields.endField();
+    for (const text of fields.fields) {
       if (!isGlob(shell, text)) {
         result.push(unquoted(text));
         continue;
       }
-      const paths = pathsOf(shell, text);
+      const paths = expandGlob(shell, text);
       if (paths.length === 0 && shell.extras.has("failglob")) throw new ShellError(`no match: ${unquoted(text)}`);
       if (paths.length > 0) for (const path of paths) result.push(path);
       else if (!shell.extras.has("nullglob")) result.push(unquoted(text));
@@ -37,25 +37,25 @@ export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<stri
 }
 
 /** Expands a word without field splitting or globbing. */
-export function* joinedOf(shell: Shell, word: ShellWord, isAssigned = false): Steps<string> {
+export function* expandToString(shell: Shell, word: ShellWord, isAssigned = false): Steps<string> {
   if (word.plain !== undefined) return word.plain;
   const text = new FieldJoiner();
-  yield* collect(shell, withHome(shell, word.parts, isAssigned), text, false);
+  yield* expandParts(shell, expandTilde(shell, word.parts, isAssigned), text, false);
   return text.result;
 }
 
 /** Expands a word for use in a glob pattern. */
-export function* patternTextOf(shell: Shell, word: ShellWord): Steps<string> {
+export function* expandToPattern(shell: Shell, word: ShellWord): Steps<string> {
   const text = new FieldJoiner(true);
-  yield* collect(shell, withHome(shell, word.parts, false), text, false);
+  yield* expandParts(shell, expandTilde(shell, word.parts, false), text, false);
   return text.result;
 }
 
-export function* numberOf(shell: Shell, word: ShellWord): Steps<bigint> {
-  return calculate(yield* joinedOf(shell, word), numbersOf(shell));
+export function* expandToNumber(shell: Shell, word: ShellWord): Steps<bigint> {
+  return evaluateArithmetic(yield* expandToString(shell, word), arithmeticContext(shell));
 }
 
-export const numbersOf = (shell: Shell): ArithmeticContext => ({
+export const arithmeticContext = (shell: Shell): ArithmeticContext => ({
   isDash: shell.isDash,
   get(name, index) {
     const variable = shell.variables.find(name);
@@ -75,40 +75,40 @@ export const numbersOf = (shell: Shell): ArithmeticContext => ({
 });
 
 /** Resolves an unparsed subscript, as in `unset 'a[i]'`, to an array key. */
-export function keyIn(shell: Shell, name: string, index: string): string {
+export function resolveSubscript(shell: Shell, name: string, index: string): string {
   if (shell.variables.find(name)?.hasKeys) return index.replace(/^(["'])(.*)\1$/s, "$2");
-  const number = calculate(index, numbersOf(shell));
+  const number = evaluateArithmetic(index, arithmeticContext(shell));
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
-function* collect(
+function* expandParts(
   shell: Shell,
   parts: readonly WordPart[],
-  to: FieldCollector,
+  collector: FieldCollector,
   isQuoted: boolean,
   isInner = false,
 ): Steps<void> {
   for (const part of parts) {
     if (part.kind === "text") {
-      if (isInner && !part.isQuoted && !isQuoted) to.split(part.text);
-      else to.add(part.text, isQuoted || part.isQuoted);
+      if (isInner && !part.isQuoted && !isQuoted) collector.split(part.text);
+      else collector.add(part.text, isQuoted || part.isQuoted);
     } else if (part.kind === "quotes") {
-      if (part.parts.length === 0) to.add("", true);
-      else yield* collect(shell, part.parts, to, true);
+      if (part.parts.length === 0) collector.add("", true);
+      else yield* expandParts(shell, part.parts, collector, true);
     } else if (part.kind === "parameter") {
       const value = isPlain(part) ? shell.get(part.name) : undefined;
-      if (value === undefined) yield* addParameter(shell, part, to, isQuoted);
-      else if (isQuoted) to.add(value, true);
-      else to.split(value);
+      if (value === undefined) yield* addParameter(shell, part, collector, isQuoted);
+      else if (isQuoted) collector.add(value, true);
+      else collector.split(value);
     } else {
       const text =
         part.kind === "output"
-          ? yield* wait(shell.outputOf(part.body))
+          ? yield* wait(shell.substituteCommand(part.body))
           : part.kind === "number"
-            ? String(yield* numberOf(shell, part.expression))
-            : shell.streamOf(part);
-      if (isQuoted) to.add(text, true);
-      else to.split(text);
+            ? String(yield* expandToNumber(shell, part.expression))
+            : shell.substituteProcess(part);
+      if (isQuoted) collector.add(text, true);
+      else collector.split(text);
     }
   }
 }
@@ -117,35 +117,35 @@ function* collect(
 const isPlain = ({ operator, index, name }: Parameter): boolean =>
   operator === undefined && index === undefined && name !== "@" && name !== "*";
 
-function* addParameter(shell: Shell, parameter: Parameter, to: FieldCollector, isQuoted: boolean): Steps<void> {
+function* addParameter(shell: Shell, parameter: Parameter, collector: FieldCollector, isQuoted: boolean): Steps<void> {
   const found = yield* parameterValue(shell, parameter);
   // `"${x:-}"` yields a field even if it is empty
-  if ("word" in found && isQuoted) to.add("", true);
-  if ("word" in found) return yield* collect(shell, found.word.parts, to, isQuoted, true);
+  if ("word" in found && isQuoted) collector.add("", true);
+  if ("word" in found) return yield* expandParts(shell, found.word.parts, collector, isQuoted, true);
   const { value = "" } = found;
   if (typeof value === "string") {
-    if (isQuoted) to.add(value, true);
-    else to.split(value);
+    if (isQuoted) collector.add(value, true);
+    else collector.split(value);
     return;
   }
-  if (isQuoted && isStar(parameter)) return to.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
+  if (isQuoted && isStar(parameter)) return collector.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
   for (const [i, element] of value.entries()) {
-    if (i > 0) to.next();
-    if (isQuoted) to.add(element, true);
-    else to.split(element);
+    if (i > 0) collector.endField();
+    if (isQuoted) collector.add(element, true);
+    else collector.split(element);
   }
 }
 
 /** Replaces `~` and `~/x` at the beginning of a word, and in assignments also after colons. */
-function withHome(shell: Shell, parts: readonly WordPart[], isAssigned: boolean): readonly WordPart[] {
+function expandTilde(shell: Shell, parts: readonly WordPart[], isAssigned: boolean): readonly WordPart[] {
   const [first, ...rest] = parts;
   if (first?.kind !== "text" || first.isQuoted || !first.text.includes("~")) return parts;
   const pattern = isAssigned ? /(^|:)~([^/:]*)(?=[/:]|$)/g : /(^)~([^/]*)(?=\/|$)/g;
   const result: WordPart[] = [];
   let from = 0;
   for (const match of first.text.matchAll(pattern)) {
-    const isWhole = match.index + match[0].length < first.text.length || rest.length === 0;
-    const home = isWhole ? homeOf(shell, match[2]) : undefined;
+    const isCompletePrefix = match.index + match[0].length < first.text.length || rest.length === 0;
+    const home = isCompletePrefix ? lookUpHome(shell, match[2]) : undefined;
     if (home === undefined) continue;
     result.push(
       { kind: "text", text: first.text.slice(from, match.index) + match[1], isQuoted: false },
@@ -156,7 +156,7 @@ function withHome(shell: Shell, parts: readonly WordPart[], isAssigned: boolean)
   return [...result, { kind: "text", text: first.text.slice(from), isQuoted: false }, ...rest];
 }
 
-function homeOf(shell: Shell, user: string): string | undefined {
+function lookUpHome(shell: Shell, user: string): string | undefined {
   if (user === "") return shell.get("HOME");
   if (user === "+" || user === "-") return shell.get(user === "+" ? "PWD" : "OLDPWD");
   return readUsers(shell.process.files).find(({ name }) => name === user)?.fields[5];

@@ -1,7 +1,7 @@
 /** Patterns with groups, which bash has with `shopt -s extglob`: `@(a|b)`, `?(a)`, `*(a)`, `+(a)`, `!(a)`. */
 import { memoize } from "../memoize.js";
 import { ShellError } from "./errors.js";
-import { characterAt, type GlobPattern, matches, type PatternCharacter, patternOf } from "./pattern.js";
+import { compileGlob, type GlobPattern, matches, type PatternCharacter, parsePatternCharacter } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
 type PatternNode =
@@ -42,7 +42,7 @@ function parseAlternatives(text: string, from: number, isInner: boolean): Patter
       last.push({ kind: "star" });
       at++;
     } else {
-      const { unit, end } = characterAt(text, at);
+      const { unit, end } = parsePatternCharacter(text, at);
       last.push({ kind: "character", unit });
       at = end;
     }
@@ -96,9 +96,9 @@ class GroupSearch {
         }),
       );
     const found = once(from);
-    for (let fresh: MatchPositions = found; fresh.size > 0; ) {
-      fresh = new Set([...once(fresh)].filter((at) => !found.has(at)));
-      for (const at of fresh) found.add(at);
+    for (let frontier: MatchPositions = found; frontier.size > 0; ) {
+      frontier = new Set([...once(frontier)].filter((at) => !found.has(at)));
+      for (const at of frontier) found.add(at);
     }
     return sign === "*" ? new Set([...from, ...found]) : found;
   }
@@ -109,20 +109,20 @@ class GroupSearch {
   }
 }
 
-const groupedPatternOf = memoize((text): GlobPattern => {
+const compileExtglob = memoize((text): GlobPattern => {
   const nodes = parseAlternatives(text, 0, false)?.choices[0];
-  if (!nodes) return patternOf(text);
+  if (!nodes) return compileGlob(text);
   return { segments: [], ends: (searched, from) => new GroupSearch(searched).matchSequence(nodes, new Set([from])) };
 });
 
 /** Compiles a pattern according to the shell's options. Set `isTest` within `[[ ]]`, where extglob is always on. */
-export const patternIn = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
-  (isTest || extras.has("extglob")) && hasGroup(text) ? groupedPatternOf(text) : patternOf(text);
+export const compileShellPattern = ({ extras }: Shell, text: string, isTest = false): GlobPattern =>
+  (isTest || extras.has("extglob")) && hasGroup(text) ? compileExtglob(text) : compileGlob(text);
 
 export const isGrouped = ({ extras }: Shell, text: string): boolean => extras.has("extglob") && hasGroup(text);
 
 /** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */
 export function matchesPattern(shell: Shell, pattern: string, text: string, isTest = false): boolean {
-  if (!shell.extras.has("nocasematch")) return matches(patternIn(shell, pattern, isTest), text);
-  return matches(patternIn(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
+  if (!shell.extras.has("nocasematch")) return matches(compileShellPattern(shell, pattern, isTest), text);
+  return matches(compileShellPattern(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
 }

@@ -4,7 +4,7 @@
  */
 
 import { OutOfMemory } from "../../errors.js";
-import { quoted, unquoted } from "./pattern.js";
+import { escapeGlob, unquoted } from "./pattern.js";
 
 export interface FieldCollector {
   /** Adds literal or quoted text, which is not split. */
@@ -12,7 +12,7 @@ export interface FieldCollector {
   /** Adds the result of an unquoted expansion, which is split at IFS. */
   split(text: string): void;
   /** Starts a new field, between the values of `"$@"`. */
-  next(): void;
+  endField(): void;
 }
 
 /** Limits on the fields and characters of one command line. */
@@ -21,7 +21,7 @@ const MAX_TEXT = 64 * 1024 * 1024;
 const BLANK = /[ \t\n]/;
 
 export class FieldSplitter implements FieldCollector {
-  readonly done: string[] = [];
+  readonly fields: string[] = [];
   private text = "";
   /** Whether a field has been started. It may still be empty, as for `""`. */
   private hasField = false;
@@ -32,7 +32,7 @@ export class FieldSplitter implements FieldCollector {
   constructor(private readonly separators: string) {}
 
   add(text: string, isQuoted: boolean): void {
-    this.put(isQuoted ? quoted(text) : text);
+    this.append(isQuoted ? escapeGlob(text) : text);
     if (isQuoted) this.hasField = true;
   }
 
@@ -41,33 +41,33 @@ export class FieldSplitter implements FieldCollector {
     let from = 0;
     for (let at = 0; at < text.length; at++) {
       if (!this.separators.includes(text[at])) continue;
-      if (at > from) this.put(text.slice(from, at).replaceAll("\\", "\\\\"));
+      if (at > from) this.append(text.slice(from, at).replaceAll("\\", "\\\\"));
       from = at + 1;
       if (BLANK.test(text[at])) {
         if (this.hasField) {
-          this.next();
+          this.endField();
           this.isInGap = true;
         }
       } else if (this.isInGap) this.isInGap = false;
       else {
         this.hasField = true;
-        this.next();
+        this.endField();
       }
     }
-    if (from < text.length) this.put(text.slice(from).replaceAll("\\", "\\\\"));
+    if (from < text.length) this.append(text.slice(from).replaceAll("\\", "\\\\"));
   }
 
-  next(): void {
+  endField(): void {
     if (this.hasField) {
-      this.done.push(this.text);
-      if (this.done.length > MAX_FIELDS) throw new OutOfMemory();
+      this.fields.push(this.text);
+      if (this.fields.length > MAX_FIELDS) throw new OutOfMemory();
     }
     this.text = "";
     this.hasField = false;
     this.isInGap = false;
   }
 
-  private put(text: string): void {
+  private append(text: string): void {
     if (text === "") return;
     this.size += text.length;
     if (this.size > MAX_TEXT) throw new OutOfMemory();
@@ -84,7 +84,7 @@ export class FieldJoiner implements FieldCollector {
   constructor(private readonly isPattern = false) {}
 
   add(text: string, isQuoted: boolean): void {
-    this.text += this.isPattern && isQuoted ? quoted(text) : text;
+    this.text += this.isPattern && isQuoted ? escapeGlob(text) : text;
     if (this.text.length > MAX_TEXT) throw new OutOfMemory();
   }
 
@@ -92,7 +92,7 @@ export class FieldJoiner implements FieldCollector {
     this.add(text, false);
   }
 
-  next(): void {
+  endField(): void {
     this.text += " ";
   }
 

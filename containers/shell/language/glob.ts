@@ -1,6 +1,6 @@
 import { OutOfMemory } from "../../errors.js";
 import { tryCall } from "../complain.js";
-import { isGrouped, patternIn } from "./extglob.js";
+import { compileShellPattern, isGrouped } from "./extglob.js";
 import { isPattern, matches, unquoted } from "./pattern.js";
 import type { Shell } from "./shell.js";
 
@@ -11,31 +11,33 @@ export const isGlob = (shell: Shell, text: string): boolean =>
   !shell.options.has("noglob") && (isPattern(text) || isGrouped(shell, text));
 
 /** Returns the sorted paths that match a pattern. */
-export function pathsOf(shell: Shell, pattern: string): string[] {
+export function expandGlob(shell: Shell, pattern: string): string[] {
   const { files } = shell.process;
-  let found = [pattern.startsWith("/") ? "/" : ""];
-  const steps = pattern.split("/").filter((step, i, all) => step !== "" || i === all.length - 1);
-  for (const [i, step] of steps.entries()) {
-    const isLast = i === steps.length - 1;
+  let paths = [pattern.startsWith("/") ? "/" : ""];
+  const components = pattern.split("/").filter((component, i, all) => component !== "" || i === all.length - 1);
+  for (const [i, component] of components.entries()) {
+    const isLast = i === components.length - 1;
     const end = isLast ? "" : "/";
-    if (step === "**" && shell.extras.has("globstar"))
-      found = found
-        .flatMap((folder) => [folder, ...below(shell, folder, isLast)])
+    if (component === "**" && shell.extras.has("globstar"))
+      paths = paths
+        .flatMap((folder) => [folder, ...expandGlobstar(shell, folder, isLast)])
         .filter((path) => path !== "" || !isLast);
-    else if (isGlob(shell, step))
-      found = found.flatMap((folder) => namesIn(shell, folder || ".", step, isLast).map((name) => folder + name + end));
-    else found = found.map((folder) => folder + unquoted(step) + end);
-    if (found.length > MAX_MATCHES) throw new OutOfMemory();
+    else if (isGlob(shell, component))
+      paths = paths.flatMap((folder) =>
+        matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + end),
+      );
+    else paths = paths.map((folder) => folder + unquoted(component) + end);
+    if (paths.length > MAX_MATCHES) throw new OutOfMemory();
   }
-  return found.filter((path) => tryCall(() => files.lstat(path)));
+  return paths.filter((path) => tryCall(() => files.lstat(path)));
 }
 
-function namesIn(shell: Shell, folder: string, step: string, isLast: boolean): string[] {
+function matchNames(shell: Shell, folder: string, component: string, isLast: boolean): string[] {
   const { extras, process } = shell;
   const { files } = process;
   const ignoresCase = extras.has("nocaseglob");
-  const pattern = patternIn(shell, ignoresCase ? step.toLowerCase() : step);
-  const isHidden = step.startsWith(".") || step.startsWith("\\.");
+  const pattern = compileShellPattern(shell, ignoresCase ? component.toLowerCase() : component);
+  const isHidden = component.startsWith(".") || component.startsWith("\\.");
   const isSelected = (name: string): boolean =>
     (name.startsWith(".") === isHidden || extras.has("dotglob")) &&
     matches(pattern, ignoresCase ? name.toLowerCase() : name);
@@ -44,12 +46,12 @@ function namesIn(shell: Shell, folder: string, step: string, isLast: boolean): s
 }
 
 /** Expands `**` to all nested folders, plus all files if it ends the pattern. */
-function below(shell: Shell, folder: string, withFiles: boolean): string[] {
+function expandGlobstar(shell: Shell, folder: string, withFiles: boolean): string[] {
   const { files } = shell.process;
-  return namesIn(shell, folder || ".", "*", true).flatMap((name) => {
+  return matchNames(shell, folder || ".", "*", true).flatMap((name) => {
     const path = folder + name;
     const isFolder = files.lstat(path).kind === "directory";
     if (!isFolder) return withFiles ? [path] : [];
-    return [withFiles ? path : `${path}/`, ...below(shell, `${path}/`, withFiles)];
+    return [withFiles ? path : `${path}/`, ...expandGlobstar(shell, `${path}/`, withFiles)];
   });
 }

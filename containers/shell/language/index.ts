@@ -1,42 +1,42 @@
 /** The shell's built-in commands as programs. */
 import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
-import { shellOf } from "../shell.js";
+import { createShellProgram } from "../shell.js";
 import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
 import { test } from "./builtins/test.js";
 import { forDialect, type PerDialect } from "./dialect.js";
 import { clear, reset, stty, tty } from "./terminals.js";
 
-const say =
+const errorPrinter =
   ({ args, stderr }: Process) =>
   (words: PerDialect<string>): Promise<void> =>
     stderr.write(`${args[0]}: ${forDialect(words, "ash")}\n`);
 
-const tested: Program = async (process) => {
+const testProgram: Program = async (process) => {
   const result = test(process, process.args, "ash");
   if (typeof result === "number") return result;
-  await say(process)(result.words);
+  await errorPrinter(process)(result.words);
   return 2;
 };
 
 export const LANGUAGE: Readonly<Record<string, Program>> = {
-  "[": tested,
-  ash: shellOf("ash"),
-  bash: shellOf("bash"),
+  "[": testProgram,
+  ash: createShellProgram("ash"),
+  bash: createShellProgram("bash"),
   clear,
-  dash: shellOf("dash"),
+  dash: createShellProgram("dash"),
   echo: async (process) => {
     await process.stdout.write(formatEcho(process.args));
     return 0;
   },
   false: () => 1,
-  printf: (process) => printf(process, process.args, say(process), "ash"),
+  printf: (process) => printf(process, process.args, errorPrinter(process), "ash"),
   pwd: printingProgram((process) => `${process.files.folder}\n`),
   reset,
-  sh: shellOf("ash"),
+  sh: createShellProgram("ash"),
   stty,
-  test: tested,
+  test: testProgram,
   true: () => 0,
   tty,
 };

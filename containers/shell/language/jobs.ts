@@ -19,17 +19,17 @@ const MAX_ENDED = 1000;
 
 /** The background jobs of a shell. */
 export class Jobs {
-  private all: ShellJob[] = [];
+  private jobs: ShellJob[] = [];
   /** The PID of the latest background job (`$!`). */
-  last: number | undefined;
+  lastPid: number | undefined;
 
   add(children: readonly Child[], text: string, gate?: TerminalGate): ShellJob {
-    const ended = this.all.filter((job) => job.status !== undefined);
-    if (ended.length > MAX_ENDED) this.forget(ended[0]);
-    const job: ShellJob = { number: (this.all.at(-1)?.number ?? 0) + 1, children, text, gate };
-    this.all.push(job);
+    const ended = this.jobs.filter((job) => job.status !== undefined);
+    if (ended.length > MAX_ENDED) this.remove(ended[0]);
+    const job: ShellJob = { number: (this.jobs.at(-1)?.number ?? 0) + 1, children, text, gate };
+    this.jobs.push(job);
     const child = children[children.length - 1];
-    this.last = child.pid;
+    this.lastPid = child.pid;
     // biome-ignore lint/plugin: `exited` never rejects, and the callback cannot throw
     void child.exited.then((status) => {
       job.status = status;
@@ -38,24 +38,24 @@ export class Jobs {
   }
 
   list(): readonly ShellJob[] {
-    return this.all;
+    return this.jobs;
   }
 
-  forget(job: ShellJob): void {
-    this.all = this.all.filter((candidate) => candidate !== job);
+  remove(job: ShellJob): void {
+    this.jobs = this.jobs.filter((candidate) => candidate !== job);
   }
 
   /** Finds a job by `%1`, `%%`, `%name`, or the number of one of its processes. */
   find(text: string): ShellJob | undefined {
-    if (!text.startsWith("%")) return this.all.find((job) => job.children.some((child) => String(child.pid) === text));
+    if (!text.startsWith("%")) return this.jobs.find((job) => job.children.some((child) => String(child.pid) === text));
     const name = text.slice(1);
-    if (name === "" || name === "%" || name === "+") return this.all.at(-1);
-    if (name === "-") return this.all.at(-2) ?? this.all.at(-1);
-    return this.all.find((job) => String(job.number) === name) ?? this.all.find((job) => job.text.startsWith(name));
+    if (name === "" || name === "%" || name === "+") return this.jobs.at(-1);
+    if (name === "-") return this.jobs.at(-2) ?? this.jobs.at(-1);
+    return this.jobs.find((job) => String(job.number) === name) ?? this.jobs.find((job) => job.text.startsWith(name));
   }
 }
 
-export function stateOf({ status, children, gate }: ShellJob): string {
+export function describeJobState({ status, children, gate }: ShellJob): string {
   if (status === undefined && gate?.isStopped) return "Stopped";
   const { endedBy } = children[children.length - 1];
   return (
@@ -65,7 +65,7 @@ export function stateOf({ status, children, gate }: ShellJob): string {
 }
 
 /** Formats a line of `jobs`. Dash and busybox include the command only in interactive shells. */
-export function jobLine(
+export function formatJobLine(
   { isBash, isDash, isInteractive }: Shell,
   { number, text, status }: ShellJob,
   state: string,

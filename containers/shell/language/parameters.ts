@@ -1,8 +1,8 @@
 /** Evaluates `${…}`. */
 import { forDialect } from "./dialect.js";
 import { FATAL, ShellError, unsimulatedError } from "./errors.js";
-import { joinedOf, numberOf, patternTextOf } from "./expansion.js";
-import { patternIn } from "./extglob.js";
+import { expandToNumber, expandToPattern, expandToString } from "./expansion.js";
+import { compileShellPattern } from "./extglob.js";
 import { type GlobPattern, matches, prefixEnd, suffixStart } from "./pattern.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
@@ -33,22 +33,23 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
   if (name === "@" || name === "*") return shell.positional;
   if (!index) return shell.get(name);
   if (name === "PIPESTATUS")
-    return isAll(parameter) ? shell.pipeline.map(String) : String(shell.pipeline[Number(index.plain)] ?? "");
+    return isAll(parameter) ? shell.pipeStatus.map(String) : String(shell.pipeStatus[Number(index.plain)] ?? "");
   const variable = shell.variables.find(name);
-  if (name === "FUNCNAME") return isAll(parameter) ? shell.calls : shell.calls[Number(yield* numberOf(shell, index))];
+  if (name === "FUNCNAME")
+    return isAll(parameter) ? shell.calls : shell.calls[Number(yield* expandToNumber(shell, index))];
   if (isAll(parameter)) {
     if (!variable?.items) return variable?.value === undefined ? [] : [variable.value];
     return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
   }
-  const key = yield* keyOf(shell, name, index);
+  const key = yield* expandSubscript(shell, name, index);
   return variable?.items ? variable.items.get(key) : key === "0" ? shell.get(name) : undefined;
 }
 
 /** Expands a subscript to a key, for an associative or indexed array. */
-export function* keyOf(shell: Shell, name: string, index: ShellWord): Steps<string> {
+export function* expandSubscript(shell: Shell, name: string, index: ShellWord): Steps<string> {
   const variable = shell.variables.find(name);
-  if (variable?.hasKeys) return yield* joinedOf(shell, index);
-  const number = yield* numberOf(shell, index);
+  if (variable?.hasKeys) return yield* expandToString(shell, index);
+  const number = yield* expandToNumber(shell, index);
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
@@ -64,14 +65,14 @@ export function resolveIndex(shell: Shell, name: string, number: bigint): string
 const mapValue = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
   typeof value === "string" ? change(value) : value?.map(change);
 
-function replacePattern(text: string, pattern: GlobPattern, by: string, how: string): string {
-  if (how === "/#") {
+function replacePattern(text: string, pattern: GlobPattern, replacement: string, operator: string): string {
+  if (operator === "/#") {
     const end = prefixEnd(pattern, text, 0, true);
-    return end < 0 ? text : by + text.slice(end);
+    return end < 0 ? text : replacement + text.slice(end);
   }
-  if (how === "/%") {
+  if (operator === "/%") {
     const start = suffixStart(pattern, text, true);
-    return start < 0 ? text : text.slice(0, start) + by;
+    return start < 0 ? text : text.slice(0, start) + replacement;
   }
   let result = "";
   let from = 0;
@@ -82,17 +83,17 @@ function replacePattern(text: string, pattern: GlobPattern, by: string, how: str
       at++;
       continue;
     }
-    result += text.slice(from, at) + by;
+    result += text.slice(from, at) + replacement;
     from = end;
     at = end;
-    if (how === "/") break;
+    if (operator === "/") break;
   }
   return result + text.slice(from);
 }
 
-function trimPattern(text: string, pattern: GlobPattern, how: string): string {
-  const isLongest = how.length === 2;
-  if (how.startsWith("#")) {
+function trimPattern(text: string, pattern: GlobPattern, operator: string): string {
+  const isLongest = operator.length === 2;
+  if (operator.startsWith("#")) {
     const end = prefixEnd(pattern, text, 0, isLongest);
     return end < 0 ? text : text.slice(end);
   }
@@ -102,8 +103,8 @@ function trimPattern(text: string, pattern: GlobPattern, how: string): string {
 
 function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const { word, second } = parameter;
-  const from = Number(word ? yield* numberOf(shell, word) : 0n);
-  const length = second ? Number(yield* numberOf(shell, second)) : undefined;
+  const from = Number(word ? yield* expandToNumber(shell, word) : 0n);
+  const length = second ? Number(yield* expandToNumber(shell, second)) : undefined;
   if (value === undefined) return undefined;
   // `${@:0}` begins with the script's name
   const all: string | readonly string[] =
@@ -121,7 +122,8 @@ const toggleCase = (text: string): string => (text === upper(text) ? lower(text)
 
 function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? toggleCase : lower;
-  const pattern = word && word.plain !== "" ? patternIn(shell, yield* patternTextOf(shell, word)) : undefined;
+  const pattern =
+    word && word.plain !== "" ? compileShellPattern(shell, yield* expandToPattern(shell, word)) : undefined;
   const convertChar = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
   return mapValue(value, (text) =>
     operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
@@ -158,14 +160,14 @@ export function* parameterValue(
   const value = yield* plainValue(shell, parameter);
   if (operator !== undefined && /^:?[-=?+]$/.test(operator)) {
     const isSet = value !== undefined && !(Array.isArray(value) && value.length === 0);
-    const isThere = operator.startsWith(":")
+    const hasValue = operator.startsWith(":")
       ? isSet && value !== "" && !(Array.isArray(value) && value.join("") === "")
       : isSet;
     const kind = operator.at(-1);
-    if (kind === "+") return isThere ? { word: word as ShellWord } : { value: "" };
-    if (isThere) return { value };
+    if (kind === "+") return hasValue ? { word: word as ShellWord } : { value: "" };
+    if (hasValue) return { value };
     if (kind === "-") return { word: word as ShellWord };
-    const text = yield* joinedOf(shell, word as ShellWord);
+    const text = yield* expandToString(shell, word as ShellWord);
     if (kind === "?") {
       const fallback =
         operator === ":?"
@@ -179,14 +181,14 @@ export function* parameterValue(
         `${name}: bad variable name`,
         `$${name}: cannot assign in this way`,
       ]);
-    if (parameter.index) shell.variables.setItem(name, yield* keyOf(shell, name, parameter.index), text);
+    if (parameter.index) shell.variables.setItem(name, yield* expandSubscript(shell, name, parameter.index), text);
     else shell.variables.set(name, text);
     return { value: text };
   }
   if (value === undefined) shell.process.trace?.missedVariable(parameter.name);
   if (value === undefined && shell.options.has("nounset") && !isAll(parameter))
     throw unsetVariableError(
-      parameter.index ? `${name}[${parameter.index.plain ?? (yield* joinedOf(shell, parameter.index))}]` : name,
+      parameter.index ? `${name}[${parameter.index.plain ?? (yield* expandToString(shell, parameter.index))}]` : name,
     );
   if (operator === undefined) return { value };
   if (operator === "length")
@@ -194,10 +196,10 @@ export function* parameterValue(
   if (operator === ":") return { value: yield* sliceValue(shell, parameter, value) };
   if (/^[\^,~]/.test(operator)) return { value: yield* convertCase(shell, parameter, value) };
   if (operator.startsWith("@")) return { value: applyTransform(operator, value) };
-  const pattern = patternIn(shell, yield* patternTextOf(shell, word as ShellWord));
+  const pattern = compileShellPattern(shell, yield* expandToPattern(shell, word as ShellWord));
   if (!operator.startsWith("/")) return { value: mapValue(value, (text) => trimPattern(text, pattern, operator)) };
-  const by = parameter.second ? yield* joinedOf(shell, parameter.second) : "";
-  return { value: mapValue(value, (text) => replacePattern(text, pattern, by, operator)) };
+  const replacement = parameter.second ? yield* expandToString(shell, parameter.second) : "";
+  return { value: mapValue(value, (text) => replacePattern(text, pattern, replacement, operator)) };
 }
 
 /** Resolves `${!name}` to the parameter that the variable names. */

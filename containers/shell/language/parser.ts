@@ -1,7 +1,7 @@
 /** The shell's parser. Commands are parsed one at a time, so the lines before a syntax error still run. */
 import { expandBraces } from "./braces.js";
-import { wordOf } from "./scanner.js";
-import { type TestWords, testOf } from "./test-words.js";
+import { createWord } from "./scanner.js";
+import { parseTestExpression, type TestWords } from "./test-words.js";
 import { ShellLexer, type ShellToken } from "./tokens.js";
 import type {
   Assignment,
@@ -46,7 +46,7 @@ export class ShellParser extends ShellLexer {
     return new ShellParser(text, this.language, this.line).all();
   }
 
-  protected override inner(): CommandList {
+  protected override parseSubshellBody(): CommandList {
     this.token = undefined;
     const body = this.list(false);
     if (!this.isSign(")")) throw this.unexpected(")");
@@ -54,14 +54,14 @@ export class ShellParser extends ShellLexer {
     return body;
   }
 
-  override document(text: string): ShellWord {
+  override parseHereDocBody(text: string): ShellWord {
     const inner = new ShellParser(text, this.language, this.line);
-    return wordOf([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
+    return createWord([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
   }
 
   private list(isOneLine: boolean): CommandList {
     const chains: Chain[] = [];
-    if (!isOneLine) this.newlines();
+    if (!isOneLine) this.skipNewlines();
     while (!this.isAtEnd()) {
       const { from } = this.peek();
       const chain = this.chain();
@@ -70,7 +70,7 @@ export class ShellParser extends ShellLexer {
       chains.push({ ...chain, isBackground, text });
       if (isBackground || this.isSign(";")) this.token = undefined;
       else if (!this.isSign("newline") || isOneLine) break;
-      if (!isOneLine) this.newlines();
+      if (!isOneLine) this.skipNewlines();
       if (["&", ";", "|", "&&", "||"].some((sign) => this.isSign(sign))) throw this.unexpected();
     }
     return chains;
@@ -80,7 +80,7 @@ export class ShellParser extends ShellLexer {
   private isAtEnd(): boolean {
     const token = this.peek();
     if (token.kind === "sign") return token.sign !== "(";
-    return CLOSERS.has(this.reserved() ?? "");
+    return CLOSERS.has(this.peekReservedWord() ?? "");
   }
 
   private chain(): Pick<Chain, "first" | "rest"> {
@@ -89,7 +89,7 @@ export class ShellParser extends ShellLexer {
     while (this.isSign("&&") || this.isSign("||")) {
       const isAnd = this.isSign("&&");
       this.token = undefined;
-      this.newlines();
+      this.skipNewlines();
       rest.push({ isAnd, pipeline: this.pipeline() });
     }
     return { first, rest };
@@ -100,7 +100,7 @@ export class ShellParser extends ShellLexer {
     const isTimed = this.accept("time");
     while (this.accept("!")) {
       isNegated = !isNegated;
-      if (!this.isBash && this.reserved() === "!") throw this.unexpected();
+      if (!this.isBash && this.peekReservedWord() === "!") throw this.unexpected();
     }
     const commands = [this.command()];
     while (this.isSign("|") || this.isSign("|&")) {
@@ -109,12 +109,12 @@ export class ShellParser extends ShellLexer {
         const both: Redirection = {
           operator: ">&",
           number: 2,
-          target: wordOf([{ kind: "text", text: "1", isQuoted: false }]),
+          target: createWord([{ kind: "text", text: "1", isQuoted: false }]),
         };
         commands[commands.length - 1] = { ...last, redirections: [...last.redirections, both] };
       }
       this.token = undefined;
-      this.newlines();
+      this.skipNewlines();
       commands.push(this.command());
     }
     return { isNegated, isTimed, commands };
@@ -124,7 +124,7 @@ export class ShellParser extends ShellLexer {
     return this.nested(() => {
       const { line } = this;
       const compound = this.compound(line);
-      if (!compound) return this.simple(line);
+      if (!compound) return this.parseSimpleCommand(line);
       const redirections = [...compound.redirections];
       while (this.peek().kind === "redirection") redirections.push(this.redirection());
       return { ...compound, redirections };
@@ -137,16 +137,16 @@ export class ShellParser extends ShellLexer {
       const { from } = this.peek();
       if (this.isBash && this.text[from + 1] === "(") {
         const before = this.line;
-        this.at = from + 2;
+        this.position = from + 2;
         this.token = undefined;
         const expression = this.expression("))");
         if (expression) return { kind: "number", expression, ...common };
-        this.at = from + 1;
+        this.position = from + 1;
         this.line = before;
       }
-      return { kind: "subshell", body: this.inner(), ...common };
+      return { kind: "subshell", body: this.parseSubshellBody(), ...common };
     }
-    const word = this.reserved();
+    const word = this.peekReservedWord();
     if (word === undefined) {
       this.rejectUnsimulated();
       return undefined;
@@ -154,7 +154,7 @@ export class ShellParser extends ShellLexer {
     if (word === "[[") {
       this.token = undefined;
       this.isTesting = this.isBash;
-      const test = testOf(this.testWords());
+      const test = parseTestExpression(this.testWords());
       this.isTesting = false;
       return { kind: "test", test, ...common };
     }
@@ -163,10 +163,10 @@ export class ShellParser extends ShellLexer {
     this.token = undefined;
     if (word === "{") return { kind: "group", body: this.body("}"), ...common };
     if (word === "if") return { kind: "if", ...this.branches(), ...common };
-    if (word === "case") return { kind: "case", ...this.cases(), ...common };
-    if (word === "for") return { ...this.loop(), ...common };
+    if (word === "case") return { kind: "case", ...this.parseCase(), ...common };
+    if (word === "for") return { ...this.parseFor(), ...common };
     if (word === "function") {
-      const name = this.bare();
+      const name = this.literalText();
       if (name === undefined) throw this.syntaxError("Bad function name");
       this.token = undefined;
       if (this.isSign("(")) {
@@ -174,7 +174,7 @@ export class ShellParser extends ShellLexer {
         if (!this.isSign(")")) throw this.unexpected(")");
         this.token = undefined;
       }
-      return this.functionOf(name, line);
+      return this.parseFunctionBody(name, line);
     }
     return {
       kind: "while",
@@ -206,19 +206,19 @@ export class ShellParser extends ShellLexer {
     return { branches, otherwise };
   }
 
-  private loop() {
+  private parseFor() {
     if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
-      this.at = this.peek().from + 2;
+      this.position = this.peek().from + 2;
       this.token = undefined;
       const [start, test] = [this.expression(";"), this.expression(";")];
       const step = this.expression("))");
       if (!start || !test || !step) throw this.syntaxError("Bad for loop");
       return { kind: "count", expressions: [start, test, step], body: this.doGroup() } as const;
     }
-    const name = this.bare();
+    const name = this.literalText();
     if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
     this.token = undefined;
-    this.newlines();
+    this.skipNewlines();
     let words: ShellWord[] | undefined;
     let text: string | undefined;
     if (this.accept("in")) {
@@ -236,19 +236,19 @@ export class ShellParser extends ShellLexer {
 
   private doGroup(): CommandList {
     if (this.isSign(";")) this.token = undefined;
-    this.newlines();
+    this.skipNewlines();
     if (this.accept("{")) return this.body("}");
     this.expect("do");
     return this.body("done");
   }
 
-  private cases() {
+  private parseCase() {
     const token = this.advanceToken();
     if (token.kind !== "word") throw this.unexpected();
-    const text = this.text.slice(token.from, this.at);
-    this.newlines();
+    const text = this.text.slice(token.from, this.position);
+    this.skipNewlines();
     this.expect("in");
-    this.newlines();
+    this.skipNewlines();
     const branches: Branch[] = [];
     while (!this.accept("esac")) {
       if (this.isSign("(")) this.token = undefined;
@@ -265,22 +265,22 @@ export class ShellParser extends ShellLexer {
       const body = this.list(false);
       const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
       if (end !== undefined) this.token = undefined;
-      else if (this.reserved() !== "esac") throw this.unexpected(";;");
+      else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
       branches.push({ patterns, body, end: end ?? ";;" });
-      this.newlines();
+      this.skipNewlines();
     }
     return { word: token.word, text, branches };
   }
 
-  private functionOf(name: string, line: number): ShellCommand {
-    this.newlines();
+  private parseFunctionBody(name: string, line: number): ShellCommand {
+    this.skipNewlines();
     const { from } = this.peek();
     const body = this.command();
     const text = this.text.slice(from, this.peek().from).trim();
     return { kind: "function", name, body, text, line, redirections: [] };
   }
 
-  private simple(line: number): ShellCommand {
+  private parseSimpleCommand(line: number): ShellCommand {
     const assignments: Assignment[] = [];
     const words: ShellWord[] = [];
     const redirections: Redirection[] = [];
@@ -313,21 +313,21 @@ export class ShellParser extends ShellLexer {
     this.token = undefined;
     if (!this.isSign(")")) throw this.unexpected(")");
     this.token = undefined;
-    return this.functionOf(word.plain, line);
+    return this.parseFunctionBody(word.plain, line);
   }
 
   private readonly expandedAliases = new Set<string>();
 
   private replaceAlias(token: ShellToken): boolean {
     const { aliases } = this.language;
-    const bare = aliases?.size ? this.bare(token) : undefined;
+    const bare = aliases?.size ? this.literalText(token) : undefined;
     const text = bare === undefined ? undefined : aliases?.get(bare);
     // aliases are not expanded recursively
     const place = `${token.from} ${bare}`;
     if (text === undefined || this.expandedAliases.has(place)) return false;
     this.expandedAliases.add(place);
-    this.text = this.text.slice(0, token.from) + text + this.text.slice(this.at);
-    this.at = token.from;
+    this.text = this.text.slice(0, token.from) + text + this.text.slice(this.position);
+    this.position = token.from;
     this.token = undefined;
     return true;
   }
@@ -341,14 +341,15 @@ export class ShellParser extends ShellLexer {
     const [first, ...rest] = word.parts;
     if (first?.kind !== "text" || first.isQuoted) return undefined;
     const [head, name, plus] = (this.isBash ? ASSIGNMENT : PLAIN_ASSIGNMENT).exec(first.text) ?? [];
-    if (head === undefined) return this.isBash ? this.elementOf(word.parts, ELEMENT.exec(first.text)?.[1]) : undefined;
+    if (head === undefined)
+      return this.isBash ? this.parseElementAssignment(word.parts, ELEMENT.exec(first.text)?.[1]) : undefined;
     const left = first.text.slice(head.length);
     const parts: WordPart[] = left === "" ? rest : [{ ...first, text: left }, ...rest];
-    const items = this.isBash && parts.length === 0 && this.text[this.at] === "(" ? this.items() : undefined;
-    return { name, isAdded: plus === "+", value: wordOf(parts), ...(items ? { items } : {}) };
+    const items = this.isBash && parts.length === 0 && this.text[this.position] === "(" ? this.items() : undefined;
+    return { name, isAdded: plus === "+", value: createWord(parts), ...(items ? { items } : {}) };
   }
 
-  private elementOf(parts: readonly WordPart[], name: string | undefined): Assignment | undefined {
+  private parseElementAssignment(parts: readonly WordPart[], name: string | undefined): Assignment | undefined {
     if (name === undefined) return undefined;
     const index: WordPart[] = [];
     for (const [i, part] of parts.entries()) {
@@ -361,17 +362,22 @@ export class ShellParser extends ShellLexer {
       }
       if (before !== "") index.push({ kind: "text", text: before, isQuoted: true });
       const value: WordPart[] = after === "" ? [] : [{ kind: "text", text: after, isQuoted: false }];
-      return { name, index: wordOf(index), isAdded: plus === "+", value: wordOf([...value, ...parts.slice(i + 1)]) };
+      return {
+        name,
+        index: createWord(index),
+        isAdded: plus === "+",
+        value: createWord([...value, ...parts.slice(i + 1)]),
+      };
     }
     return undefined;
   }
 
   private items(): readonly ShellWord[] {
     this.token = undefined;
-    this.at++;
+    this.position++;
     const items: ShellWord[] = [];
     for (;;) {
-      this.newlines();
+      this.skipNewlines();
       const token = this.advanceToken();
       if (token.kind === "sign" && token.sign === ")") return items;
       if (token.kind !== "word") {
@@ -402,7 +408,7 @@ export class ShellParser extends ShellLexer {
   private testWords(): TestWords {
     return {
       peek: () => {
-        this.newlines();
+        this.skipNewlines();
         const token = this.peek();
         if (token.kind === "word") return token.word;
         if (token.kind === "redirection" && (token.operator === "<" || token.operator === ">")) return token.operator;
@@ -412,7 +418,7 @@ export class ShellParser extends ShellLexer {
       take: () => void this.advanceToken(),
       readRegex: () => {
         this.token = undefined;
-        this.blanks();
+        this.skipBlanks();
         return this.word(true);
       },
       syntaxError: () => this.unexpected(),

@@ -73,7 +73,10 @@ function parseBracketExpression(
 }
 
 /** Parses a pattern element that matches one character. */
-export function characterAt(text: string, at: number): { readonly unit: PatternCharacter; readonly end: number } {
+export function parsePatternCharacter(
+  text: string,
+  at: number,
+): { readonly unit: PatternCharacter; readonly end: number } {
   const char = text[at];
   if (char === "?") return { unit: undefined, end: at + 1 };
   const set = char === "[" ? parseBracketExpression(text, at) : undefined;
@@ -83,7 +86,7 @@ export function characterAt(text: string, at: number): { readonly unit: PatternC
   return { unit: code, end: from + code.length };
 }
 
-export const patternOf = memoize((text): GlobPattern => {
+export const compileGlob = memoize((text): GlobPattern => {
   const segments: PatternCharacter[][] = [[]];
   for (let at = 0; at < text.length; ) {
     if (text[at] === "*") {
@@ -91,7 +94,7 @@ export const patternOf = memoize((text): GlobPattern => {
       at++;
       continue;
     }
-    const { unit, end } = characterAt(text, at);
+    const { unit, end } = parsePatternCharacter(text, at);
     segments[segments.length - 1].push(unit);
     at = end;
   }
@@ -205,6 +208,6 @@ export function isPattern(text: string): boolean {
 }
 
 /** Escapes glob metacharacters with backslashes. */
-export const quoted = (text: string): string =>
+export const escapeGlob = (text: string): string =>
   /[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text;
 export const unquoted = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);

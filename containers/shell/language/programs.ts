@@ -21,12 +21,12 @@ export async function findProgram(
       if (!head.includes(0)) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
     const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-    await shell.printError(`${name}: ${reasonOf(shell, name, error)}`);
+    await shell.printError(`${name}: ${describeLookupError(shell, name, error)}`);
     return isMissing ? 127 : 126;
   }
 }
 
-function reasonOf(shell: Shell, name: string, error: SystemError): string {
+function describeLookupError(shell: Shell, name: string, error: SystemError): string {
   const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
   if (name === "" && !shell.isBash) return "Permission denied";
   if (!shell.isBash) return isMissing ? "not found" : error.message;

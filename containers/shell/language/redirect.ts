@@ -4,7 +4,7 @@ import { type Descriptor, readableDescriptor } from "../../kernel/descriptor.js"
 import { open } from "../../kernel/open.js";
 import { encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
-import { joinedOf } from "./expansion.js";
+import { expandToString } from "./expansion.js";
 import type { Shell } from "./shell.js";
 import { isSocket, openSocket } from "./sockets.js";
 import { type Steps, wait } from "./steps.js";
@@ -35,20 +35,20 @@ function textStream(text: string): Descriptor {
   });
 }
 
-function file(shell: Shell, path: string, operator: string): Descriptor {
-  const how = OPEN_MODES[operator];
+function openTarget(shell: Shell, path: string, operator: string): Descriptor {
+  const flags = OPEN_MODES[operator];
   const { process, options } = shell;
   try {
     if (operator === ">" && options.has("noclobber") && process.files.kind(path) === "file")
       throw new SystemError("EEXIST");
-    return open(process, path, how);
+    return open(process, path, flags);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-    const dash = isMissing ? (how.create ? "Directory nonexistent" : "No such file") : error.message;
-    const ash = isMissing ? (how.create ? "nonexistent directory" : "no such file") : error.message;
+    const dash = isMissing ? (flags.create ? "Directory nonexistent" : "No such file") : error.message;
+    const ash = isMissing ? (flags.create ? "nonexistent directory" : "no such file") : error.message;
     const bash = error.code === "EEXIST" ? "cannot overwrite existing file" : error.message;
-    const act = how.create ? "create" : "open";
+    const act = flags.create ? "create" : "open";
     throw new ShellError(
       [`cannot ${act} ${path}: ${dash}`, `can't ${act} ${path}: ${ash}`, `${path}: ${bash}`],
       FAILED,
@@ -61,17 +61,17 @@ function* resolveRedirection(
   shell: Shell,
   { operator, number, target }: Redirection,
 ): Steps<readonly (readonly [number, Descriptor | undefined])[]> {
-  const first = number ?? (operator.startsWith("<") ? 0 : 1);
-  const text = yield* joinedOf(shell, target);
-  if (operator === "<<" || operator === "<<<") return [[first, textStream(operator === "<<<" ? `${text}\n` : text)]];
+  const targetFd = number ?? (operator.startsWith("<") ? 0 : 1);
+  const text = yield* expandToString(shell, target);
+  if (operator === "<<" || operator === "<<<") return [[targetFd, textStream(operator === "<<<" ? `${text}\n` : text)]];
   if (operator === "<&" || operator === ">&") {
-    if (text === "-") return [[first, undefined]];
+    if (text === "-") return [[targetFd, undefined]];
     const [, from, moves] = /^(\d+)(-?)$/.exec(text) ?? [];
     if (from !== undefined) {
       const stream = shell.process.descriptors.get(Number(from));
       if (!stream) throw new ShellError(`${from}: Bad file descriptor`, FAILED);
       const closed = moves ? [[Number(from), undefined] as const] : [];
-      return [[first, stream], ...closed];
+      return [[targetFd, stream], ...closed];
     }
     if (operator === "<&" || number !== undefined)
       throw new ShellError(
@@ -79,10 +79,10 @@ function* resolveRedirection(
         FAILED,
       );
   }
-  const numbers = operator.startsWith("&") || operator === ">&" ? [1, 2] : [first];
+  const numbers = operator.startsWith("&") || operator === ">&" ? [1, 2] : [targetFd];
   const stream = isSocket(shell, text)
     ? yield* wait(openSocket(shell, text))
-    : file(shell, text, operator === ">&" ? "&>" : operator);
+    : openTarget(shell, text, operator === ">&" ? "&>" : operator);
   return numbers.map((fd) => [fd, stream]);
 }
 

@@ -4,9 +4,9 @@ import { pipe } from "../../kernel/pipe.js";
 import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
 import { ShellError, ShellExit } from "./errors.js";
-import { fieldsOf, joinedOf, numberOf, patternTextOf } from "./expansion.js";
+import { expandToNumber, expandToPattern, expandToString, expandWords } from "./expansion.js";
 import { matchesPattern } from "./extglob.js";
-import { gateFor } from "./interactive/foreground.js";
+import { createTerminalGate } from "./interactive/foreground.js";
 import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
 import { runSimple } from "./simple.js";
@@ -20,11 +20,11 @@ import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
   shell.status = list.length === 0 ? 0 : shell.status;
   for (const [i, chain] of list.entries()) {
-    shell.running = chain.text;
+    shell.currentCommandText = chain.text;
     if (chain.isBackground) yield* startJob(shell, chain);
     else if (chain.rest.length === 0) yield* runPipeline(shell, chain.first, isLast && i === list.length - 1);
     else yield* runChain(shell, chain, isLast && i === list.length - 1);
-    if (shell.skip) break;
+    if (shell.pendingJump) break;
   }
   return shell.status;
 }
@@ -32,7 +32,7 @@ export function* runList(shell: Shell, list: CommandList, isLast = false): Steps
 function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">, isLast: boolean): Steps<void> {
   yield* runCondition(shell, () => runPipeline(shell, first, false));
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
-    if (shell.skip) return;
+    if (shell.pendingJump) return;
     // A final `a && exit 1` fails regardless of the status of `a`, so a final `&&` does not count as a branch.
     if (!isLast || !isAnd) supervisorOf(shell)?.recordBranch();
     if (isAnd !== (shell.status === 0)) continue;
@@ -58,9 +58,9 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
     if (subshell.process.trace) subshell.process.trace.isBackground = true;
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
-  const gated = gateFor(shell);
+  const gated = createTerminalGate(shell);
   // a background job must not consume the shell's input
-  gated?.gate.set("background");
+  gated?.gate.setState("background");
   const stdin =
     gated?.descriptors ?? (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, NULL] as const]));
   const { first, rest } = chain;
@@ -80,7 +80,7 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
       ];
   const job = shell.jobs.add(children, chain.text, gated?.gate);
   shell.status = 0;
-  if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.last}\n`));
+  if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.lastPid}\n`));
 }
 
 /** Starts each command of a pipeline in a subshell. */
@@ -124,27 +124,36 @@ function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Step
     process.assign(0, stdin);
     stdin?.release();
   }
-  return yield* statusOf(shell, children, [last]);
+  return yield* waitForPipeline(shell, children, [last]);
 }
 
 /**
- * Waits for a pipeline and returns its status. `own` holds the last command's status if the shell ran that command
+ * Waits for a pipeline and returns its status. `lastpipeStatus` holds the last command's status if the shell ran that command
  * itself.
  */
-function* statusOf(shell: Shell, children: readonly Child[], own: readonly number[] = []): Steps<number> {
-  const all = [...(yield* wait(shell.process.until(Promise.all(children.map((child) => child.exited))))), ...own];
-  shell.pipeline = all;
+function* waitForPipeline(
+  shell: Shell,
+  children: readonly Child[],
+  lastpipeStatus: readonly number[] = [],
+): Steps<number> {
+  const all = [
+    ...(yield* wait(shell.process.until(Promise.all(children.map((child) => child.exited))))),
+    ...lastpipeStatus,
+  ];
+  shell.pipeStatus = all;
   const last = all[all.length - 1];
-  if (own.length === 0) yield* report(shell, children[children.length - 1]);
+  if (lastpipeStatus.length === 0) yield* reportFatalSignal(shell, children[children.length - 1]);
   return shell.options.has("pipefail") ? (all.findLast((status) => status !== 0) ?? 0) : last;
 }
 
 /** Prints the signal that ended a command, as shells do. */
-export function* report(shell: Shell, { endedBy, pid }: Child): Steps<void> {
+export function* reportFatalSignal(shell: Shell, { endedBy, pid }: Child): Steps<void> {
   const text = endedBy && describeSignal(endedBy);
   if (text === undefined) return;
   const isShort = !shell.isBash || endedBy === "TERM" || shell.isInteractive;
-  yield* wait(isShort ? shell.print(`${text}\n`) : shell.printError(`${pid} ${text.padEnd(23)} ${shell.running}`));
+  yield* wait(
+    isShort ? shell.print(`${text}\n`) : shell.printError(`${pid} ${text.padEnd(23)} ${shell.currentCommandText}`),
+  );
 }
 
 /** The kinds of command whose failure triggers `set -e`. For compound commands, an inner command triggers it. */
@@ -156,19 +165,19 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
     return shell.extras.has("lastpipe") && !shell.isInteractive
       ? runWithLastpipe(shell, commands)
-      : statusOf(shell, startPipeline(shell, commands));
+      : waitForPipeline(shell, startPipeline(shell, commands));
   };
   const result = isNegated ? yield* runCondition(shell, run) : yield* run();
   afterCommand(shell, commands[0], result);
   const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
-  if (commands.length === 1) shell.pipeline = [status];
-  if (isTimed) yield* wait(shell.print(timeText(shell.process.now() - from, shell.isBash)));
+  if (commands.length === 1) shell.pipeStatus = [status];
+  if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - from, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.throwIfInterrupted();
   if (
     status === 0 ||
-    shell.skip ||
+    shell.pendingJump ||
     shell.conditionDepth > 0 ||
     isNegated ||
     (commands.length === 1 && !ERREXIT_KINDS.has(commands[0].kind))
@@ -179,7 +188,7 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   if (shell.options.has("errexit")) throw new ShellExit(status);
 }
 
-function timeText(ms: number, isBash: boolean): string {
+function formatElapsed(ms: number, isBash: boolean): string {
   const [minutes, seconds] = [Math.floor(ms / 60_000), (ms % 60_000) / 1000];
   if (isBash) return `\nreal\t${minutes}m${seconds.toFixed(3)}s\nuser\t0m0.000s\nsys\t0m0.000s\n`;
   return `real\t${minutes}m ${seconds.toFixed(2)}s\nuser\t0m 0.00s\nsys\t0m 0.00s\n`;
@@ -221,7 +230,7 @@ function* runCompound(
         return runList(subshell, command.body, true);
       });
       const status = yield* wait(shell.process.until(child.exited));
-      yield* report(shell, child);
+      yield* reportFatalSignal(shell, child);
       return status;
     }
     case "if":
@@ -232,22 +241,23 @@ function* runCompound(
         // the condition's result is unknown, and running the wrong branch could do harm
         if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
         supervisor?.recordBranch();
-        if (shell.skip) return status;
+        if (shell.pendingJump) return status;
         if (status === 0) return yield* runList(shell, body, isLast);
       }
       return command.otherwise ? yield* runList(shell, command.otherwise, isLast) : 0;
     case "while": {
-      const isWanted = function* (): Steps<boolean> {
+      const shouldContinue = function* (): Steps<boolean> {
         return (
-          ((yield* runCondition(shell, () => runList(shell, command.test))) === 0) !== command.isUntil && !shell.skip
+          ((yield* runCondition(shell, () => runList(shell, command.test))) === 0) !== command.isUntil &&
+          !shell.pendingJump
         );
       };
-      return yield* loop(shell, command, isWanted);
+      return yield* runLoop(shell, command, shouldContinue);
     }
     case "for": {
-      const words = command.words ? yield* fieldsOf(shell, command.words) : [...shell.positional];
+      const words = command.words ? yield* expandWords(shell, command.words) : [...shell.positional];
       let next = 0;
-      return yield* loop(shell, command, () => {
+      return yield* runLoop(shell, command, () => {
         if (next === words.length) return false;
         if (shell.isBash && shell.options.has("xtrace"))
           shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
@@ -258,10 +268,10 @@ function* runCompound(
     case "count": {
       const [start, test, step] = command.expressions;
       let isFirst = true;
-      return yield* loop(shell, command, function* () {
-        yield* numberOf(shell, isFirst ? start : step);
+      return yield* runLoop(shell, command, function* () {
+        yield* expandToNumber(shell, isFirst ? start : step);
         isFirst = false;
-        return test.parts.length === 0 || (yield* numberOf(shell, test)) !== 0n;
+        return test.parts.length === 0 || (yield* expandToNumber(shell, test)) !== 0n;
       });
     }
     case "case":
@@ -270,39 +280,40 @@ function* runCompound(
       shell.functions.set(command.name, command);
       return 0;
     case "number":
-      return (yield* numberOf(shell, command.expression)) === 0n ? 1 : 0;
+      return (yield* expandToNumber(shell, command.expression)) === 0n ? 1 : 0;
     case "test":
       return (yield* evaluateTest(shell, command.test)) ? 0 : 1;
   }
 }
 
-function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean): Steps<number> {
+function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean): Steps<number> {
   const supervisor = supervisorOf(shell);
   const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
   let status = 0;
-  shell.loops++;
+  shell.loopDepth++;
   try {
     for (;;) {
       const more = next();
-      const isWanted = typeof more === "boolean" ? more : yield* more;
+      const shouldContinue = typeof more === "boolean" ? more : yield* more;
       supervisor?.recordBranch();
-      if (!isWanted) break;
+      if (!shouldContinue) break;
       watch?.beginRound();
       const turn = shell.process.turn();
       if (turn) yield* wait(turn);
       shell.traps.throwIfInterrupted();
       status = yield* runList(shell, command.body);
       watch?.endRound();
-      const { skip } = shell;
+      const { pendingJump: skip } = shell;
       if (!skip) continue;
       if (skip.kind === "return" || --skip.levels > 0) break;
-      shell.skip = undefined;
+      shell.pendingJump = undefined;
       if (skip.kind === "break") break;
     }
     // the condition itself may run `break` or `continue`
-    if (shell.skip && shell.skip.kind !== "return" && shell.skip.levels <= 0) shell.skip = undefined;
+    if (shell.pendingJump && shell.pendingJump.kind !== "return" && shell.pendingJump.levels <= 0)
+      shell.pendingJump = undefined;
   } finally {
-    shell.loops--;
+    shell.loopDepth--;
   }
   return status;
 }
@@ -312,20 +323,20 @@ function* runCase(
   { word, text: written, branches }: ShellCommand & { readonly kind: "case" },
   isLast: boolean,
 ): Steps<number> {
-  const text = yield* joinedOf(shell, word);
+  const text = yield* expandToString(shell, word);
   supervisorOf(shell)?.recordBranch();
   if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${written} in`));
   let status = 0;
-  let falls = false;
+  let isMatched = false;
   for (const { patterns, body, end } of branches) {
-    for (const pattern of falls ? [] : patterns) {
-      falls = matchesPattern(shell, yield* patternTextOf(shell, pattern), text);
-      if (falls) break;
+    for (const pattern of isMatched ? [] : patterns) {
+      isMatched = matchesPattern(shell, yield* expandToPattern(shell, pattern), text);
+      if (isMatched) break;
     }
-    if (!falls) continue;
+    if (!isMatched) continue;
     status = yield* runList(shell, body, isLast && end === ";;");
-    if (end === ";;" || shell.skip) return status;
-    falls = end === ";&";
+    if (end === ";;" || shell.pendingJump) return status;
+    isMatched = end === ";&";
   }
   return status;
 }

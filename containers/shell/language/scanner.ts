@@ -1,7 +1,7 @@
 /** Reads the words of a script: quotes, parameters and substitutions. */
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError } from "./errors.js";
-import { unescaped } from "./escapes.js";
+import { expandEscapes } from "./escapes.js";
 import type { CommandList, Parameter, ShellWord, WordPart } from "./tree.js";
 
 /** Characters that end a word without quotes. */
@@ -46,14 +46,14 @@ export class PartCollector {
     this.parts.push(...parts);
   }
 
-  done(): WordPart[] {
+  finish(): WordPart[] {
     this.add();
     return this.parts;
   }
 }
 
 export abstract class ShellScanner {
-  protected at = 0;
+  protected position = 0;
   protected line = 1;
   private depth = 0;
 
@@ -73,7 +73,7 @@ export abstract class ShellScanner {
   /** Whether a word may contain a pattern such as `@(a|b)`. */
   protected abstract get hasGroups(): boolean;
   /** Reads the commands up to a closing parenthesis, and the parenthesis. */
-  protected abstract inner(): CommandList;
+  protected abstract parseSubshellBody(): CommandList;
   protected abstract parse(text: string): CommandList;
 
   /** Creates a syntax error. `message` uses dash's wording. */
@@ -99,20 +99,20 @@ export abstract class ShellScanner {
     return result;
   }
 
-  protected starts(text: string): boolean {
-    return this.text.startsWith(text, this.at);
+  protected lookingAt(text: string): boolean {
+    return this.text.startsWith(text, this.position);
   }
 
   protected skip(text: string): boolean {
-    if (!this.starts(text)) return false;
-    this.at += text.length;
+    if (!this.lookingAt(text)) return false;
+    this.position += text.length;
     return true;
   }
 
   protected match(pattern: RegExp): string | undefined {
-    pattern.lastIndex = this.at;
+    pattern.lastIndex = this.position;
     const found = pattern.exec(this.text)?.[0];
-    if (found) this.at += found.length;
+    if (found) this.position += found.length;
     return found || undefined;
   }
 
@@ -120,60 +120,60 @@ export abstract class ShellScanner {
   protected word(isRegex = false): ShellWord {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
-    let unterminatedError = 0;
+    let nesting = 0;
     for (;;) {
-      const char = this.text[this.at];
+      const char = this.text[this.position];
       if (char === undefined) break;
-      if (hasGroups && this.text[this.at + 1] === "(" && /[?*+@!]/.test(char)) {
-        unterminatedError++;
+      if (hasGroups && this.text[this.position + 1] === "(" && /[?*+@!]/.test(char)) {
+        nesting++;
         parts.addText(`${char}(`);
-        this.at += 2;
+        this.position += 2;
         continue;
       }
       if (WORD_DELIMITERS.has(char)) {
-        if (unterminatedError > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
-          unterminatedError += char === "(" ? 1 : char === ")" ? -1 : 0;
+        if (nesting > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
+          nesting += char === "(" ? 1 : char === ")" ? -1 : 0;
           parts.addText(char);
-          this.at++;
+          this.position++;
           continue;
         }
-        if (!this.isDash && (char === "<" || char === ">") && this.text[this.at + 1] === "(") {
-          this.at += 2;
-          parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.inner()) });
+        if (!this.isDash && (char === "<" || char === ">") && this.text[this.position + 1] === "(") {
+          this.position += 2;
+          parts.add({ kind: "stream", isRead: char === "<", body: this.nested(() => this.parseSubshellBody()) });
           continue;
         }
         break;
       }
-      const part = this.quotation(char) ?? (char === "$" || char === "`" ? this.expansion(false) : undefined);
+      const part = this.readQuotation(char) ?? (char === "$" || char === "`" ? this.readExpansion(false) : undefined);
       if (part) parts.add(...part);
       else {
         parts.addText(char);
-        this.at++;
+        this.position++;
       }
     }
-    return wordOf(parts.done());
+    return createWord(parts.finish());
   }
 
   /** Reads a backslash escape or quoted string. Returns undefined if `char` starts neither. */
-  private quotation(char: string): WordPart[] | undefined {
+  private readQuotation(char: string): WordPart[] | undefined {
     if (char === "\\") {
-      const next = this.text[this.at + 1];
+      const next = this.text[this.position + 1];
       if (next === undefined) throw this.syntaxError("Unexpected end of file", true);
-      this.at += 2;
+      this.position += 2;
       if (next !== "\n") return [{ kind: "text", text: next, isQuoted: true }];
       this.line++;
       return [];
     }
-    if (char === "'") return [{ kind: "text", text: this.readSingleQuoted(this.at + 1), isQuoted: true }];
+    if (char === "'") return [{ kind: "text", text: this.readSingleQuoted(this.position + 1), isQuoted: true }];
     if (char === '"') {
-      this.at++;
+      this.position++;
       return [{ kind: "quotes", parts: this.nested(() => this.parts({ end: '"', isQuoted: true })) }];
     }
-    if (char === "$" && this.text[this.at + 1] === "'" && !this.isDash)
+    if (char === "$" && this.text[this.position + 1] === "'" && !this.isDash)
       return [{ kind: "text", text: this.readAnsiCQuoted(), isQuoted: true }];
-    if (char === "$" && this.text[this.at + 1] === '"' && this.isBash) {
-      this.at++;
-      return this.quotation('"');
+    if (char === "$" && this.text[this.position + 1] === '"' && this.isBash) {
+      this.position++;
+      return this.readQuotation('"');
     }
     return undefined;
   }
@@ -187,76 +187,77 @@ export abstract class ShellScanner {
   }
 
   private readAnsiCQuoted(): string {
-    let end = this.at + 2;
+    let end = this.position + 2;
     while (end < this.text.length && this.text[end] !== "'") end += this.text[end] === "\\" ? 2 : 1;
     if (end >= this.text.length) throw this.unterminatedError("Unterminated quoted string", "'");
-    const text = this.text.slice(this.at + 2, end);
+    const text = this.text.slice(this.position + 2, end);
     this.advance(end + 1);
-    return unescaped(text, "quotes").text;
+    return expandEscapes(text, "quotes").text;
   }
 
   /** Advances the position, and updates the line number. */
   private advance(to: number): void {
-    for (let i = this.text.indexOf("\n", this.at); i >= 0 && i < to; i = this.text.indexOf("\n", i + 1)) this.line++;
-    this.at = to;
+    for (let i = this.text.indexOf("\n", this.position); i >= 0 && i < to; i = this.text.indexOf("\n", i + 1))
+      this.line++;
+    this.position = to;
   }
 
   /** Reads word parts up to and including the closing delimiter. */
   protected parts({ end, isQuoted }: QuoteContext): WordPart[] {
     const parts = new PartCollector(isQuoted);
     for (;;) {
-      const char = this.text[this.at];
+      const char = this.text[this.position];
       if (char === undefined) {
         if (end === undefined) break;
         throw this.unterminatedError(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
       }
       if (char === end) {
-        this.at++;
+        this.position++;
         break;
       }
       let part: WordPart[] | undefined;
       if (isQuoted && char === "\\") {
-        const next = this.text[this.at + 1];
+        const next = this.text[this.position + 1];
         const isSpecial =
           next === "$" || next === "`" || next === "\\" || next === "\n" || (next === end && next !== undefined);
         if (next === "\n") this.line++;
         else parts.addText(isSpecial ? next : "\\");
-        this.at += isSpecial ? 2 : 1;
+        this.position += isSpecial ? 2 : 1;
         continue;
       }
       if (char === "$" || char === "`")
-        part = (isQuoted ? undefined : this.quotation(char)) ?? this.expansion(isQuoted);
+        part = (isQuoted ? undefined : this.readQuotation(char)) ?? this.readExpansion(isQuoted);
       else if (!isQuoted || (char === '"' && end === "}") || ((char === '"' || char === "'") && end === "]"))
-        part = this.quotation(char);
+        part = this.readQuotation(char);
       if (part) parts.add(...part);
       else {
         if (char === "\n") this.line++;
         parts.addText(char);
-        this.at++;
+        this.position++;
       }
     }
-    return parts.done();
+    return parts.finish();
   }
 
   /** Reads an expansion that starts with `$` or a backquote. Returns undefined for a literal `$`. */
-  private expansion(isQuoted: boolean): WordPart[] | undefined {
-    if (this.text[this.at] === "`") return [{ kind: "output", body: this.backquoted(isQuoted) }];
-    if (this.starts("$((")) {
+  private readExpansion(isQuoted: boolean): WordPart[] | undefined {
+    if (this.text[this.position] === "`") return [{ kind: "output", body: this.backquoted(isQuoted) }];
+    if (this.lookingAt("$((")) {
       const number = this.arithmetic();
       if (number) return [number];
     }
-    if (this.isBash && this.starts("$[")) return [this.oldArithmetic()];
-    if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.inner()) }];
+    if (this.isBash && this.lookingAt("$[")) return [this.oldArithmetic()];
+    if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.parseSubshellBody()) }];
     if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
-    this.at++;
+    this.position++;
     const name = this.match(NAME) ?? this.match(SPECIAL);
     if (name !== undefined) return [{ kind: "parameter", name }];
-    this.at--;
+    this.position--;
     return undefined;
   }
 
   private backquoted(isQuoted: boolean): CommandList {
-    let end = this.at + 1;
+    let end = this.position + 1;
     let text = "";
     for (; this.text[end] !== "`"; end++) {
       if (this.text[end] === undefined) throw this.unterminatedError("EOF in backquote substitution", "`");
@@ -271,18 +272,18 @@ export abstract class ShellScanner {
 
   /** Reads `$((…))`. Returns undefined if it turns out to be a subshell inside `$( … )`. */
   private arithmetic(): WordPart | undefined {
-    const { at, line } = this;
-    this.at += 3;
+    const { position, line } = this;
+    this.position += 3;
     const expression = this.expression("))");
     if (expression) return { kind: "number", expression };
-    this.at = at;
+    this.position = position;
     this.line = line;
     return undefined;
   }
 
   /** Reads `$[…]`, bash's legacy syntax for arithmetic expansion. */
   private oldArithmetic(): WordPart {
-    this.at += 2;
+    this.position += 2;
     const expression = this.expression("]");
     if (!expression) throw this.unterminatedError("Missing ']'", "]");
     return { kind: "number", expression };
@@ -290,42 +291,42 @@ export abstract class ShellScanner {
 
   /** Reads an arithmetic expression up to the delimiter `end`. Returns undefined if its parentheses are unbalanced. */
   protected expression(end: string): ShellWord | undefined {
-    let unterminatedError = 0;
+    let nesting = 0;
     const parts = new PartCollector(true);
     for (;;) {
-      const char = this.text[this.at];
+      const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '))'", ")");
-      if (unterminatedError === 0 && this.skip(end)) break;
-      if (char === (end === "]" ? "]" : ")") && unterminatedError-- === 0) return undefined;
-      if (char === (end === "]" ? "[" : "(")) unterminatedError++;
+      if (nesting === 0 && this.skip(end)) break;
+      if (char === (end === "]" ? "]" : ")") && nesting-- === 0) return undefined;
+      if (char === (end === "]" ? "[" : "(")) nesting++;
       if (char === "\n") this.line++;
-      const part = char === "$" || char === "`" ? this.expansion(true) : undefined;
+      const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
       if (part) parts.add(...part);
       else {
         // quotes have no meaning here
         if (char !== '"') parts.addText(char);
-        this.at++;
+        this.position++;
       }
     }
-    return wordOf(parts.done());
+    return createWord(parts.finish());
   }
 
   /** Reads the part after `${`. */
   private readBracedParameter(isQuoted: boolean): Parameter {
     // In `${#}` and `${!}`, the character is the parameter's name, not a prefix operator.
-    const from = this.at;
+    const from = this.position;
     const prefix = this.match(
       this.isBash ? /#(?=[A-Za-z0-9_@*]|[#?$!-]\})|!(?=[A-Za-z0-9_]|[#@*]\})/y : /#(?=[A-Za-z0-9_@*]|[#?$!-]\})/y,
     );
     const operator = prefix === "#" ? "length" : prefix;
     const name = this.match(NAME) ?? this.match(/\d+/y) ?? this.match(SPECIAL);
     if (name === undefined) return this.badSubstitution(from, isQuoted);
-    const index = this.isBash && this.skip("[") ? wordOf(this.parts({ end: "]", isQuoted: true })) : undefined;
+    const index = this.isBash && this.skip("[") ? createWord(this.parts({ end: "]", isQuoted: true })) : undefined;
     // `${!prefix*}` stands for names of variables
     if (operator === "!" && this.match(/[@*]\}/y)) return { kind: "parameter", name, operator: "!*" };
     if (this.skip("}")) return { kind: "parameter", name, index, operator };
     if (operator === "length") return this.badSubstitution(from, isQuoted);
-    const until = (end: string): ShellWord => wordOf(this.parts({ end, isQuoted }));
+    const until = (end: string): ShellWord => createWord(this.parts({ end, isQuoted }));
     const found = this.match(OPERATORS[this.dialect]);
     if (found === undefined) return this.badSubstitution(from, isQuoted);
     const parameter = { kind: "parameter", name, index, operator: (operator ?? "") + found } as const;
@@ -333,10 +334,10 @@ export abstract class ShellScanner {
     if (found.startsWith("/")) {
       // `${x/#/y}` adds a prefix; `${x///y}` replaces a slash
       const word = this.patternWord("/", found.length === 2 && found !== "//");
-      return this.text[this.at - 1] === "/" ? { ...parameter, word, second: until("}") } : { ...parameter, word };
+      return this.text[this.position - 1] === "/" ? { ...parameter, word, second: until("}") } : { ...parameter, word };
     }
     if (found === ":") {
-      const [word, more] = this.slice();
+      const [word, more] = this.readSubstringRange();
       return { ...parameter, word, second: more };
     }
     return { ...parameter, word: until("}") };
@@ -346,56 +347,55 @@ export abstract class ShellScanner {
   private badSubstitution(from: number, isQuoted: boolean): Parameter {
     this.parts({ end: "}", isQuoted });
     if (this.dialect === "ash") throw this.syntaxError("Bad substitution");
-    return { kind: "parameter", name: this.text.slice(from, this.at - 1), operator: "wrong" };
+    return { kind: "parameter", name: this.text.slice(from, this.position - 1), operator: "wrong" };
   }
 
   /** Reads a pattern up to `}` or `end`. Quotes in a pattern take effect even inside double quotes. */
   private patternWord(end?: string, mayBeEmpty = false): ShellWord {
     const parts = new PartCollector(false);
     for (;;) {
-      const char = this.text[this.at];
+      const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '}'", "}");
       if (char === "}" || (char === end && (!parts.isEmpty || mayBeEmpty))) {
-        this.at++;
-        return wordOf(parts.done());
+        this.position++;
+        return createWord(parts.finish());
       }
-      const part = this.quotation(char) ?? (char === "$" || char === "`" ? this.expansion(false) : undefined);
+      const part = this.readQuotation(char) ?? (char === "$" || char === "`" ? this.readExpansion(false) : undefined);
       if (part) parts.add(...part);
       else {
         parts.addText(char);
-        this.at++;
+        this.position++;
       }
     }
   }
 
   /** Parses the `offset:length}` of a substring expansion. */
-  private slice(): [ShellWord, ShellWord | undefined] {
+  private readSubstringRange(): [ShellWord, ShellWord | undefined] {
     const parts = [new PartCollector(true)];
-    let unterminatedError = 0;
+    let nesting = 0;
     for (;;) {
-      const char = this.text[this.at];
+      const char = this.text[this.position];
       if (char === undefined) throw this.unterminatedError("Missing '}'", "}");
       if (char === "}") break;
-      const part = char === "$" || char === "`" ? this.expansion(true) : undefined;
+      const part = char === "$" || char === "`" ? this.readExpansion(true) : undefined;
       if (part) {
         parts.at(-1)?.add(...part);
         continue;
       }
-      this.at++;
-      unterminatedError +=
-        char === "(" || char === "?" ? 1 : char === ")" || (char === ":" && unterminatedError > 0) ? -1 : 0;
-      if (char === ":" && unterminatedError === 0 && parts.length === 1) parts.push(new PartCollector(true));
+      this.position++;
+      nesting += char === "(" || char === "?" ? 1 : char === ")" || (char === ":" && nesting > 0) ? -1 : 0;
+      if (char === ":" && nesting === 0 && parts.length === 1) parts.push(new PartCollector(true));
       else parts.at(-1)?.addText(char);
     }
-    this.at++;
-    return [wordOf(parts[0].done()), parts[1] && wordOf(parts[1].done())];
+    this.position++;
+    return [createWord(parts[0].finish()), parts[1] && createWord(parts[1].finish())];
   }
 }
 
 /** Characters that are special when unquoted. */
 const SPECIAL_CHARACTERS = /[*?[~\\]|[+@!]\(/;
 
-export function wordOf(parts: readonly WordPart[]): ShellWord {
+export function createWord(parts: readonly WordPart[]): ShellWord {
   let plain = "";
   for (const part of parts) {
     const inside = part.kind === "quotes" ? part.parts : [part];

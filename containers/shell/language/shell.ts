@@ -10,7 +10,7 @@ import { takeNext } from "../streams.js";
 import type { CompletionRule } from "./builtins/complete.js";
 import { decode } from "./bytes.js";
 import { type Dialect, forDialect, type PerDialect } from "./dialect.js";
-import { Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { ExecRequest, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
 import type { CommandHistory } from "./interactive/history.js";
 import { Jobs } from "./jobs.js";
 import { runList } from "./run.js";
@@ -46,10 +46,10 @@ interface ControlTransfer {
 const MAX_OUTPUT = 32 * 1024 * 1024;
 /** The deepest nesting of functions, files and `eval`. */
 const MAX_DEPTH = 1000;
-const FRESH = 16;
+const STACK_UNWIND_INTERVAL = 16;
 
 /** Rewrites bash's `$(<file)` as `$(cat <file)`. */
-function withCat(list: CommandList): CommandList {
+function rewriteFileRead(list: CommandList): CommandList {
   const [chain] = list;
   const [command] = chain?.first.commands ?? [];
   if (command?.kind !== "simple" || command.redirections.length !== 1 || command.redirections[0].operator !== "<")
@@ -86,7 +86,7 @@ export class Shell {
   /** Set in an interactive shell and its subshells, whose errors have no line number. */
   isTyped = false;
   /** The text of the running command line. */
-  running = "";
+  currentCommandText = "";
   /** The source name in bash's errors for code that is not a file: `-c` or `eval`. */
   textName: string | undefined;
   /** The file that `.` runs, which bash names in errors. */
@@ -99,12 +99,12 @@ export class Shell {
   /** `$$`: the top-level shell's PID, even in subshells. */
   readonly pid: number;
   line = 0;
-  skip: ControlTransfer | undefined;
+  pendingJump: ControlTransfer | undefined;
   /** How many loops surround the running command. */
-  loops = 0;
+  loopDepth = 0;
   functionDepth = 0;
   /** The exit codes of the last pipeline. */
-  pipeline: readonly number[] = [];
+  pipeStatus: readonly number[] = [];
   /** The position of `getopts` within a word. */
   getoptsPosition = { index: 1, offset: 1 };
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
@@ -125,38 +125,38 @@ export class Shell {
   constructor(
     public process: Process,
     readonly dialect: Dialect,
-    from?: Shell,
+    parent?: Shell,
   ) {
-    this.variables = from ? from.variables.fork() : new ShellVariables(process.env);
+    this.variables = parent ? parent.variables.fork() : new ShellVariables(process.env);
     this.variables.allocate = (bytes) => this.process.allocate(bytes);
-    this.functions = new Map(from?.functions);
-    this.aliases = new Map(from?.aliases);
-    this.options = new Set(from?.options);
-    this.extras = new Set(from?.extras);
-    this.completions = new Map(from?.completions);
-    this.traps = new Traps(process, from?.traps);
+    this.functions = new Map(parent?.functions);
+    this.aliases = new Map(parent?.aliases);
+    this.options = new Set(parent?.options);
+    this.extras = new Set(parent?.extras);
+    this.completions = new Map(parent?.completions);
+    this.traps = new Traps(process, parent?.traps);
     this.name = process.args[0];
     this.pid = process.pid;
     this.startedAt = process.now();
-    if (!from) return;
-    this.positional = from.positional;
-    this.name = from.name;
-    this.isNamed = from.isNamed;
-    this.textName = from.textName;
-    this.fileName = from.fileName;
-    this.isInFile = from.isInFile;
-    this.calls = from.calls;
-    this.command = from.command;
-    this.status = from.status;
-    this.pid = from.pid;
-    this.line = from.line;
-    this.depth = from.depth;
-    this.functionDepth = from.functionDepth;
-    this.startedAt = from.startedAt;
-    this.directoryStack = from.directoryStack;
-    this.jobs.last = from.jobs.last;
-    this.history = from.history;
-    this.isTyped = from.isTyped;
+    if (!parent) return;
+    this.positional = parent.positional;
+    this.name = parent.name;
+    this.isNamed = parent.isNamed;
+    this.textName = parent.textName;
+    this.fileName = parent.fileName;
+    this.isInFile = parent.isInFile;
+    this.calls = parent.calls;
+    this.command = parent.command;
+    this.status = parent.status;
+    this.pid = parent.pid;
+    this.line = parent.line;
+    this.depth = parent.depth;
+    this.functionDepth = parent.functionDepth;
+    this.startedAt = parent.startedAt;
+    this.directoryStack = parent.directoryStack;
+    this.jobs.lastPid = parent.jobs.lastPid;
+    this.history = parent.history;
+    this.isTyped = parent.isTyped;
   }
 
   get isBash(): boolean {
@@ -193,7 +193,7 @@ export class Shell {
   }
 
   private async printSyntaxError({
-    words,
+    messages: words,
     line,
     place,
     file,
@@ -211,7 +211,7 @@ export class Shell {
   /** Prints an error, and returns the status. */
   async reportError(error: ShellSyntaxError | ShellError): Promise<number> {
     if (error instanceof ShellSyntaxError) await this.printSyntaxError(error);
-    else await this.printError(error.words, this.line, error.command ?? this.command);
+    else await this.printError(error.messages, this.line, error.command ?? this.command);
     return error instanceof ShellSyntaxError ? 2 : forDialect(error.status, this.dialect);
   }
 
@@ -234,19 +234,19 @@ export class Shell {
   /** Runs the shell's main body, and returns the process's exit code. */
   async main(run: () => Promise<number>): Promise<number> {
     try {
-      await this.settle(run);
+      await this.runUntilExit(run);
       this.reset();
-      const last = this.traps.take("EXIT");
-      if (last !== undefined) await this.settle(() => this.evaluate(last));
+      const exitTrap = this.traps.take("EXIT");
+      if (exitTrap !== undefined) await this.runUntilExit(() => this.evaluate(exitTrap));
       return this.status;
     } catch (error) {
-      if (error instanceof Replaced) return this.process.become(error.args, error.env);
+      if (error instanceof ExecRequest) return this.process.become(error.args, error.env);
       throw error;
     }
   }
 
   /** Runs `run` until it returns or calls `exit`, and stores the status. */
-  private async settle(run: () => Promise<number>): Promise<void> {
+  private async runUntilExit(run: () => Promise<number>): Promise<void> {
     try {
       this.status = await this.runGuarded(run);
     } catch (error) {
@@ -276,9 +276,9 @@ export class Shell {
 
   /** Prepares an interactive shell to continue after an error. */
   reset(): void {
-    this.skip = undefined;
+    this.pendingJump = undefined;
     this.command = undefined;
-    this.opened = [];
+    this.substitutionFds = [];
   }
 
   /** Runs a function, a file or `eval` under a depth limit. It yields periodically to unwind the JavaScript stack. */
@@ -290,7 +290,7 @@ export class Shell {
     const turn = this.process.turn();
     if (turn) yield turn;
     try {
-      return this.depth % FRESH === 0 ? yield Promise.resolve().then(() => drive(run())) : yield* run();
+      return this.depth % STACK_UNWIND_INTERVAL === 0 ? yield Promise.resolve().then(() => drive(run())) : yield* run();
     } finally {
       this.depth--;
     }
@@ -335,8 +335,8 @@ export class Shell {
   }
 
   /** Runs a command substitution, `$(…)`. */
-  async outputOf(list: CommandList): Promise<string> {
-    const body = this.isBash ? withCat(list) : list;
+  async substituteCommand(list: CommandList): Promise<string> {
+    const body = this.isBash ? rewriteFileRead(list) : list;
     const { reader, writer } = pipe();
     reader.hold();
     const memory = new Allocation(this.process);
@@ -370,7 +370,7 @@ export class Shell {
   }
 
   /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
-  streamOf({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
+  substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
     const { reader, writer } = pipe();
     let number = 63;
     while (this.process.descriptors.has(number)) number--;
@@ -379,10 +379,10 @@ export class Shell {
       new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]),
     );
     this.process.assign(number, isRead ? reader : writer);
-    this.opened.push(number);
+    this.substitutionFds.push(number);
     return `/dev/fd/${number}`;
   }
 
   /** Descriptors of process substitutions, closed after the current command. */
-  opened: number[] = [];
+  substitutionFds: number[] = [];
 }

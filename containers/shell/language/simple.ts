@@ -1,16 +1,16 @@
 /** Runs a simple command: assignments, functions, built-in commands and programs. */
 import { SystemError } from "../../errors.js";
 import type { Child } from "../../program.js";
-import { builtinOf, type ShellBuiltin } from "./builtins/index.js";
+import { findBuiltin, type ShellBuiltin } from "./builtins/index.js";
 import { forDialect } from "./dialect.js";
-import { FATAL, Replaced, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
-import { fieldsOf, joinedOf, numberOf } from "./expansion.js";
-import { gateFor, waitInForeground } from "./interactive/foreground.js";
+import { ExecRequest, FATAL, ShellError, ShellExit, ShellSyntaxError } from "./errors.js";
+import { expandToNumber, expandToString, expandWords } from "./expansion.js";
+import { createTerminalGate, waitInForeground } from "./interactive/foreground.js";
 import type { TerminalGate } from "./interactive/gate.js";
-import { keyOf } from "./parameters.js";
+import { expandSubscript } from "./parameters.js";
 import { findProgram } from "./programs.js";
 import { redirect } from "./redirect.js";
-import { report, runCommand } from "./run.js";
+import { reportFatalSignal, runCommand } from "./run.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import { beforeCommand } from "./supervised.js";
@@ -23,15 +23,15 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   shell.line = command.line;
   shell.substitutionStatus = 0;
   if (!shell.traps.isEmpty) yield* runHook(shell, "DEBUG");
-  const args = yield* argumentsOf(shell, command.words);
+  const args = yield* expandArguments(shell, command.words);
   if (args.length === 0) return yield* assignAll(shell, command);
   const [name] = args;
   beforeCommand(shell, name, command.words);
-  const called = shell.functions.get(name);
-  const builtin = called ? undefined : builtinOf(shell.dialect, name);
+  const shellFunction = shell.functions.get(name);
+  const builtin = shellFunction ? undefined : findBuiltin(shell.dialect, name);
   if (shell.options.has("xtrace")) yield* traceCommand(shell, command, args);
-  if (!called && !builtin) return yield* runProgram(shell, command, args, isLast && shell.traps.isEmpty);
-  if (name === "exec") return yield* execute(shell, command, args);
+  if (!shellFunction && !builtin) return yield* runProgram(shell, command, args, isLast && shell.traps.isEmpty);
+  if (name === "exec") return yield* runExec(shell, command, args);
   let undo: (() => void) | undefined;
   try {
     if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections);
@@ -40,24 +40,24 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   }
   const { assignments } = command;
   // POSIX: assignments before a special built-in command stay in effect
-  const hasOwn = assignments.length > 0 && (shell.isBash || called || !SPECIAL.has(name));
-  if (hasOwn) shell.variables.pushScope();
+  const hasTemporaryScope = assignments.length > 0 && (shell.isBash || shellFunction || !SPECIAL_BUILTINS.has(name));
+  if (hasTemporaryScope) shell.variables.pushScope();
   try {
     for (const assignment of assignments) {
-      const value = yield* assignedText(shell, assignment);
-      if (hasOwn) shell.variables.makeLocal(assignment.name);
+      const value = yield* expandAssignedValue(shell, assignment);
+      if (hasTemporaryScope) shell.variables.makeLocal(assignment.name);
       shell.variables.set(assignment.name, value);
-      if (hasOwn) shell.variables.export(assignment.name);
+      if (hasTemporaryScope) shell.variables.export(assignment.name);
     }
-    const status = called
-      ? yield* callFunction(shell, called.body, args)
+    const status = shellFunction
+      ? yield* callFunction(shell, shellFunction.body, args)
       : yield* callBuiltin(shell, builtin as ShellBuiltin, args);
     for (const { assignment } of command.words) if (assignment?.items) yield* assign(shell, assignment);
     return status;
   } finally {
-    if (hasOwn) shell.variables.popScope();
+    if (hasTemporaryScope) shell.variables.popScope();
     undo?.();
-    closeOpened(shell);
+    closeSubstitutions(shell);
   }
 }
 
@@ -74,30 +74,30 @@ function* runHook(shell: Shell, event: "DEBUG" | "RETURN"): Steps<void> {
 }
 
 /** Closes the streams of `<(…)` after their command. */
-function closeOpened(shell: Shell): void {
-  for (const number of shell.opened.splice(0)) shell.process.assign(number, undefined);
+function closeSubstitutions(shell: Shell): void {
+  for (const number of shell.substitutionFds.splice(0)) shell.process.assign(number, undefined);
 }
 
 /** Expands a command's words. Assignment arguments, as in `export a=$b`, are not split into fields. */
-function* argumentsOf(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
-  if (!words.some((word) => word.assignment)) return yield* fieldsOf(shell, words);
+function* expandArguments(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
+  if (!words.some((word) => word.assignment)) return yield* expandWords(shell, words);
   const args: string[] = [];
   for (const word of words) {
-    if (!word.assignment) args.push(...(yield* fieldsOf(shell, [word])));
+    if (!word.assignment) args.push(...(yield* expandWords(shell, [word])));
     else if (word.assignment.items) args.push(word.assignment.name);
     else
       args.push(
-        `${word.assignment.name}${word.assignment.isAdded ? "+" : ""}=${yield* joinedOf(shell, word.assignment.value, true)}`,
+        `${word.assignment.name}${word.assignment.isAdded ? "+" : ""}=${yield* expandToString(shell, word.assignment.value, true)}`,
       );
   }
   return args;
 }
 
-function* assignedText(shell: Shell, { name, value, isAdded }: Assignment): Steps<string> {
-  const text = yield* joinedOf(shell, value, true);
+function* expandAssignedValue(shell: Shell, { name, value, isAdded }: Assignment): Steps<string> {
+  const text = yield* expandToString(shell, value, true);
   const old = shell.variables.find(name);
   if (old?.isNumber)
-    return String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${old.value ?? 0}+(${text})` : text }));
+    return String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${old.value ?? 0}+(${text})` : text }));
   return isAdded ? (shell.get(name) ?? "") + text : text;
 }
 
@@ -113,33 +113,33 @@ function* assign(shell: Shell, assignment: Assignment): Steps<void> {
       old?.hasKeys &&
       !items[0]?.parts.some((part, i) => i === 0 && part.kind === "text" && part.text.startsWith("["))
     ) {
-      const fields = yield* fieldsOf(shell, items);
+      const fields = yield* expandWords(shell, items);
       for (let i = 0; i < fields.length; i += 2) all.set(fields[i], fields[i + 1] ?? "");
       return variables.setItems(name, all);
     }
     let next = isAdded ? Math.max(-1, ...[...all.keys()].map(Number).filter(Number.isFinite)) + 1 : 0;
     for (const word of items) {
       const [, key, text] =
-        /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* joinedOf(shell, word) : "") ?? [];
+        /^\[([^\]]*)\]=(.*)$/s.exec(word.parts.length > 0 ? yield* expandToString(shell, word) : "") ?? [];
       if (key !== undefined) {
         all.set(old?.hasKeys ? key.replace(/^(["'])(.*)\1$/, "$2") : key, text);
         next = Number(key) + 1;
-      } else for (const field of yield* fieldsOf(shell, [word])) all.set(String(next++), field);
+      } else for (const field of yield* expandWords(shell, [word])) all.set(String(next++), field);
     }
     variables.setItems(name, all);
   } else if (index) {
-    const key = yield* keyOf(shell, name, index);
-    const text = yield* joinedOf(shell, assignment.value, true);
+    const key = yield* expandSubscript(shell, name, index);
+    const text = yield* expandToString(shell, assignment.value, true);
     const old = variables.find(name);
     const before = old?.items?.get(key);
     if (old?.isNumber)
       variables.setItem(
         name,
         key,
-        String(yield* numberOf(shell, { parts: [], plain: isAdded ? `${before ?? 0}+(${text})` : text })),
+        String(yield* expandToNumber(shell, { parts: [], plain: isAdded ? `${before ?? 0}+(${text})` : text })),
       );
     else variables.setItem(name, key, isAdded ? (before ?? "") + text : text);
-  } else variables.set(name, yield* assignedText(shell, assignment));
+  } else variables.set(name, yield* expandAssignedValue(shell, assignment));
   if (shell.options.has("allexport")) variables.export(name);
 }
 
@@ -169,28 +169,28 @@ function* reportFailure(shell: Shell, error: unknown): Steps<number> {
 }
 
 function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readonly string[]): Steps<number> {
-  const { positional, loops, calls } = shell;
+  const { positional, loopDepth: loops, calls } = shell;
   shell.calls = [name, ...(calls.length === 0 && shell.isNamed ? ["main"] : calls)];
   shell.positional = args;
-  shell.loops = 0;
+  shell.loopDepth = 0;
   shell.functionDepth++;
   shell.variables.pushScope();
   try {
     const status = yield* shell.nested(() => runCommand(shell, body, false));
     if (!shell.traps.isEmpty) yield* runHook(shell, "RETURN");
-    if (shell.skip?.kind !== "return") return status;
-    shell.skip = undefined;
+    if (shell.pendingJump?.kind !== "return") return status;
+    shell.pendingJump = undefined;
     return shell.status;
   } finally {
     shell.variables.popScope();
     shell.functionDepth--;
-    shell.loops = loops;
+    shell.loopDepth = loops;
     shell.calls = calls;
     shell.positional = positional;
   }
 }
 
-const SPECIAL = new Set([
+const SPECIAL_BUILTINS = new Set([
   ":",
   ".",
   "break",
@@ -208,7 +208,7 @@ const SPECIAL = new Set([
   "unset",
 ]);
 /** Built-in commands whose errors end a script. */
-const FATAL_BUILTINS = new Set([...SPECIAL, "local"]);
+const FATAL_BUILTINS = new Set([...SPECIAL_BUILTINS, "local"]);
 const RUNS_OTHERS = new Set([".", "builtin", "command", "eval", "source"]);
 
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
@@ -239,7 +239,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
 }
 
 /** `exec`: makes the redirections permanent, and replaces the shell with the program, if one is given. */
-function* execute(shell: Shell, command: Simple, args: readonly string[]): Steps<number> {
+function* runExec(shell: Shell, command: Simple, args: readonly string[]): Steps<number> {
   let rest = args.slice(1);
   // the options of `exec` have no effect on mockube's programs
   while (/^-[acl]/.test(rest[0] ?? "")) rest = rest.slice(rest[0] === "-a" ? 2 : 1);
@@ -252,20 +252,20 @@ function* execute(shell: Shell, command: Simple, args: readonly string[]): Steps
     throw new ShellExit(status);
   }
   if (rest.length === 0) return 0;
-  const env = yield* environmentOf(shell, command);
+  const env = yield* buildEnvironment(shell, command);
   const before = shell.command;
   shell.command = "exec";
   const status = yield* wait(findProgram(shell, rest, env));
   shell.command = before;
-  if (typeof status !== "number") throw new Replaced(status.args, env);
+  if (typeof status !== "number") throw new ExecRequest(status.args, env);
   if (shell.isInteractive) return status;
   throw new ShellExit(status);
 }
 
-function* environmentOf(shell: Shell, { assignments }: Simple): Steps<ReadonlyMap<string, string>> {
+function* buildEnvironment(shell: Shell, { assignments }: Simple): Steps<ReadonlyMap<string, string>> {
   if (assignments.length === 0) return shell.variables.environment();
   const env = new Map(shell.variables.environment());
-  for (const assignment of assignments) env.set(assignment.name, yield* assignedText(shell, assignment));
+  for (const assignment of assignments) env.set(assignment.name, yield* expandAssignedValue(shell, assignment));
   return env;
 }
 
@@ -275,13 +275,13 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
   let child: Child;
   let gate: TerminalGate | undefined;
   try {
-    const env = yield* environmentOf(shell, command);
-    const becomes = isLast && shell.opened.length === 0;
-    if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections, !becomes);
+    const env = yield* buildEnvironment(shell, command);
+    const replacesShell = isLast && shell.substitutionFds.length === 0;
+    if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections, !replacesShell);
     const found = yield* wait(findProgram(shell, args, env));
     if (typeof found === "number") return found;
-    if (becomes) throw new Replaced(found.args, env);
-    const gated = gateFor(shell);
+    if (replacesShell) throw new ExecRequest(found.args, env);
+    const gated = createTerminalGate(shell);
     gate = gated?.gate;
     child = shell.start({ ...found, env, ...(gated ? { descriptors: gated.descriptors, leads: true } : {}) });
   } catch (error) {
@@ -290,23 +290,23 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
     undo?.();
   }
   const status = yield* wait(
-    gate ? waitInForeground(shell, [child], gate, shell.running) : process.until(child.exited),
+    gate ? waitInForeground(shell, [child], gate, shell.currentCommandText) : process.until(child.exited),
   );
-  if (child.endedBy) yield* report(shell, child);
+  if (child.endedBy) yield* reportFatalSignal(shell, child);
   shell.traps.throwIfInterrupted();
-  closeOpened(shell);
+  closeSubstitutions(shell);
   return status;
 }
 
-function* textsOf(shell: Shell, assignments: readonly Assignment[]): Steps<string[]> {
+function* formatAssignments(shell: Shell, assignments: readonly Assignment[]): Steps<string[]> {
   const texts: string[] = [];
   for (const assignment of assignments)
-    texts.push(`${assignment.name}=${quoteForTrace(yield* assignedText(shell, assignment), shell.dialect)}`);
+    texts.push(`${assignment.name}=${quoteForTrace(yield* expandAssignedValue(shell, assignment), shell.dialect)}`);
   return texts;
 }
 
 function* traceCommand(shell: Shell, { assignments }: Simple, args: readonly string[]): Steps<void> {
-  const texts = yield* textsOf(shell, assignments);
+  const texts = yield* formatAssignments(shell, assignments);
   const words = args.map((word) => quoteForTrace(word, shell.dialect));
   // bash prints a line for each assignment
   if (shell.isBash) for (const text of texts.splice(0)) yield* wait(trace(shell, text));

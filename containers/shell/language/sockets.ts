@@ -4,7 +4,7 @@ import { type Descriptor, refCounted } from "../../kernel/descriptor.js";
 import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
 import { dialHost, NameError, Unreachable } from "../system/connection.js";
 import { connectUdp } from "../system/datagrams.js";
-import { addressesOf } from "../system/dns/resolver.js";
+import { resolveAddresses } from "../system/dns/resolver.js";
 import { ShellError } from "./errors.js";
 import type { Shell } from "./shell.js";
 
@@ -38,7 +38,7 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
 }
 
 async function datagrams({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof connectUdp>> {
-  const [address] = await addressesOf(process, host);
+  const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new NameError(host);
   return connectUdp(process, address, port);
 }

@@ -10,7 +10,7 @@ import type { Shell } from "./shell.js";
 import { drive } from "./steps.js";
 import type { CommandList } from "./tree.js";
 
-const parserOf = (shell: Shell, text: string, line = 1): ShellParser =>
+const createParser = (shell: Shell, text: string, line = 1): ShellParser =>
   new ShellParser(text, { dialect: shell.dialect, aliases: shell.aliases, extras: shell.extras }, line);
 
 /**
@@ -31,12 +31,12 @@ async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promis
 
 /** Parses and runs a script. `isLast` means that the shell exits afterwards. */
 export async function runText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
-  const parser = parserOf(shell, text, line);
+  const parser = createParser(shell, text, line);
   let status = 0;
   try {
     for (let list = parser.next(); list; list = parser.next()) {
       status = await runLine(shell, list, isLast && parser.rest.trim() === "");
-      if (shell.skip) break;
+      if (shell.pendingJump) break;
     }
   } catch (error) {
     if (error instanceof ShellSyntaxError) {
@@ -78,32 +78,32 @@ export async function runInput(shell: Shell): Promise<number> {
   let status = 0;
   let text = "";
   let line = 1;
-  let isOver = false;
+  let isAtEof = false;
   const memory = new Allocation(shell.process);
-  for (let wanted = 1; ; ) {
+  for (let linesToRead = 1; ; ) {
     // While a command is incomplete, read twice as many lines each time, to limit how often it is reparsed.
-    for (let lines = 0; !isOver && lines < wanted; lines++) {
+    for (let lines = 0; !isAtEof && lines < linesToRead; lines++) {
       const more = await next(shell.process, stdin);
-      if (more === undefined) isOver = true;
+      if (more === undefined) isAtEof = true;
       else text += more;
       memory.resize(text.length);
     }
-    if (isOver && text === "") return status;
-    const parser = parserOf(shell, text, line);
-    parser.mayGrow = !isOver;
+    if (isAtEof && text === "") return status;
+    const parser = createParser(shell, text, line);
+    parser.mayGrow = !isAtEof;
     try {
       const list = parser.next();
       const { rest } = parser;
       if (rest !== "" && shell.isBash) stdin.unread(encode(rest));
       line = parser.currentLine;
       text = shell.isBash ? "" : rest;
-      if (shell.isBash) isOver = false;
-      wanted = text === "" ? 1 : 0;
+      if (shell.isBash) isAtEof = false;
+      linesToRead = text === "" ? 1 : 0;
       if (list) status = await runLine(shell, list, false);
-      if (shell.skip) return status;
+      if (shell.pendingJump) return status;
     } catch (error) {
-      if (!(error instanceof ShellSyntaxError) || !error.isUnfinished || isOver) throw error;
-      wanted = Math.max(1, wanted * 2);
+      if (!(error instanceof ShellSyntaxError) || !error.isUnfinished || isAtEof) throw error;
+      linesToRead = Math.max(1, linesToRead * 2);
     }
   }
 }

@@ -9,20 +9,20 @@ const COMMON: SpecialParameters = {
   "?": ({ status }) => status,
   $: ({ pid }) => pid,
   "#": ({ positional }) => positional.length,
-  "!": ({ jobs }) => jobs.last,
+  "!": ({ jobs }) => jobs.lastPid,
   "-": ({ options, isInteractive }) =>
     [..."aefuvx"].filter((letter) => options.has(LETTERS[letter])).join("") + (isInteractive ? "i" : ""),
   LINENO: ({ line }) => line,
   PPID: ({ process }) => process.parent,
 };
-const OF_ASH: SpecialParameters = {
+const ASH_PARAMETERS: SpecialParameters = {
   ...COMMON,
   RANDOM: () => Math.floor(Math.random() * 32768),
   EPOCHSECONDS: ({ process }) => Math.floor(process.now() / 1000),
   HOSTNAME: ({ process }) => process.machine.hostname,
 };
-const OF_BASH: SpecialParameters = {
-  ...OF_ASH,
+const BASH_PARAMETERS: SpecialParameters = {
+  ...ASH_PARAMETERS,
   BASH: () => "/bin/bash",
   BASHPID: ({ process }) => process.pid,
   BASH_SOURCE: ({ fileName, isNamed, name }) => fileName ?? (isNamed ? name : undefined),
@@ -37,10 +37,14 @@ const OF_BASH: SpecialParameters = {
   SRANDOM: () => Math.floor(Math.random() * 2 ** 32),
   UID: ({ process }) => process.files.user.uid,
 };
-const ALL: Readonly<Record<Dialect, SpecialParameters>> = { dash: COMMON, ash: OF_ASH, bash: OF_BASH };
+const PARAMETERS_BY_DIALECT: Readonly<Record<Dialect, SpecialParameters>> = {
+  dash: COMMON,
+  ash: ASH_PARAMETERS,
+  bash: BASH_PARAMETERS,
+};
 
 export function specialParameter(shell: Shell, name: string): string | undefined {
-  const known = ALL[shell.dialect];
-  const value = Object.hasOwn(known, name) ? known[name](shell) : undefined;
+  const parameters = PARAMETERS_BY_DIALECT[shell.dialect];
+  const value = Object.hasOwn(parameters, name) ? parameters[name](shell) : undefined;
   return value === undefined ? undefined : String(value);
 }

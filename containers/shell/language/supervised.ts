@@ -45,12 +45,12 @@ const MAX_RETRIES = 3;
 const MAX_BUSY_ROUNDS = 100;
 
 const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");
-const namesIn = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
+const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
 
 /** Whether a loop's body, or a function that it calls, can leave the loop. */
 function canLeave({ functions }: Shell, body: CommandList): boolean {
-  const names = new Set(namesIn(textOf(body)));
-  for (const name of names) for (const inner of namesIn(functions.get(name)?.text ?? "")) names.add(inner);
+  const names = new Set(extractNames(textOf(body)));
+  for (const name of names) for (const inner of extractNames(functions.get(name)?.text ?? "")) names.add(inner);
   return ["break", "exit", "return", "exec"].some((name) => names.has(name));
 }
 
@@ -58,22 +58,22 @@ export type Loop = ShellCommand & { readonly kind: "while" | "for" | "count" };
 
 /** Abandons a loop that polls for something that cannot happen in a simulation. */
 export class LoopWatch {
-  private before: Supervisor["counts"];
+  private countsAtIterationStart: Supervisor["counts"];
   private beforeCondition: Supervisor["counts"];
-  private since: number;
-  private unknownRounds = 0;
+  private iterationStartedAt: number;
+  private unknownIterations = 0;
   private isFirst = true;
   /** The values of the condition's variables at the last iteration with an unknown result. */
-  private values: string | undefined;
+  private conditionValues: string | undefined;
 
   constructor(
     private readonly shell: Shell,
     private readonly supervisor: Supervisor,
     private readonly loop: Loop,
   ) {
-    this.before = { ...supervisor.counts };
-    this.beforeCondition = this.before;
-    this.since = shell.process.now();
+    this.countsAtIterationStart = { ...supervisor.counts };
+    this.beforeCondition = this.countsAtIterationStart;
+    this.iterationStartedAt = shell.process.now();
   }
 
   endRound(): void {
@@ -82,23 +82,24 @@ export class LoopWatch {
 
   /** Called before each iteration. Throws ProcessEnded if the command is abandoned. */
   beginRound(): void {
-    const { shell, supervisor, before, loop } = this;
+    const { shell, supervisor, countsAtIterationStart, loop } = this;
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
     if (counts.skippedPrograms > this.beforeCondition.skippedPrograms) abandon(shell);
     const isUnknown =
-      (counts.gaps > before.gaps || supervisor.hasUnknownState) && counts.certainFailures === before.certainFailures;
-    this.unknownRounds = isUnknown && this.dependsOnResult() ? this.unknownRounds + 1 : 0;
-    const hasWaited = !this.isFirst && shell.process.now() - this.since >= MIN_WAIT_MS;
+      (counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState) &&
+      counts.certainFailures === countsAtIterationStart.certainFailures;
+    this.unknownIterations = isUnknown && this.dependsOnResult() ? this.unknownIterations + 1 : 0;
+    const hasWaited = !this.isFirst && shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
     const isBounded = loop.kind !== "while";
     if (
       hasWaited
-        ? this.unknownRounds >= (isBounded ? MAX_RETRIES : 1)
-        : !isBounded && this.unknownRounds >= MAX_BUSY_ROUNDS
+        ? this.unknownIterations >= (isBounded ? MAX_RETRIES : 1)
+        : !isBounded && this.unknownIterations >= MAX_BUSY_ROUNDS
     )
       abandon(shell);
-    this.before = { ...counts };
-    this.since = shell.process.now();
+    this.countsAtIterationStart = { ...counts };
+    this.iterationStartedAt = shell.process.now();
     this.isFirst = false;
   }
 
@@ -111,9 +112,12 @@ export class LoopWatch {
     const condition = textOf(loop.test).trim();
     // an infinite loop around a skipped program is a restart loop for a server, which would still be running
     if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
-      return options.isServer === true && counts.skippedPrograms > this.before.skippedPrograms;
-    const previous = this.values;
-    this.values = JSON.stringify([shell.positional.length, namesIn(condition).map((name) => shell.get(name))]);
-    return this.values === previous;
+      return options.isServer === true && counts.skippedPrograms > this.countsAtIterationStart.skippedPrograms;
+    const previous = this.conditionValues;
+    this.conditionValues = JSON.stringify([
+      shell.positional.length,
+      extractNames(condition).map((name) => shell.get(name)),
+    ]);
+    return this.conditionValues === previous;
   }
 }

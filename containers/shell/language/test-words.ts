@@ -34,7 +34,7 @@ function unquotedText(word: ShellWord | string): string | undefined {
 }
 
 /** Reads the content of `[[ ]]`, and the closing brackets. */
-export function testOf(words: TestWords): TestExpression {
+export function parseTestExpression(words: TestWords): TestExpression {
   const next = (): ShellWord => {
     const word = words.peek();
     if (typeof word === "string") throw words.syntaxError();

@@ -7,7 +7,7 @@ import { fromBytes, toBytes } from "../text/bytes.js";
 import { Regex, RegexError } from "../text/regex.js";
 import { decode, encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
-import { joinedOf, keyIn, numberOf, patternTextOf } from "./expansion.js";
+import { expandToNumber, expandToPattern, expandToString, resolveSubscript } from "./expansion.js";
 import { matchesPattern } from "./extglob.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
@@ -89,7 +89,7 @@ export function isSet(shell: Shell, text: string): boolean {
   if (name === undefined) return shell.get(text) !== undefined;
   const variable = shell.variables.find(name);
   if (key === "@" || key === "*") return (variable?.items?.size ?? 0) > 0 || variable?.value !== undefined;
-  return variable?.items?.has(keyIn(shell, name, key)) ?? false;
+  return variable?.items?.has(resolveSubscript(shell, name, key)) ?? false;
 }
 
 export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean> {
@@ -101,7 +101,7 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
     case "or":
       return (yield* evaluateTest(shell, test.left)) || (yield* evaluateTest(shell, test.right));
     case "unary": {
-      const text = yield* joinedOf(shell, test.word);
+      const text = yield* expandToString(shell, test.word);
       if (test.operator === "-v") return isSet(shell, text);
       if (test.operator === "-o") return shell.options.has(text as never);
       return lookUpOperator(TESTS, test.operator)(shell.process, text);
@@ -109,12 +109,12 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
     case "binary": {
       const { operator, left, right } = test;
       if (Object.hasOwn(NUMBER_COMPARISONS, operator))
-        return NUMBER_COMPARISONS[operator](yield* numberOf(shell, left), yield* numberOf(shell, right));
-      const text = yield* joinedOf(shell, left);
+        return NUMBER_COMPARISONS[operator](yield* expandToNumber(shell, left), yield* expandToNumber(shell, right));
+      const text = yield* expandToString(shell, left);
       if (operator === "=~") return yield* matchesRegex(shell, text, right);
       if (operator === "=" || operator === "==" || operator === "!=")
-        return matchesPattern(shell, yield* patternTextOf(shell, right), text, true) === (operator !== "!=");
-      return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* joinedOf(shell, right), true);
+        return matchesPattern(shell, yield* expandToPattern(shell, right), text, true) === (operator !== "!=");
+      return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* expandToString(shell, right), true);
     }
   }
 }
@@ -128,7 +128,7 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
   let source = "";
   for (const part of word.parts) {
     const isQuoted = part.kind === "quotes" || (part.kind === "text" && part.isQuoted);
-    const value = part.kind === "text" ? part.text : yield* joinedOf(shell, { parts: [part] });
+    const value = part.kind === "text" ? part.text : yield* expandToString(shell, { parts: [part] });
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
   try {

@@ -3,7 +3,7 @@
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError } from "./errors.js";
-import { ShellScanner, wordOf } from "./scanner.js";
+import { createWord, ShellScanner } from "./scanner.js";
 import type { Redirection, ShellWord, WordPart } from "./tree.js";
 
 export type ShellToken =
@@ -77,7 +77,7 @@ export abstract class ShellLexer extends ShellScanner {
 
   /** The text that is not read yet. */
   get rest(): string {
-    return this.text.slice(this.at);
+    return this.text.slice(this.position);
   }
 
   get currentLine(): number {
@@ -100,12 +100,12 @@ export abstract class ShellLexer extends ShellScanner {
     return token.kind === "sign" && token.sign === sign;
   }
 
-  protected blanks(): void {
+  protected skipBlanks(): void {
     for (;;) {
-      const char = this.text[this.at];
-      if (char === " " || char === "\t") this.at++;
-      else if (char === "\\" && this.text[this.at + 1] === "\n") {
-        this.at += 2;
+      const char = this.text[this.position];
+      if (char === " " || char === "\t") this.position++;
+      else if (char === "\\" && this.text[this.position + 1] === "\n") {
+        this.position += 2;
         this.line++;
       } else if (char === "#") this.match(/#[^\n]*/y);
       else return;
@@ -113,14 +113,14 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   protected read(): ShellToken {
-    this.blanks();
-    const from = this.at;
+    this.skipBlanks();
+    const from = this.position;
     if (from >= this.text.length) {
       this.readHereDocs();
       return { kind: "sign", sign: "end", from };
     }
     if (this.text[from] === "\n") {
-      this.at++;
+      this.position++;
       this.line++;
       this.readHereDocs();
       return { kind: "sign", sign: "newline", from };
@@ -131,7 +131,7 @@ export abstract class ShellLexer extends ShellScanner {
     const found = redirection.exec(this.text);
     const isStream = !isDash && found?.[0].length === 1 && this.text[from + 1] === "(";
     if (found && !isStream) {
-      this.at += found[0].length;
+      this.position += found[0].length;
       const [, number] = found;
       const [variable, operator] = isBash ? [found[2], found[3] ?? found[4]] : [undefined, found[2]];
       return {
@@ -148,26 +148,28 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   /** Returns a token's text if it is an unquoted literal word. */
-  protected bare(token = this.peek()): string | undefined {
+  protected literalText(token = this.peek()): string | undefined {
     if (token.kind !== "word" || token.word.parts.length !== 1) return undefined;
     const [part] = token.word.parts;
     return part.kind === "text" && !part.isQuoted ? part.text : undefined;
   }
 
-  protected reserved(): string | undefined {
-    const bare = this.bare();
-    return bare !== undefined && (RESERVED.has(bare) || (!this.isDash && MORE_RESERVED.has(bare))) ? bare : undefined;
+  protected peekReservedWord(): string | undefined {
+    const literal = this.literalText();
+    return literal !== undefined && (RESERVED.has(literal) || (!this.isDash && MORE_RESERVED.has(literal)))
+      ? literal
+      : undefined;
   }
 
   /** Refuses a command that bash has and mockube does not. */
   protected rejectUnsimulated(): void {
-    const bare = this.isBash ? this.bare() : undefined;
-    if (bare !== undefined && UNSIMULATED.has(bare))
-      throw this.syntaxError(notSimulatedMessage(bare), false, notSimulatedMessage(bare));
+    const literal = this.isBash ? this.literalText() : undefined;
+    if (literal !== undefined && UNSIMULATED.has(literal))
+      throw this.syntaxError(notSimulatedMessage(literal), false, notSimulatedMessage(literal));
   }
 
   protected accept(word: string): boolean {
-    if (this.reserved() !== word) return false;
+    if (this.peekReservedWord() !== word) return false;
     this.token = undefined;
     return true;
   }
@@ -180,18 +182,18 @@ export abstract class ShellLexer extends ShellScanner {
     const token = this.peek();
     const isEnd = token.kind === "sign" && token.sign === "end";
     const names: Readonly<Record<string, string>> = { end: "end of file", newline: "newline" };
-    const bare = this.reserved();
+    const literal = this.peekReservedWord();
     const name =
       token.kind === "redirection"
         ? "redirection"
         : token.kind === "sign"
           ? (names[token.sign] ?? `"${token.sign}"`)
-          : bare === undefined
+          : literal === undefined
             ? "word"
-            : `"${bare}"`;
+            : `"${literal}"`;
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
-    const written = this.text.slice(token.from, this.at).trim() || "newline";
+    const written = this.text.slice(token.from, this.position).trim() || "newline";
     const bash = isEnd ? "syntax error: unexpected end of file" : `syntax error near unexpected token \`${written}'`;
     const words = [`Syntax error: ${name} unexpected${hint}`, `syntax error: unexpected ${name}${hint}`, bash] as const;
     // Bash reports an unexpected EOF on the line after the last.
@@ -200,7 +202,7 @@ export abstract class ShellLexer extends ShellScanner {
     return new ShellSyntaxError(words, line, false, this.text.slice(start).split("\n", 1)[0]);
   }
 
-  protected newlines(): void {
+  protected skipNewlines(): void {
     while (this.isSign("newline")) this.token = undefined;
   }
 
@@ -213,27 +215,27 @@ export abstract class ShellLexer extends ShellScanner {
         .join("");
       let text = "";
       for (;;) {
-        if (this.at >= this.text.length) {
+        if (this.position >= this.text.length) {
           // as in other shells, the end of a script ends a here-document too
           if (this.mayGrow) throw this.syntaxError("end of file unexpected", true);
           break;
         }
-        const stop = this.text.indexOf("\n", this.at);
-        let line = this.text.slice(this.at, stop < 0 ? this.text.length : stop);
-        this.at = stop < 0 ? this.text.length : stop + 1;
+        const stop = this.text.indexOf("\n", this.position);
+        let line = this.text.slice(this.position, stop < 0 ? this.text.length : stop);
+        this.position = stop < 0 ? this.text.length : stop + 1;
         this.line++;
         if (isIndented) line = line.replace(/^\t+/, "");
         if (line === end) break;
         text += stop < 0 ? line : `${line}\n`;
       }
       redirection.target = isQuoted
-        ? wordOf([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])
-        : this.document(text);
+        ? createWord([{ kind: "quotes", parts: [{ kind: "text", text, isQuoted: true }] }])
+        : this.parseHereDocBody(text);
     }
   }
 
   /** Parses the body of a here-document with an unquoted delimiter. */
-  abstract document(text: string): ShellWord;
+  abstract parseHereDocBody(text: string): ShellWord;
 }
 
 const joinLiteralParts = (parts: readonly WordPart[]): string =>

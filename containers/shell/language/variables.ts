@@ -31,49 +31,49 @@ const recased = ({ recase }: Variable, text: string): string =>
   recase === undefined ? text : recase === "lower" ? text.toLowerCase() : text.toUpperCase();
 
 export class ShellVariables {
-  private readonly all = new Map<string, Variable>();
+  private readonly byName = new Map<string, Variable>();
   /** Variables shadowed by the locals of running functions, innermost last. */
   private readonly scopes: Map<string, Variable | undefined>[] = [];
   /** Charges the shell's process for the variables. */
   allocate = (_bytes: number): void => {};
   private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () => this.measure());
-  private exported: ReadonlyMap<string, string> | undefined;
+  private cachedEnvironment: ReadonlyMap<string, string> | undefined;
 
   constructor(env: Iterable<readonly [string, string]> = []) {
-    for (const [name, value] of env) this.all.set(name, { value, isExported: true });
+    for (const [name, value] of env) this.byName.set(name, { value, isExported: true });
   }
 
   /** Copies the variables for a subshell. */
   fork(): ShellVariables {
     const copy = new ShellVariables();
-    for (const [name, variable] of this.all)
-      copy.all.set(name, variable.items ? { ...variable, items: new Map(variable.items) } : { ...variable });
+    for (const [name, variable] of this.byName)
+      copy.byName.set(name, variable.items ? { ...variable, items: new Map(variable.items) } : { ...variable });
     for (const scope of this.scopes) copy.scopes.push(new Map(scope));
     return copy;
   }
 
   find(name: string): Variable | undefined {
-    const variable = this.all.get(name);
-    return variable?.refersTo === undefined ? variable : this.all.get(this.resolveReference(name));
+    const variable = this.byName.get(name);
+    return variable?.refersTo === undefined ? variable : this.byName.get(this.resolveReference(name));
   }
 
   setReference(name: string, refersTo: string): void {
-    this.all.set(name, { refersTo });
+    this.byName.set(name, { refersTo });
   }
 
   isReference(name: string): boolean {
-    return this.all.get(name)?.refersTo !== undefined;
+    return this.byName.get(name)?.refersTo !== undefined;
   }
 
   resolveReference(name: string): string {
     let at = name;
-    for (let i = 0; i < MAX_REFERENCES; i++) at = this.all.get(at)?.refersTo ?? at;
+    for (let i = 0; i < MAX_REFERENCES; i++) at = this.byName.get(at)?.refersTo ?? at;
     return at;
   }
 
   /** Returns the variable names, sorted. */
   names(): string[] {
-    return [...this.all.keys()].sort();
+    return [...this.byName.keys()].sort();
   }
 
   /** Returns a variable for modification. Throws ShellError if it is read-only. */
@@ -83,9 +83,9 @@ export class ShellVariables {
       throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     if (!variable) {
       variable = {};
-      this.all.set(this.resolveReference(name), variable);
+      this.byName.set(this.resolveReference(name), variable);
     }
-    if (variable.isExported) this.exported = undefined;
+    if (variable.isExported) this.cachedEnvironment = undefined;
     return variable;
   }
 
@@ -98,7 +98,7 @@ export class ShellVariables {
     }
     const growth = value.length - (variable.value?.length ?? 0);
     variable.value = value;
-    this.memory.wrote(ENTRY_OVERHEAD + Math.max(0, growth));
+    this.memory.recordWrite(ENTRY_OVERHEAD + Math.max(0, growth));
   }
 
   setItem(name: string, key: string, text: string): void {
@@ -109,38 +109,38 @@ export class ShellVariables {
       delete variable.value;
     }
     variable.items.set(key, value);
-    this.memory.wrote(ENTRY_OVERHEAD + key.length + value.length);
+    this.memory.recordWrite(ENTRY_OVERHEAD + key.length + value.length);
   }
 
   setItems(name: string, items: Map<string, string>): void {
     const variable = this.getWritable(name);
     delete variable.value;
     variable.items = items;
-    this.memory.wrote(sizeOf(variable));
+    this.memory.recordWrite(sizeOf(variable));
   }
 
   unset(name: string): void {
     if (!this.find(name)) return;
     this.getWritable(name);
-    this.all.delete(this.resolveReference(name));
+    this.byName.delete(this.resolveReference(name));
   }
 
   export(name: string, isExported = true): void {
-    this.exported = undefined;
-    const variable = this.all.get(name) ?? {};
+    this.cachedEnvironment = undefined;
+    const variable = this.byName.get(name) ?? {};
     variable.isExported = isExported;
-    this.all.set(name, variable);
+    this.byName.set(name, variable);
   }
 
   /** Returns the exported variables. */
   environment(): ReadonlyMap<string, string> {
-    if (!this.exported) {
-      const exported = new Map<string, string>();
-      for (const [name, { value, isExported }] of this.all)
-        if (isExported && value !== undefined) exported.set(name, value);
-      this.exported = exported;
+    if (!this.cachedEnvironment) {
+      const cachedEnvironment = new Map<string, string>();
+      for (const [name, { value, isExported }] of this.byName)
+        if (isExported && value !== undefined) cachedEnvironment.set(name, value);
+      this.cachedEnvironment = cachedEnvironment;
     }
-    return this.exported;
+    return this.cachedEnvironment;
   }
 
   pushScope(): void {
@@ -149,28 +149,28 @@ export class ShellVariables {
 
   popScope(): void {
     for (const [name, old] of this.scopes.pop() ?? []) {
-      if (old) this.all.set(name, old);
-      else this.all.delete(name);
+      if (old) this.byName.set(name, old);
+      else this.byName.delete(name);
     }
-    this.exported = undefined;
+    this.cachedEnvironment = undefined;
   }
 
   /** Makes a variable local until the function returns. */
   makeLocal(name: string, keepsValue = false): void {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;
-    const old = this.all.get(name);
+    const old = this.byName.get(name);
     if (old?.isReadOnly)
       throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
     scope.set(name, old);
-    this.all.delete(name);
+    this.byName.delete(name);
     if (old?.isExported) this.export(name);
     if (keepsValue && old?.value !== undefined) this.set(name, old.value);
   }
 
   private measure(): number {
     let size = 0;
-    for (const variables of [this.all, ...this.scopes])
+    for (const variables of [this.byName, ...this.scopes])
       for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;
     return size;
   }

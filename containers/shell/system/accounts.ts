@@ -6,19 +6,19 @@ import { lookUpId, readGroups, readUsers } from "../users.js";
 
 const PASSWD = "/etc/passwd";
 const GROUP = "/etc/group";
-const LAST = 60_000;
+const MAX_ID = 60_000;
 /** The ID range of system accounts. Regular accounts start above it. */
 const SYSTEM = [100, 999] as const;
 
 type List = ReturnType<typeof readUsers>;
 
-const linesIn = ({ files }: Process, path: string): string[] =>
+const readFileLines = ({ files }: Process, path: string): string[] =>
   Buffer.from(files.read(path)).toString().split("\n").filter(Boolean);
-const write = ({ files }: Process, path: string, lines: readonly string[]): void =>
+const writeFileLines = ({ files }: Process, path: string, lines: readonly string[]): void =>
   files.write(path, lines.map((line) => `${line}\n`).join(""));
 
 export const changeLines = (process: Process, path: string, change: (line: string) => string): void =>
-  write(process, path, linesIn(process, path).map(change));
+  writeFileLines(process, path, readFileLines(process, path).map(change));
 
 function assertRoot({ files }: Process): void {
   if (files.user.uid !== 0) throw new CommandError("permission denied (are you root?)");
@@ -37,16 +37,16 @@ interface IdRequest {
 }
 
 /** Returns the requested ID, or the first free one. */
-export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: IdRequest): number {
+export function allocateId(lists: readonly List[], { kind, wanted, isSystem, isLast = false }: IdRequest): number {
   const isTaken = (id: number): boolean => lists.some((list) => list.some((account) => account.id === id));
   if (wanted !== undefined) {
     const id = Number(wanted);
     if (!/^\d+$/.test(wanted)) throw new CommandError(`invalid number '${wanted}'`);
-    if (id > LAST) throw new CommandError(`number ${wanted} is not in 0..${LAST} range`);
+    if (id > MAX_ID) throw new CommandError(`number ${wanted} is not in 0..${MAX_ID} range`);
     if (isTaken(id)) throw new CommandError(`${kind} '${wanted}' in use`);
     return id;
   }
-  const [first, last] = isSystem ? SYSTEM : [SYSTEM[1] + 1, LAST];
+  const [first, last] = isSystem ? SYSTEM : [SYSTEM[1] + 1, MAX_ID];
   for (let i = 0; i <= last - first; i++) {
     const id = isLast && isSystem ? last - i : first + i;
     if (!isTaken(id)) return id;
@@ -65,7 +65,7 @@ export function addToGroup(process: Process, user: string, group: string): void 
 }
 
 export function addGroup(process: Process, name: string, id: number): void {
-  write(process, GROUP, [...linesIn(process, GROUP), `${name}:x:${id}:`]);
+  writeFileLines(process, GROUP, [...readFileLines(process, GROUP), `${name}:x:${id}:`]);
 }
 
 interface NewUser {
@@ -78,7 +78,10 @@ interface NewUser {
 }
 
 export function addUser(process: Process, { name, uid, gid, comment, home, shell }: NewUser): void {
-  write(process, PASSWD, [...linesIn(process, PASSWD), [name, "x", uid, gid, comment, home, shell].join(":")]);
+  writeFileLines(process, PASSWD, [
+    ...readFileLines(process, PASSWD),
+    [name, "x", uid, gid, comment, home, shell].join(":"),
+  ]);
 }
 
 export function makeHome({ files }: Process, { home, uid, gid }: NewUser, mode: number): void {
@@ -102,12 +105,12 @@ export const adduser: Program = (process) => {
     return 0;
   }
   const isSystem = options.has("S");
-  const named = options.value("G") ?? (isSystem ? "nogroup" : undefined);
-  const gid = named === undefined ? undefined : lookUpId(readGroups(files), named);
-  if (named !== undefined && gid === undefined) throw new CommandError(`unknown group ${named}`);
+  const groupName = options.value("G") ?? (isSystem ? "nogroup" : undefined);
+  const gid = groupName === undefined ? undefined : lookUpId(readGroups(files), groupName);
+  if (groupName !== undefined && gid === undefined) throw new CommandError(`unknown group ${groupName}`);
   assertNameUnused(readUsers(files), "user", name);
   const lists = gid === undefined ? [readUsers(files), readGroups(files)] : [readUsers(files)];
-  const uid = freeId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
+  const uid = allocateId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
   if (gid === undefined) assertNameUnused(readGroups(files), "group", name);
   const shell =
     options.value("s") ??
@@ -123,8 +126,8 @@ export const adduser: Program = (process) => {
     shell,
   };
   addUser(process, user);
-  if (named === undefined) addGroup(process, name, uid);
-  else addToGroup(process, name, named);
+  if (groupName === undefined) addGroup(process, name, uid);
+  else addToGroup(process, name, groupName);
   if (!options.has("H")) makeHome(process, user, 0o2755);
   return 0;
 };
@@ -138,7 +141,11 @@ export const addgroup: Program = (process) => {
   else {
     const groups = readGroups(process.files);
     assertNameUnused(groups, "group", name);
-    addGroup(process, name, freeId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") }));
+    addGroup(
+      process,
+      name,
+      allocateId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") }),
+    );
   }
   return 0;
 };
@@ -154,10 +161,10 @@ export function removeFromGroups(process: Process, user: string, group?: string)
 }
 
 export const removeLine = (process: Process, path: string, name: string): void =>
-  write(
+  writeFileLines(
     process,
     path,
-    linesIn(process, path).filter((line) => !line.startsWith(`${name}:`)),
+    readFileLines(process, path).filter((line) => !line.startsWith(`${name}:`)),
   );
 
 function removeGroup(process: Process, name: string): void {

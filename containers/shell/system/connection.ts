@@ -3,8 +3,8 @@ import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
-import { readerOf, writerOf } from "../streams.js";
-import { addressesOf } from "./dns/resolver.js";
+import { toProgramInput, toProgramOutput } from "../streams.js";
+import { resolveAddresses } from "./dns/resolver.js";
 
 export interface ClientConnection {
   readonly address: string;
@@ -44,8 +44,8 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
   return {
     address,
     stream,
-    input: readerOf(process, toByteSource(stream)),
-    output: writerOf(process, sinkOf(stream), "ECONNRESET"),
+    input: toProgramInput(process, toByteSource(stream)),
+    output: toProgramOutput(process, sinkOf(stream), "ECONNRESET"),
     end: () => void stream.end(),
   };
 }
@@ -87,7 +87,7 @@ export async function dialHost(
   port: number,
   onAttempt = async (_: string): Promise<void> => {},
 ): Promise<DialResult> {
-  const addresses = await addressesOf(process, host.replace(/^\[(.*)\]$/, "$1"));
+  const addresses = await resolveAddresses(process, host.replace(/^\[(.*)\]$/, "$1"));
   if (addresses.length === 0) throw new NameError(host);
   let problem: Unreachable | undefined;
   for (const address of addresses)

@@ -13,12 +13,12 @@ import {
   TYPES,
 } from "./dns/message.js";
 import { readRequest, recordText, serverFor } from "./dns/request.js";
-import { candidates, query, resolverConfig } from "./dns/resolver.js";
+import { query, resolverConfig, searchCandidates } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const toFqdn = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
 /** For each record type, the indexes of the fields that hold domain names. */
-const NAMES: Readonly<Record<string, readonly number[]>> = {
+const NAME_FIELDS: Readonly<Record<string, readonly number[]>> = {
   CNAME: [0],
   NS: [0],
   PTR: [0],
@@ -27,12 +27,12 @@ const NAMES: Readonly<Record<string, readonly number[]>> = {
   SOA: [0, 1],
 };
 
-const dataOf = ({ type, fields }: DnsRecord): string =>
+const formatRecordData = ({ type, fields }: DnsRecord): string =>
   fields
-    .map((field, i) => (type === "TXT" ? `"${field}"` : NAMES[type]?.includes(i) ? toFqdn(field) : field))
+    .map((field, i) => (type === "TXT" ? `"${field}"` : NAME_FIELDS[type]?.includes(i) ? toFqdn(field) : field))
     .join(" ");
-const lineOf = (record: DnsRecord): string =>
-  `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${dataOf(record)}\n`;
+const formatRecord = (record: DnsRecord): string =>
+  `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${formatRecordData(record)}\n`;
 
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
@@ -44,7 +44,7 @@ async function queryWithSearch(
   server?: string,
 ): Promise<{ readonly name: string; readonly answer: LookupAnswer } | undefined> {
   let first: { readonly name: string; readonly answer: LookupAnswer } | undefined;
-  for (const candidate of candidates(name, resolverConfig(process.files))) {
+  for (const candidate of searchCandidates(name, resolverConfig(process.files))) {
     const answer = await query(process, candidate, type, server);
     if (!answer) return first;
     if (answer.answers.length > 0) return { name: candidate, answer };
@@ -83,11 +83,16 @@ function readDig(args: readonly string[]): DigOptions {
     else if (!word.startsWith("-") && word.toUpperCase() !== "IN") names.push([word, "A"]);
   }
   const all = names.length > 0 ? names : ([[".", "NS"]] as const);
-  return { names: all.map(([name, own]) => [name, own === "PTR" ? own : (type ?? own)]), server, flags, ignored };
+  return {
+    names: all.map(([name, defaultType]) => [name, defaultType === "PTR" ? defaultType : (type ?? defaultType)]),
+    server,
+    flags,
+    ignored,
+  };
 }
 
 function section(title: string, records: readonly DnsRecord[]): string {
-  return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(lineOf).join("")}\n`;
+  return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(formatRecord).join("")}\n`;
 }
 
 function formatDigOutput(
@@ -120,9 +125,9 @@ export const dig: Program = async (process) => {
       return 9;
     }
     const text = flags.has("short")
-      ? answer.answers.map((record) => `${dataOf(record)}\n`).join("")
+      ? answer.answers.map((record) => `${formatRecordData(record)}\n`).join("")
       : flags.has("noall")
-        ? answer.answers.map(lineOf).join("")
+        ? answer.answers.map(formatRecord).join("")
         : formatDigOutput(process, [found?.name ?? name, type], answer, address);
     await process.stdout.write(text);
   }
@@ -148,8 +153,8 @@ export const host: Program = async (process) => {
     servers.map(([server]) => `the server ${server}`),
   );
   const reverse = reverseName(name);
-  const isAsked = process.args.includes("-t");
-  const types: readonly RecordType[] = reverse ? ["PTR"] : isAsked ? [type] : ["A", "AAAA"];
+  const hasExplicitType = process.args.includes("-t");
+  const types: readonly RecordType[] = reverse ? ["PTR"] : hasExplicitType ? [type] : ["A", "AAAA"];
   let text = "";
   let last: LookupAnswer | undefined;
   for (const recordType of types) {
@@ -162,7 +167,7 @@ export const host: Program = async (process) => {
     text += found.answer.answers
       .map(
         (record) =>
-          `${record.name} ${HOST_FORMATS[record.type]?.(dataOf(record)) ?? `has ${record.type} record ${dataOf(record)}`}\n`,
+          `${record.name} ${HOST_FORMATS[record.type]?.(formatRecordData(record)) ?? `has ${record.type} record ${formatRecordData(record)}`}\n`,
       )
       .join("");
   }

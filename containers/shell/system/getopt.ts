@@ -1,10 +1,11 @@
 /** Normalizes a script's options. Source: util-linux, misc-utils/getopt.c, and getopt_long for its errors. */
 import type { Program } from "../../program.js";
-import { type CommandOptionRule, readOptions, rulesOf, UsageError } from "../options.js";
+import { type CommandOptionRule, parseOptionSpec, readOptions, UsageError } from "../options.js";
 
 type OptionNames = ReadonlyMap<string, CommandOptionRule>;
 
-const longNames = (lists: readonly string[]): OptionNames => rulesOf(lists.join(" ").replace(/,?([^,\s]+)/g, " --$1"));
+const longNames = (lists: readonly string[]): OptionNames =>
+  parseOptionSpec(lists.join(" ").replace(/,?([^,\s]+)/g, " --$1"));
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 interface GetoptResult {
@@ -21,17 +22,17 @@ function parseArguments(
   quote: (text: string) => string,
 ): GetoptResult {
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
-  const short = rulesOf(names);
+  const short = parseOptionSpec(names);
   const left = [...words];
   const [options, rest, errors]: [string[], string[], string[]] = [[], [], []];
 
   const addLong = (word: string): void => {
     const [given = "", value] = word.slice(2).split(/=(.*)/s, 2);
-    const close = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
-    const [name] = close;
-    if (close.length > 1)
+    const matches = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
+    const [name] = matches;
+    if (matches.length > 1)
       errors.push(
-        `option '${word}' is ambiguous; possibilities:${close.map((candidate) => ` '--${candidate}'`).join("")}`,
+        `option '${word}' is ambiguous; possibilities:${matches.map((candidate) => ` '--${candidate}'`).join("")}`,
       );
     else if (name === undefined) errors.push(`unrecognized option '--${given}'`);
     else if (long.get(name)?.takes === "")
@@ -72,23 +73,23 @@ export const getopt: Program = async (process) => {
   const [, first] = process.args;
   // The traditional syntax, `getopt OPTSTRING ARGS…`, prints its output unquoted.
   const isOld = first !== undefined && !first.startsWith("-");
-  const own = readOptions(
+  const getoptOptions = readOptions(
     isOld ? [] : process.args,
     "+ a,alternative l,longoptions: n,name: o,options: q,quiet Q,quiet-output s,shell: T,test u,unquoted",
   );
-  if (own.has("T")) return 4;
-  const words = isOld ? process.args.slice(1) : [...own.rest];
-  const letters = own.value("o") ?? words.shift();
+  if (getoptOptions.has("T")) return 4;
+  const words = isOld ? process.args.slice(1) : [...getoptOptions.rest];
+  const letters = getoptOptions.value("o") ?? words.shift();
   if (letters === undefined) throw new UsageError("missing optstring argument");
-  const isPlain = isOld || own.has("u");
+  const isPlain = isOld || getoptOptions.has("u");
   const { options, rest, errors } = parseArguments(
     words,
     letters,
-    longNames(own.values("l")),
+    longNames(getoptOptions.values("l")),
     isPlain ? (text) => text : quoted,
   );
-  if (!own.has("q"))
-    for (const fault of errors) await process.stderr.write(`${own.value("n") ?? "getopt"}: ${fault}\n`);
-  if (!own.has("Q")) await process.stdout.write(` ${[...options, "--", ...rest].join(" ")}\n`);
+  if (!getoptOptions.has("q"))
+    for (const message of errors) await process.stderr.write(`${getoptOptions.value("n") ?? "getopt"}: ${message}\n`);
+  if (!getoptOptions.has("Q")) await process.stdout.write(` ${[...options, "--", ...rest].join(" ")}\n`);
   return errors.length > 0 ? 1 : 0;
 };

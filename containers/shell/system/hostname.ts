@@ -1,12 +1,12 @@
 import { printingProgram } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
-import { hostsOf } from "./dns/resolver.js";
+import { readHostsFile } from "./dns/resolver.js";
 
 export const hostname = printingProgram((process) => {
   const options = readOptions(process.args, "i,ip-address f,fqdn,long s,short d,domain I,all-ip-addresses F:");
   const { hostname: name, network } = process.machine;
   if (options.rest.length > 0 || options.has("F")) throw new CommandError("sethostname: Operation not permitted");
-  const [, full = name] = hostsOf(process.files).find(([address]) => address === network.address) ?? [];
+  const [, full = name] = readHostsFile(process.files).find(([address]) => address === network.address) ?? [];
   const texts: Readonly<Record<string, string>> = {
     i: network.address,
     I: `${network.address} `,

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
-import { chunksOf, take, takeLine } from "../streams.js";
+import { readChunks, takeBytes, takeLine } from "../streams.js";
 import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {
@@ -29,7 +29,7 @@ export interface HttpResponse {
 }
 
 /** Parses a URL, with `http` as the default scheme. Returns undefined if it is invalid. */
-export function urlOf(text: string): URL | undefined {
+export function parseUrl(text: string): URL | undefined {
   const full = /^[a-z][a-z\d+.-]*:\/\//i.test(text) ? text : `http://${text}`;
   return URL.canParse(full) ? new URL(full) : undefined;
 }
@@ -37,14 +37,14 @@ export function urlOf(text: string): URL | undefined {
 /** Merges a command's default headers with the user's, which override them. */
 export function joinHeaders(
   defaults: Readonly<Record<string, string | undefined>>,
-  given: HttpRequest["headers"],
+  userHeaders: HttpRequest["headers"],
 ): HttpRequest["headers"] {
-  const names = new Set(given.map(([name]) => name.toLowerCase()));
+  const names = new Set(userHeaders.map(([name]) => name.toLowerCase()));
   return [
     ...Object.entries(defaults).flatMap(([name, value]) =>
       value === undefined || names.has(name.toLowerCase()) ? [] : [[name, value] as const],
     ),
-    ...given,
+    ...userHeaders,
   ];
 }
 
@@ -62,15 +62,15 @@ const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
-async function lineOf(input: ProgramInput): Promise<string> {
+async function readHttpLine(input: ProgramInput): Promise<string> {
   const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
   return line.at(-1) === 10 ? line.toString("latin1").replace(/\r?\n$/, "") : throwConnectionReset();
 }
 
-async function headersOf(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
+async function readHeaders(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
   const headers: (readonly [string, string])[] = [];
-  for (let line = await lineOf(input); line !== ""; line = await lineOf(input)) {
+  for (let line = await readHttpLine(input); line !== ""; line = await readHttpLine(input)) {
     const at = line.indexOf(":");
     if (at < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
     headers.push([line.slice(0, at), line.slice(at + 1).trim()]);
@@ -80,14 +80,14 @@ async function headersOf(input: ProgramInput): Promise<readonly (readonly [strin
 
 async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
   for (;;) {
-    const [size] = (await lineOf(input)).split(";");
+    const [size] = (await readHttpLine(input)).split(";");
     if (!/^[\da-f]{1,12}\s*$/i.test(size)) throw new HttpProtocolError("no size of a chunk");
     const length = Number.parseInt(size, 16);
     if (length === 0) break;
-    yield* take(input, length, throwConnectionReset);
-    await lineOf(input);
+    yield* takeBytes(input, length, throwConnectionReset);
+    await readHttpLine(input);
   }
-  await headersOf(input);
+  await readHeaders(input);
 }
 
 /**
@@ -113,22 +113,22 @@ export async function sendRequest(
   ].map((line) => `${line.replace(/[\r\n]/g, " ")}\r\n`);
   await output.write(Buffer.concat([Buffer.from(`${head.join("")}\r\n`), body ?? Buffer.alloc(0)]));
   for (;;) {
-    const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await lineOf(input)) ?? [];
+    const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
     if (version === undefined) throw new HttpProtocolError("no status line");
-    const [status, found] = [Number(digits), await headersOf(input)];
+    const [status, responseHeaders] = [Number(digits), await readHeaders(input)];
     // skips interim responses such as 100 Continue
     if (status < 200 && status !== 101) continue;
     const header = (name: string): string | undefined =>
-      found.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
+      responseHeaders.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
     const length = header("content-length");
     const isEmpty = method === "HEAD" || status === 204 || status === 304;
     const bytes = isEmpty
-      ? take(input, 0)
+      ? takeBytes(input, 0)
       : /\bchunked\b/i.test(header("transfer-encoding") ?? "")
         ? readChunkedBody(input)
         : length === undefined
-          ? chunksOf(input)
-          : take(input, Number(length), throwConnectionReset);
+          ? readChunks(input)
+          : takeBytes(input, Number(length), throwConnectionReset);
     const readBody = async function* (): AsyncGenerator<Uint8Array, void> {
       try {
         yield* bytes;
@@ -136,6 +136,6 @@ export async function sendRequest(
         end();
       }
     };
-    return { status, reason, version, headers: found, header, address, body: readBody() };
+    return { status, reason, version, headers: responseHeaders, header, address, body: readBody() };
   }
 }

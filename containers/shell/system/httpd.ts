@@ -7,7 +7,7 @@ import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js"
 import type { Process, Program } from "../../program.js";
 import { tryCall } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
-import { readAll, readerOf, writerOf } from "../streams.js";
+import { readAll, toProgramInput, toProgramOutput } from "../streams.js";
 
 const ERRORS: Readonly<Record<number, readonly [title: string, text: string]>> = {
   400: ["Bad Request", "Unsupported method"],
@@ -45,7 +45,7 @@ interface Settings {
 }
 
 /** Reads the index, home and MIME type settings of httpd.conf. Throws CommandError for unsupported lines. */
-function settingsOf({ files }: Process, path: string, home: string): Settings {
+function readSettings({ files }: Process, path: string, home: string): Settings {
   let settings: Settings = { home, index: "index.html", types: TYPES };
   if (files.kind(path) !== "file") return settings;
   for (const line of Buffer.from(files.read(path))
@@ -69,7 +69,7 @@ function errorResponse(status: number): WebResponse {
 }
 
 /** Parses a `Range` header. Returns undefined if the entire file should be sent. */
-function rangeOf(header: string | undefined, size: number): readonly [from: number, to: number] | undefined {
+function parseRange(header: string | undefined, size: number): readonly [from: number, to: number] | undefined {
   const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(header ?? "") ?? [];
   const last = to ? Math.min(Number(to), size - 1) : size - 1;
   return from === undefined || Number(from) > last ? undefined : [Number(from), last];
@@ -80,7 +80,7 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
   if (!bytes) return errorResponse(404);
   const { modified, size } = files.stat(path);
   const type = types[path.slice(path.lastIndexOf(".") + 1)];
-  const range = rangeOf(request.headers.range, size);
+  const range = parseRange(request.headers.range, size);
   const headers = {
     Connection: "close",
     ...(type === undefined ? {} : { "Content-type": type }),
@@ -126,11 +126,11 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   input.writer.hold();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);
   process.run({ args: [script], env, descriptors, supervisor: null });
-  const sent = writerOf(process, input.writer.sink!)
+  const sent = toProgramOutput(process, input.writer.sink!)
     .write(request.body)
     .catch(() => {})
     .finally(() => input.writer.release());
-  const text = await readAll(process, readerOf(process, output.reader.source!));
+  const text = await readAll(process, toProgramInput(process, output.reader.source!));
   output.reader.release();
   await sent;
   return scriptResponse(text);
@@ -177,9 +177,9 @@ export const httpd: Program = async (process) => {
   const home = options.value("h") ?? ".";
   if (files.kind(home) !== "directory")
     throw new CommandError(`can't change directory to '${home}': No such file or directory`);
-  const settings = settingsOf(process, options.value("c") ?? "/etc/httpd.conf", files.real(home).replace(/\/$/, ""));
+  const settings = readSettings(process, options.value("c") ?? "/etc/httpd.conf", files.real(home).replace(/\/$/, ""));
   const verbosity = options.values("v").length;
-  const answer: WebHandler = async (request, child) => {
+  const handleRequest: WebHandler = async (request, child) => {
     const peer = `[::ffff:${request.from.replace(/:(\d+)$/, "]:$1")}`;
     if (verbosity > 1) await child.stderr.write(`${peer}: url:${request.path}\n`);
     const response = await respond(child, settings, request);
@@ -188,13 +188,13 @@ export const httpd: Program = async (process) => {
   };
   const serve = (own: Process): (() => void) => {
     try {
-      return serveHttp(own, Number(port), answer);
+      return serveHttp(own, Number(port), handleRequest);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       throw new CommandError(`bind: ${error.message}`);
     }
   };
-  if (options.has("f")) return forEver(process, serve(process));
+  if (options.has("f")) return serveForever(process, serve(process));
   // daemonizes: this process exits once the child is listening
   return process.until(
     new Promise<number>((resolve, reject) => {
@@ -202,7 +202,7 @@ export const httpd: Program = async (process) => {
         try {
           const close = serve(own);
           resolve(0);
-          return forEver(own, close);
+          return serveForever(own, close);
         } catch (error) {
           reject(error);
           return 1;
@@ -213,7 +213,7 @@ export const httpd: Program = async (process) => {
   );
 };
 
-async function forEver(process: Process, close: () => void): Promise<never> {
+async function serveForever(process: Process, close: () => void): Promise<never> {
   try {
     return await process.until(new Promise<never>(() => {}));
   } finally {

@@ -4,7 +4,7 @@ import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 import { isGnu, readGroups, readUsers } from "../users.js";
-import { hostsOf, lookUp, nameOfAddress } from "./dns/resolver.js";
+import { lookUp, readHostsFile, reverseLookUp } from "./dns/resolver.js";
 
 export interface InterfaceInfo {
   readonly address: string;
@@ -70,7 +70,7 @@ export const arp: Program = ({ args }) => (readOptions(args, "anev").rest.length
 async function hostLines(process: Process, database: string, key: string): Promise<string[]> {
   const { name, addresses } = await lookUp(process, key);
   if (database === "hosts") {
-    const shown = addresses[0] === key ? await nameOfAddress(process, key) : name;
+    const shown = addresses[0] === key ? await reverseLookUp(process, key) : name;
     return shown === undefined ? [] : addresses.map((address) => `${address.padEnd(15)} ${shown}`);
   }
   // a line for each type of socket; only the first line has the canonical name
@@ -96,7 +96,7 @@ export const getent: Program = async (process) => {
     isComplete = found.length >= keys.length;
   } else if (/^(?:hosts|ahosts(?:v[46])?)$/.test(database)) {
     if (keys.length === 0)
-      for (const [address, ...names] of hostsOf(files))
+      for (const [address, ...names] of readHostsFile(files))
         if (address) lines.push(`${address.padEnd(15)} ${names.join(" ")}`);
     for (const key of keys) {
       const found = await hostLines(process, database, key);

@@ -23,7 +23,7 @@ export function splitSignal(words: readonly string[]): { readonly name: string; 
 }
 
 /** Parses the signal option and the remaining arguments. Throws UsageError. */
-function signalIn(words: readonly string[]): SignalArguments {
+function parseSignalArgs(words: readonly string[]): SignalArguments {
   const { name, rest } = splitSignal(words);
   const signal = parseSignal(name);
   if (!signal && name !== "0") throw new UsageError(`bad signal name '${name}'`);
@@ -37,7 +37,7 @@ export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signa
     : machine.processes().some((info) => (pid < 0 ? info.group === -pid : info.pid === pid));
 
 /** Implements `kill -l`. Lists all signals, or converts between signal names and numbers. */
-function list(words: readonly string[]): string {
+function listSignals(words: readonly string[]): string {
   if (words.length === 0) return NAMES.map((name) => `${String(SIGNALS[name]).padStart(2)}) ${name}\n`).join("");
   return words
     .map((word) => {
@@ -52,10 +52,10 @@ function list(words: readonly string[]): string {
 /** Implements both the `kill` program and the shell builtin. */
 async function killWith(process: Process, words: readonly string[]): Promise<number> {
   if (words[0] === "-l") {
-    await process.stdout.write(list(words.slice(1)));
+    await process.stdout.write(listSignals(words.slice(1)));
     return 0;
   }
-  const { signal, rest } = signalIn(words);
+  const { signal, rest } = parseSignalArgs(words);
   if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
   let code = 0;
   for (const word of rest) {
@@ -83,7 +83,7 @@ export const killall: Program = async (process) => {
   const words = process.args.slice(1);
   if (words[0] === "-l") return killWith(process, words);
   const isQuiet = words[0] === "-q";
-  const { signal, rest } = signalIn(isQuiet ? words.slice(1) : words);
+  const { signal, rest } = parseSignalArgs(isQuiet ? words.slice(1) : words);
   if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
   let code = 0;
   for (const name of rest) {

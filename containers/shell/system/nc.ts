@@ -6,7 +6,7 @@ import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
-import { chunksOf } from "../streams.js";
+import { readChunks } from "../streams.js";
 import {
   type ClientConnection,
   connect,
@@ -17,27 +17,27 @@ import {
   wrapConnection,
 } from "./connection.js";
 import { acceptUdp, connectUdp } from "./datagrams.js";
-import { addressesOf } from "./dns/resolver.js";
+import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
-/** Relays stdin and stdout until the peer closes, or is idle for `limit`. `sent` is called at the end of stdin. */
+/** Relays stdin and stdout until the peer closes, or is idle for `timeoutMs`. `onStdinEnd` is called at the end of stdin. */
 export async function exchange(
   process: Process,
   { input, output }: ClientConnection,
-  limit: number | undefined,
-  sent: () => void,
+  timeoutMs: number | undefined,
+  onStdinEnd: () => void,
 ): Promise<void> {
   const sending = (async () => {
-    for await (const bytes of chunksOf(process.stdin)) await output.write(bytes);
-    sent();
+    for await (const bytes of readChunks(process.stdin)) await output.write(bytes);
+    onStdinEnd();
   })();
   // the other side may close the connection before standard input ends
   sending.catch(() => {});
   try {
     for (
-      let bytes = await withTimeout(process, limit, input.read());
+      let bytes = await withTimeout(process, timeoutMs, input.read());
       bytes;
-      bytes = await withTimeout(process, limit, input.read())
+      bytes = await withTimeout(process, timeoutMs, input.read())
     )
       await process.stdout.write(bytes);
   } catch (error) {
@@ -45,8 +45,8 @@ export async function exchange(
   }
 }
 
-async function relay(process: Process, connection: ClientConnection, limit?: number): Promise<void> {
-  await exchange(process, connection, limit, connection.end);
+async function relay(process: Process, connection: ClientConnection, timeoutMs?: number): Promise<void> {
+  await exchange(process, connection, timeoutMs, connection.end);
   connection.end();
 }
 
@@ -58,20 +58,20 @@ async function relayUdp(
   port: number,
   command: readonly string[],
 ): Promise<number> {
-  const [address] = await addressesOf(process, host);
+  const [address] = await resolveAddresses(process, host);
   if (address === undefined) {
     await printError(process, `bad address '${host}'`);
     return 1;
   }
   const stream = connectUdp(process, address, port);
   const connection = wrapConnection(process, stream, address);
-  const limit = options.value("w");
+  const timeoutMs = options.value("w");
   try {
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
     if (!options.has("z"))
       await (command.length > 0
         ? serve(process, connection, command)
-        : relay(process, connection, limit === undefined ? undefined : parseDuration(limit)));
+        : relay(process, connection, timeoutMs === undefined ? undefined : parseDuration(timeoutMs)));
     return 0;
   } finally {
     stream.destroy();
@@ -137,11 +137,11 @@ async function connectTo(
   port: number,
   command: readonly string[],
 ): Promise<number> {
-  const limit = options.value("w");
+  const timeoutMs = options.value("w");
   try {
     const connection = await withTimeout(
       process,
-      limit === undefined ? undefined : parseDuration(limit),
+      timeoutMs === undefined ? undefined : parseDuration(timeoutMs),
       connect(process, host, port),
     );
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
@@ -166,7 +166,7 @@ async function connectTo(
   }
 }
 
-export const portIn = (text: string | undefined): number => {
+export const parsePort = (text: string | undefined): number => {
   const port = Number(text);
   if (!Number.isInteger(port) || port < 1 || port > 65_535) throw new UsageError(`bad port '${text ?? ""}'`);
   return port;
@@ -177,12 +177,12 @@ export const nc: Program = async (process) => {
   const command = at < 0 ? [] : process.args.slice(at + 1);
   const options = readOptions(at < 0 ? process.args : process.args.slice(0, at), "lp:w:vzknuNi:s:q:4");
   const [host, ...ports] = options.rest;
-  if (options.has("l")) return listen(process, options, portIn(options.value("p") ?? ports[0] ?? host), command);
+  if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");
   let code = 1;
   for (const text of ports) {
     const [first, last = first] = text.split("-");
-    for (let port = portIn(first); port <= portIn(last); port++)
+    for (let port = parsePort(first); port <= parsePort(last); port++)
       code = Math.min(code, await (options.has("u") ? relayUdp : connectTo)(process, options, host, port, command));
   }
   return code;
@@ -192,7 +192,7 @@ export const telnet: Program = async (process) => {
   const [host, port = "23"] = process.args.slice(1).filter((word) => !word.startsWith("-"));
   if (host === undefined) throw new UsageError("usage: telnet HOST [PORT]");
   try {
-    const connection = await connect(process, host, portIn(port));
+    const connection = await connect(process, host, parsePort(port));
     await process.stdout.write(`Connected to ${host}\n\n`);
     await relay(process, connection);
     await process.stdout.write("Connection closed by foreign host\n");

@@ -2,9 +2,9 @@
 import type { Program } from "../../program.js";
 import { withErrorReporting } from "../complain.js";
 import { readOptions } from "../options.js";
-import { chunksOf } from "../streams.js";
+import { readChunks } from "../streams.js";
 import { type ClientConnection, connect, NameError, Unreachable } from "./connection.js";
-import { exchange, listen, portIn } from "./nc.js";
+import { exchange, listen, parsePort } from "./nc.js";
 
 const DEFAULT_PORT = "31337";
 
@@ -17,13 +17,13 @@ export const ncat: Program = withErrorReporting(async (process) => {
   const [line, program] = [options.value("c"), options.value("e")];
   const command = line !== undefined ? ["/bin/sh", "-c", line] : program !== undefined ? program.split(" ") : [];
   if (options.has("l")) {
-    const port = portIn(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);
+    const port = parsePort(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);
     return listen(process, options, port, command, `Ncat: Listening on 0.0.0.0:${port}`);
   }
   const [host = "", port = DEFAULT_PORT] = options.rest;
   let connection: ClientConnection;
   try {
-    connection = await connect(process, host, portIn(port));
+    connection = await connect(process, host, parsePort(port));
   } catch (error) {
     if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
     const isUnknown = error instanceof NameError;
@@ -34,7 +34,7 @@ export const ncat: Program = withErrorReporting(async (process) => {
     );
     return isUnknown ? 2 : 1;
   }
-  if (options.has("recv-only")) for await (const bytes of chunksOf(connection.input)) await stdout.write(bytes);
+  if (options.has("recv-only")) for await (const bytes of readChunks(connection.input)) await stdout.write(bytes);
   else if (!options.has("z")) await exchange(process, connection, undefined, connection.end);
   connection.end();
   return 0;

@@ -7,8 +7,8 @@ import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { type ClientConnection, dial, OperationTimeoutError, withTimeout, wrapConnection } from "./connection.js";
 import { connectUdp } from "./datagrams.js";
-import { addressesOf } from "./dns/resolver.js";
-import { exchange, listen, portIn } from "./nc.js";
+import { resolveAddresses } from "./dns/resolver.js";
+import { exchange, listen, parsePort } from "./nc.js";
 import { parseDuration } from "./sleep.js";
 
 /** The names in /etc/services. */
@@ -56,7 +56,7 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   };
   const wait = options.value("w");
   const limit = wait === undefined ? undefined : parseDuration(wait);
-  for (const address of await addressesOf(process, host)) {
+  for (const address of await resolveAddresses(process, host)) {
     const place = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {
       const stream = connectUdp(process, address, port);
@@ -94,11 +94,11 @@ export const openNetcat: Program = withErrorReporting(async (process) => {
   const options = readOptions(process.args, "46bCDdFhI:i:klM:m:NnO:P:p:q:rSs:T:tuV:vW:w:Zz");
   const [host, ...ports] = options.rest;
   if (options.has("l")) {
-    const port = portIn(options.value("p") ?? ports[0] ?? host);
+    const port = parsePort(options.value("p") ?? ports[0] ?? host);
     return listen(process, options, port, [], `Listening on 0.0.0.0 ${port}`);
   }
   if (host === undefined || ports.length === 0) throw new UsageError("missing port number");
-  if ((await addressesOf(process, host)).length === 0) {
+  if ((await resolveAddresses(process, host)).length === 0) {
     const reason = isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
     await process.stderr.write(`nc: getaddrinfo for host "${host}" port ${ports[0]}: ${reason}\n`);
     return 1;
@@ -106,7 +106,7 @@ export const openNetcat: Program = withErrorReporting(async (process) => {
   let hasConnected = false;
   for (const text of ports) {
     const [first, last = first] = text.split("-");
-    for (let port = portIn(first); port <= portIn(last); port++)
+    for (let port = parsePort(first); port <= parsePort(last); port++)
       if (await connectTo(process, options, host, port)) hasConnected = true;
   }
   return hasConnected ? 0 : 1;

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } from "./dns/message.js";
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
-import { addressesOf, isAddress, nameOfAddress, query, resolverConfig } from "./dns/resolver.js";
+import { isAddress, query, resolveAddresses, resolverConfig, reverseLookUp } from "./dns/resolver.js";
 
 /**
  * Lists the queries to send. Busybox applies the search list only to names without a dot, and then queries every
@@ -57,13 +57,13 @@ export const nslookup128: Program = async (process) => {
   const { name, server } = readRequest(process.args);
   const address = await serverFor(process, server);
   const line = async (at: string, i: number): Promise<string> =>
-    `Address ${i + 1}: ${[at, await nameOfAddress(process, at)].filter(Boolean).join(" ")}\n`;
+    `Address ${i + 1}: ${[at, await reverseLookUp(process, at)].filter(Boolean).join(" ")}\n`;
   if (address === undefined) {
     await printError(process, `can't resolve '${server ?? "(null)"}'`);
     return 1;
   }
   await process.stdout.write(`Server:    ${server ?? address}\n${await line(address, 0)}\n`);
-  const found = isAddress(name) ? [name] : await addressesOf(process, name);
+  const found = isAddress(name) ? [name] : await resolveAddresses(process, name);
   if (found.length === 0) {
     await printError(process, `can't resolve '${name}'`);
     return 1;

@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
-import { addressesOf } from "./dns/resolver.js";
+import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
 /** No program listens at this port, so a refused connection shows that the host exists. */
@@ -24,7 +24,7 @@ export const ping: Program = async (process) => {
   const options = readOptions(process.args, "c:w:W:i:s:qn4t:I:A");
   const [host] = options.rest;
   if (host === undefined) throw new UsageError("usage: ping [OPTIONS] HOST");
-  const [address] = await addressesOf(process, host);
+  const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new CommandError(`bad address '${host}'`);
   const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
   const size = Number(options.value("s") ?? 56);

@@ -6,8 +6,8 @@ import {
   addGroup,
   addToGroup,
   addUser,
+  allocateId,
   changeLines,
-  freeId,
   makeHome,
   removeFromGroups,
   removeLine,
@@ -45,7 +45,7 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
     throw new CommandError(`UID ${requested} is not unique`);
   const uid =
     requested === undefined
-      ? freeId(createsUserGroup ? [users, groups] : [users], {
+      ? allocateId(createsUserGroup ? [users, groups] : [users], {
           kind: "uid",
           wanted: requested,
           isSystem: options.has("r"),
@@ -79,7 +79,7 @@ export const groupadd: Program = (process) => {
     process,
     name,
     requested === undefined
-      ? freeId([groups], { kind: "gid", wanted: requested, isSystem: options.has("r"), isLast: true })
+      ? allocateId([groups], { kind: "gid", wanted: requested, isSystem: options.has("r"), isLast: true })
       : Number(requested),
   );
   return 0;

@@ -6,7 +6,7 @@ import type { Child, Process, Program } from "../../program.js";
 import { parseTimeZone, strftime } from "../dates.js";
 import { decode } from "../language/bytes.js";
 import { readOptions, UsageError } from "../options.js";
-import { chunksOf, readerOf } from "../streams.js";
+import { readChunks, toProgramInput } from "../streams.js";
 import { type FullScreen, findTerminal, runFullScreen, type ScreenFrame } from "../terminal/full-screen.js";
 import { prefixWithin, textWidth } from "../terminal/width.js";
 import { renderRow } from "../text/editors/characters.js";
@@ -81,7 +81,7 @@ async function captureOutput(process: Process, line: string, onStart: (child: Ch
   try {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for await (const bytes of chunksOf(readerOf(process, reader.source as ByteSource))) {
+    for await (const bytes of readChunks(toProgramInput(process, reader.source as ByteSource))) {
       chunks.push(bytes);
       size += bytes.length;
       if (size > MAX_OUTPUT) break;

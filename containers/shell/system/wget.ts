@@ -5,7 +5,7 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { baseName } from "../files/copying.js";
 import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
-import { outputOf } from "../streams.js";
+import { openOutputFile } from "../streams.js";
 import { isGnu } from "../users.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "./connection.js";
 import {
@@ -13,9 +13,9 @@ import {
   type HttpRequest,
   type HttpResponse,
   joinHeaders,
+  parseUrl,
   portOf,
   sendRequest,
-  urlOf,
 } from "./http.js";
 import { parseDuration } from "./sleep.js";
 
@@ -70,7 +70,7 @@ async function fetchResponse(
   timeoutMs: number | undefined,
   logProgress: (text: string) => Promise<void>,
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
-  const first = urlOf(text);
+  const first = parseUrl(text);
   if (!first) throw new CommandError(`bad address '${text}'`);
   let [url, authority] = [first, authorityOf(text)];
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
@@ -126,7 +126,7 @@ async function fetch(
   const path = options.value("O") ?? (folder === undefined ? fileName : `${folder}/${fileName}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
-  const output = outputOf(process, path);
+  const output = openOutputFile(process, path);
   await logProgress(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
   let size = 0;
   try {

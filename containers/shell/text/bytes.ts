@@ -6,7 +6,7 @@ import { OutOfMemory, SystemError } from "../../errors.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
 import { Allocation, STRING_OVERHEAD } from "../memory.js";
 import { type CommandOptions, UsageError } from "../options.js";
-import { eachInput, inputOf } from "../streams.js";
+import { eachInput, openInput } from "../streams.js";
 
 export const toBytes = (text: string): Buffer => Buffer.from(text, "latin1");
 export const fromBytes = (bytes: Uint8Array): string =>
@@ -119,9 +119,9 @@ export class BufferedOutput {
 }
 
 /** Opens a required input. Throws UsageError with the path. */
-export function requireInput(process: Process, path: string): ReturnType<typeof inputOf> {
+export function requireInput(process: Process, path: string): ReturnType<typeof openInput> {
   try {
-    return inputOf(process, path);
+    return openInput(process, path);
   } catch (error) {
     throw error instanceof SystemError ? new UsageError(`can't open '${path}': ${error.message}`) : error;
   }

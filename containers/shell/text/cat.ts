@@ -1,6 +1,6 @@
 import type { Process, Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { chunksOf, eachInput } from "../streams.js";
+import { eachInput, readChunks } from "../streams.js";
 import { BufferedOutput, lineBatches } from "./bytes.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */
@@ -48,7 +48,7 @@ async function printFormatted(
 /** Prints files as they are. */
 export const printFiles = (process: Process, paths: readonly string[]): Promise<number> =>
   eachInput(process, paths, async (input) => {
-    for await (const bytes of chunksOf(input)) await process.stdout.write(bytes);
+    for await (const bytes of readChunks(input)) await process.stdout.write(bytes);
   });
 
 export const cat: Program = async (process) => {

@@ -1,5 +1,5 @@
 import type { Program } from "../../program.js";
-import { chunksOf, eachInput } from "../streams.js";
+import { eachInput, readChunks } from "../streams.js";
 
 /** The polynomial of POSIX' cksum, with the highest bit first. */
 const POLYNOMIAL = 0x04c11db7;
@@ -13,7 +13,7 @@ const next = (sum: number, byte: number): number => (sum << 8) ^ TABLE[((sum >>>
 export const cksum: Program = (process) =>
   eachInput(process, process.args.slice(1), async (input, path) => {
     let [sum, size] = [0, 0];
-    for await (const bytes of chunksOf(input)) {
+    for await (const bytes of readChunks(input)) {
       for (const byte of bytes) sum = next(sum, byte);
       size += bytes.length;
     }

@@ -1,7 +1,7 @@
 import type { Program, ProgramInput } from "../../program.js";
 import { printError, tryOrReport, withErrorExitCode } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
-import { inputOf, take } from "../streams.js";
+import { openInput, takeBytes } from "../streams.js";
 import { parseCount } from "./numbers.js";
 
 export const cmp: Program = withErrorExitCode(2, async (process) => {
@@ -11,9 +11,9 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
   if (leftPath === undefined) throw new UsageError("missing operand");
   const inputs: ProgramInput[] = [];
   for (const [i, path] of [leftPath, rightPath].entries()) {
-    const input = await tryOrReport(process, path, () => inputOf(process, path));
+    const input = await tryOrReport(process, path, () => openInput(process, path));
     if (!input) return 2;
-    for await (const _ of take(input, parseCount(skips[i] ?? "0")));
+    for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
   let [at, line, code] = [0, 1, 0];

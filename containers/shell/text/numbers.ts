@@ -1,9 +1,9 @@
 import { UsageError } from "../options.js";
-import { sizeOf } from "../sizes.js";
+import { parseSize } from "../sizes.js";
 
 /** Parses a count with an optional suffix, such as `10`, `4k` or `1M`. Throws UsageError. */
 export function parseCount(text: string): number {
-  const size = sizeOf(text);
+  const size = parseSize(text);
   if (size === undefined) throw new UsageError(`invalid number '${text}'`);
   return size;
 }

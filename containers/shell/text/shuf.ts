@@ -3,7 +3,7 @@ import { OutOfMemory } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { STRING_OVERHEAD } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
-import { outputOf } from "../streams.js";
+import { openOutputFile } from "../streams.js";
 import { allLines, BufferedOutput, MAX_VALUE_LENGTH, requireInput, toBinaryString } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
@@ -33,7 +33,7 @@ export const shuf: Program = async (process) => {
     : options.has("r")
       ? Number.POSITIVE_INFINITY
       : lines.length;
-  const file = outputOf(process, options.value("o") ?? "-");
+  const file = openOutputFile(process, options.value("o") ?? "-");
   const out = new BufferedOutput(file);
   for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
     const at = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);

@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
-import { outputOf } from "../streams.js";
+import { openOutputFile } from "../streams.js";
 import { requireInput } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
@@ -21,13 +21,13 @@ export const split: Program = async (process) => {
   if (size === 0) throw new UsageError("invalid number '0'");
   const input = requireInput(process, path);
   let files = 0;
-  let [output, left]: [ReturnType<typeof outputOf> | undefined, number] = [undefined, 0];
+  let [output, left]: [ReturnType<typeof openOutputFile> | undefined, number] = [undefined, 0];
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     for (let from = 0; from < bytes.length; ) {
       if (left === 0) {
         output?.close();
         if (files >= 26 ** length) throw new UsageError("suffixes exhausted");
-        output = outputOf(process, prefix + suffix(files++, length));
+        output = openOutputFile(process, prefix + suffix(files++, length));
         left = size;
       }
       let to = from;

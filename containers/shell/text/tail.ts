@@ -4,7 +4,7 @@ import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions } from "../options.js";
-import { inputOf, readingError } from "../streams.js";
+import { openInput, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
@@ -158,7 +158,7 @@ export const tail: Program = async (process) => {
   for (const path of paths)
     try {
       const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
-      const input = file.handle ? createFileInput(process, file) : inputOf(process, path);
+      const input = file.handle ? createFileInput(process, file) : openInput(process, path);
       await process.stdout.write(files.length === 0 ? title(path).slice(1) : title(path));
       files.push(file);
       await (range.isFrom ? printFrom : printLast)(input, process, range);

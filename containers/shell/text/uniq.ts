@@ -1,6 +1,6 @@
 import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
-import { outputOf } from "../streams.js";
+import { openOutputFile } from "../streams.js";
 import { BufferedOutput, lineBatches, requireInput } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
@@ -20,7 +20,7 @@ export const uniq: Program = async (process) => {
     const key = line.slice(from + chars, width === undefined ? undefined : from + chars + width);
     return options.has("i") ? key.toLowerCase() : key;
   };
-  const file = outputOf(process, target);
+  const file = openOutputFile(process, target);
   const out = new BufferedOutput(file);
   let [first, key, lines]: [string, string | undefined, number] = ["", undefined, 0];
   const print = (): Promise<void> | undefined => {

@@ -2,7 +2,7 @@ import { SystemError } from "../../errors.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
 import { readOptions } from "../options.js";
-import { inputOf } from "../streams.js";
+import { openInput } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 
@@ -70,7 +70,7 @@ export const wc: Program = async (process) => {
   for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
     let counts = none();
     try {
-      counts = await measure(inputOf(process, path), needsMore);
+      counts = await measure(openInput(process, path), needsMore);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       await printError(process, `${path}: ${error.message}`);

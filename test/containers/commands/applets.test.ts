@@ -201,7 +201,7 @@ describe("crond", () => {
     ["@daily x", "2026-01-02T00:00:00Z", true],
     ["@reboot x", "2026-01-02T00:00:00Z", false],
   ])("evaluates '%s' at %s (due: %s)", (line, time, expected) => {
-    const { jobs, wrong } = readCrontab(`# a comment\nMAILTO=me\n${line}\n`);
+    const { jobs, invalidFields: wrong } = readCrontab(`# a comment\nMAILTO=me\n${line}\n`);
     expect([jobs.length, wrong]).toEqual([1, []]);
     expect(isDue(jobs[0], Date.parse(time))).toBe(expected);
   });

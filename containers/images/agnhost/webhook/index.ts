@@ -5,7 +5,7 @@ import { readFlags } from "../../go/flags.js";
 import { log } from "../../go/log.js";
 import { createTextResponse, httpError, notFound } from "../../go/web.js";
 import { CLOSE_CONNECTION, type WebHandler, type WebResponse } from "../../web/http.js";
-import { FATAL, identityOf, LOG_FLAGS, TLS_FLAGS } from "../identity.js";
+import { FATAL, LOG_FLAGS, loadTlsIdentity, TLS_FLAGS } from "../identity.js";
 import { readReview } from "../reviews.js";
 import type { AgnhostCommand } from "../servers.js";
 import { serve } from "../serving.js";
@@ -43,7 +43,7 @@ interface AdmissionReview {
   readonly request?: verdicts.AdmissionRequest;
 }
 
-async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Promise<WebResponse> {
+async function reply(process: Process, handler: AgnhostHandler, body: Buffer): Promise<WebResponse> {
   const review = readReview<AdmissionReview>(
     body.toString(),
     "AdmissionReview",
@@ -55,7 +55,7 @@ async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Pro
     return httpError(review, 400);
   }
   const { kind, apiVersion, request } = review;
-  const verdict = request && (await judge(request, process));
+  const verdict = request && (await handler(request, process));
   if (verdict === "forever") return process.until(new Promise<never>(() => {}));
   // upstream's handler panics, which closes the connection
   if (!verdict) return CLOSE_CONNECTION;
@@ -66,19 +66,19 @@ async function reply(process: Process, judge: AgnhostHandler, body: Buffer): Pro
 
 export const webhook: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { ...TLS_FLAGS, ...LOG_FLAGS, port: 443, "sidecar-image": "" }, { v: "v" });
-  const identity = await identityOf(process, flags, "config.go:34");
+  const identity = await loadTlsIdentity(process, flags, "config.go:34");
   if (!identity) return FATAL;
-  const judged = handlers(flags["sidecar-image"]);
-  const answer: WebHandler = async ({ path, headers, body }, child) => {
+  const handlersByPath = handlers(flags["sidecar-image"]);
+  const handleRequest: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
-    if (!Object.hasOwn(judged, path)) return notFound();
+    if (!Object.hasOwn(handlersByPath, path)) return notFound();
     const type = headers["content-type"] ?? "";
     if (type !== "application/json") {
       await log(child, `contentType=${type}, expect application/json`, "E", "main.go:104");
       return createTextResponse("");
     }
     if (flags.v >= 2) await log(child, `handling request: ${body.toString()}`, "I", "main.go:108");
-    return reply(child, judged[path] as AgnhostHandler, body);
+    return reply(child, handlersByPath[path] as AgnhostHandler, body);
   };
-  return serve(process, [[flags.port, answer, identity]]);
+  return serve(process, [[flags.port, handleRequest, identity]]);
 };

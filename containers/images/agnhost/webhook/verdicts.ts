@@ -59,19 +59,19 @@ const INIT_CONTAINER =
 const sidecar = (image: string): string =>
   `[\n\t\t{"op":"add", "path":"/spec/containers/-","value":{"image":"${image}","name":"webhook-added-sidecar","resources":{}}}\n\t]`;
 
-const isOf = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
+const isCoreResource = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
   group === "" && version === "v1" && resource === wanted;
 /** Formats like Go's `%v`. */
 const formatResource = ({ group, version, resource }: GroupVersionResource): string =>
   `{${group} ${version} ${resource}}`;
 const PODS = "{ v1 pods}";
-const NOTHING = "unexpected end of JSON input";
+const EMPTY_OBJECT_ERROR = "unexpected end of JSON input";
 
 export const alwaysAllow: AgnhostRule = () => verdictWithMessage(true, "this webhook allows all requests");
 export const alwaysDeny: AgnhostRule = () => verdictWithMessage(false, "this webhook denies all requests");
 
 export const addLabel: AgnhostRule = ({ object }) => {
-  if (!object) return failed(NOTHING);
+  if (!object) return failed(EMPTY_OBJECT_ERROR);
   const labels = object.metadata?.labels ?? {};
   const label = labels["added-label"];
   if (Object.keys(labels).length === 0) return patched(FIRST_LABEL);
@@ -83,7 +83,7 @@ export const addLabel: AgnhostRule = ({ object }) => {
  * Admits or denies an object by the marker that tests put in its data. `noun` and `unwanted` go into the denial
  * message.
  */
-const byData =
+const validateByData =
   (noun: string, unwanted: string): AgnhostRule =>
   ({ operation, object, oldObject }) => {
     const data = (operation === "DELETE" ? oldObject : object)?.data ?? {};
@@ -103,15 +103,16 @@ const stages: AgnhostRule = ({ object }) => {
   return patched(data["mutation-start"] === "yes" ? patchOperation("/data/mutation-stage-1", '"yes"') : undefined);
 };
 
-const ofConfigMaps =
-  (judge: AgnhostRule): AgnhostRule =>
+const forConfigMapsOnly =
+  (rule: AgnhostRule): AgnhostRule =>
   (request) =>
-    isOf(request, "configmaps") ? judge(request) : undefined;
+    isCoreResource(request, "configmaps") ? rule(request) : undefined;
 
-export const configMaps = ofConfigMaps(byData("configmap", "key and value"));
-export const mutateConfigMaps = ofConfigMaps(stages);
-export const customResources = byData("custom resource", "data");
-export const mutateCustomResources: AgnhostRule = (request) => (request.object ? stages(request) : failed(NOTHING));
+export const configMaps = forConfigMapsOnly(validateByData("configmap", "key and value"));
+export const mutateConfigMaps = forConfigMapsOnly(stages);
+export const customResources = validateByData("custom resource", "data");
+export const mutateCustomResources: AgnhostRule = (request) =>
+  request.object ? stages(request) : failed(EMPTY_OBJECT_ERROR);
 
 const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
@@ -128,29 +129,29 @@ const containersOf = (
   object: ReviewedObject | null | undefined,
   list: ContainerList = "containers",
 ): readonly { readonly name: string }[] => object?.spec?.[list] ?? [];
-const has = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
+const hasContainer = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
   containersOf(object, list).some((container) => container.name === name);
 
 /** Admits or denies a pod. Returns `forever` if the webhook should hang. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
-  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}`);
+  if (!isCoreResource(request, "pods")) return failed(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];
   if (label === "wait-forever") return "forever";
-  const faults = [
+  const violations = [
     ...(label === "webhook-disallow" ? ["the pod contains unwanted label;"] : []),
     ...containersOf(request.object).flatMap(({ name }) =>
       name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [],
     ),
   ];
-  return faults.length > 0 ? verdictWithMessage(false, faults.join(" ")) : { allowed: true };
+  return violations.length > 0 ? verdictWithMessage(false, violations.join(" ")) : { allowed: true };
 };
 
 export const mutatePods: AgnhostRule = (request) => {
-  if (!isOf(request, "pods")) return undefined;
+  if (!isCoreResource(request, "pods")) return undefined;
   const { object } = request;
   const isWanted =
     object?.metadata?.name === "webhook-to-be-mutated" &&
-    !has(object, "initContainers", "webhook-added-init-container");
+    !hasContainer(object, "initContainers", "webhook-added-init-container");
   return patched(isWanted ? INIT_CONTAINER : undefined);
 };
 
@@ -167,14 +168,14 @@ export const addSidecar =
           code: 500,
         },
       };
-    if (!isOf(request, "pods")) return undefined;
-    return patched(has(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecar(image));
+    if (!isCoreResource(request, "pods")) return undefined;
+    return patched(hasContainer(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecar(image));
   };
 
 export const attachments: AgnhostRule = (request) => {
   const { name, resource, subResource = "", object } = request;
   if (name !== "to-be-attached-pod") return { allowed: true };
-  if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
+  if (!isCoreResource(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);
   if (subResource !== "attach") return failed(`expect subresource to be attach, got ${subResource}`);
   const { stdin, container } = (object ?? {}) as { stdin?: boolean; container?: string };
   return stdin && container === "container1"

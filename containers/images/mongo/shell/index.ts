@@ -7,7 +7,7 @@ import type { Process, Program } from "../../../program.js";
 import { Editor } from "../../../shell/language/interactive/editor.js";
 import { readAll } from "../../../shell/streams.js";
 import { NameError, Unreachable } from "../../../shell/system/connection.js";
-import { find } from "../../../shell/system/dns/resolver.js";
+import { searchRecords } from "../../../shell/system/dns/resolver.js";
 import { finish } from "../../write.js";
 import { MongoClient, MongoNetworkError } from "../client.js";
 import { splitHost } from "../config.js";
@@ -218,7 +218,7 @@ export const mongosh =
       if (options.isSrv) {
         // Source: MongoDB's specification "Initial DNS Seedlist Discovery". The search list does not apply
         const name = `_mongodb._tcp.${splitHost(options.hosts[0])[0]}`;
-        const { records = [] } = (await find(process, `${name}.`, "SRV")) ?? {};
+        const { records = [] } = (await searchRecords(process, `${name}.`, "SRV")) ?? {};
         if (records.length === 0) return await finish(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
         options = { ...options, hosts: records.map(({ fields: [, , port, host] }) => `${host}:${port}`) };
       }

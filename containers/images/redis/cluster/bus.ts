@@ -14,7 +14,7 @@ import { readNodesFile, writeNodesFile } from "./nodes-file.js";
 import { SLOTS } from "./slots.js";
 import { ClusterView } from "./view.js";
 
-const PORT_STEP = 10_000;
+const BUS_PORT_OFFSET = 10_000;
 
 const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOTS;
 
@@ -40,7 +40,7 @@ export class ClusterBus implements PeerHandler {
   received = 0;
   /** The state as last broadcast, and as last saved. */
   private lastBroadcast = "";
-  private saved = "";
+  private lastSaved = "";
   private readonly decisionTimer: NextDecision;
 
   constructor(private readonly server: RedisServer) {
@@ -52,10 +52,10 @@ export class ClusterBus implements PeerHandler {
       busPort: Number(announced("bus-port")) || this.port,
       hostname: announced("hostname"),
     };
-    const stored = this.read();
-    const own = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
+    const stored = this.loadNodesFile();
+    const myself = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
     this.view = new ClusterView(
-      { ...me, id: own.id, epoch: own.epoch, main: own.main },
+      { ...me, id: myself.id, epoch: myself.epoch, main: myself.main },
       {
         timeout: Number(config.get("cluster-node-timeout")),
         needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
@@ -64,7 +64,10 @@ export class ClusterBus implements PeerHandler {
         log: (text) => log("*", text),
       },
     );
-    log("*", stored ? `Node configuration loaded, I'm ${own.id}` : `No cluster configuration found, I'm ${own.id}`);
+    log(
+      "*",
+      stored ? `Node configuration loaded, I'm ${myself.id}` : `No cluster configuration found, I'm ${myself.id}`,
+    );
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
     for (const node of stored?.nodes ?? []) {
@@ -74,19 +77,19 @@ export class ClusterBus implements PeerHandler {
     }
     if (!stored) return;
     this.view.epoch = stored.epoch;
-    this.view.updateNode(own.id, { vote: { epoch: stored.lastVote, id: "" } });
+    this.view.updateNode(myself.id, { vote: { epoch: stored.lastVote, id: "" } });
   }
 
   private get port(): number {
     const { config } = this.server;
-    return Number(config.get("cluster-port")) || Number(config.get("port")) + PORT_STEP;
+    return Number(config.get("cluster-port")) || Number(config.get("port")) + BUS_PORT_OFFSET;
   }
 
   private get file(): string {
     return this.server.config.get("cluster-config-file");
   }
 
-  private read(): ReturnType<typeof readNodesFile> {
+  private loadNodesFile(): ReturnType<typeof readNodesFile> {
     const { files } = this.server.process;
     const text = files.kind(this.file) === "file" ? Buffer.from(files.read(this.file)).toString() : "";
     if (text === "") return undefined;
@@ -162,8 +165,8 @@ export class ClusterBus implements PeerHandler {
     const { view } = this;
     const { process, log } = this.server;
     const text = writeNodesFile(view, 0);
-    if (text === this.saved) return;
-    this.saved = text;
+    if (text === this.lastSaved) return;
+    this.lastSaved = text;
     try {
       replaceFile(process, this.file, text);
     } catch (error) {

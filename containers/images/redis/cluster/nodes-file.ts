@@ -26,7 +26,7 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
     times,
     epoch,
     isLinked ? "connected" : "disconnected",
-    ...view.slots.of(id).map(formatRange),
+    ...view.slots.rangesFor(id).map(formatRange),
     ...moves,
   ].join(" ");
 }
@@ -64,25 +64,25 @@ export function readNodesFile(text: string): StoredCluster | undefined {
       [epoch, lastVote] = [vars.get("currentEpoch") ?? 0, vars.get("lastVoteEpoch") ?? 0];
       continue;
     }
-    const [id, address = "", flags = "", main = "-", , , own = "0", , ...ranges] = fields;
+    const [id, address = "", flags = "", main = "-", , , configEpoch = "0", , ...ranges] = fields;
     const [, host, port, busPort, hostname = ""] = /^(.*):(\d+)@(\d+)(?:,([^,]*))?/.exec(address) ?? [];
     if (!/^[\da-f]{40}$/.test(id) || host === undefined) return undefined;
     const slots = ranges.flatMap((range): SlotRange[] => {
       const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(range) ?? [];
       return from === undefined ? [] : [[Number(from), Number(to)]];
     });
-    const facts = {
+    const info = {
       id,
       host,
       port: Number(port),
       busPort: Number(busPort),
       hostname,
-      epoch: Number(own),
+      epoch: Number(configEpoch),
       ...(main === "-" ? {} : { main }),
     };
     const words = flags.split(",");
     nodes.push({
-      ...facts,
+      ...info,
       isMe: words.includes("myself"),
       flags: words,
       slots,

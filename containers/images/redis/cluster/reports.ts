@@ -11,7 +11,7 @@ interface MessageCounts {
 
 export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts): string {
   const sizeOf = (health: (state: string) => boolean): number =>
-    sizeOfRanges(view.voters.filter((node) => health(node.health)).flatMap(({ id }) => view.slots.of(id)));
+    sizeOfRanges(view.voters.filter((node) => health(node.health)).flatMap(({ id }) => view.slots.rangesFor(id)));
   const lines = {
     state: view.state,
     slots_assigned: sizeOf(() => true),
@@ -46,7 +46,7 @@ export function clusterSlots(view: ClusterView): RedisReply {
     hostname === "" ? [] : ["hostname", hostname],
   ];
   const found = shardsOf(view).flatMap(([main, ...replicas]) =>
-    view.slots.of(main.id).map(([from, to]) => ({
+    view.slots.rangesFor(main.id).map(([from, to]) => ({
       from,
       to,
       nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(nodeReply),
@@ -58,7 +58,7 @@ export function clusterSlots(view: ClusterView): RedisReply {
 export const clusterShards = (view: ClusterView): RedisReply =>
   shardsOf(view).map((nodes) => [
     "slots",
-    view.slots.of(nodes[0].id).flat(),
+    view.slots.rangesFor(nodes[0].id).flat(),
     "nodes",
     nodes.map(({ id, port, host, hostname, main, offset, health }) => {
       const name = hostname === "" ? [] : ["hostname", hostname];

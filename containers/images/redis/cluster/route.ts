@@ -3,25 +3,25 @@
  * clusterRedirectClient in cluster.c.
  */
 import type { RedisCommand } from "../command.js";
-import { slotOf } from "./slots.js";
+import { hashSlot } from "./slots.js";
 import type { ClusterView } from "./view.js";
 
-const all = (words: readonly string[]): readonly string[] => words;
-const two = (words: readonly string[]): readonly string[] => words.slice(0, 2);
-const pairs = (words: readonly string[]): readonly string[] => words.filter((_, i) => i % 2 === 0);
+const allArgs = (words: readonly string[]): readonly string[] => words;
+const firstTwo = (words: readonly string[]): readonly string[] => words.slice(0, 2);
+const everyOther = (words: readonly string[]): readonly string[] => words.filter((_, i) => i % 2 === 0);
 const butLast = (words: readonly string[]): readonly string[] => words.slice(0, -1);
-const byName = (names: string, keys: typeof all): [string, typeof all][] =>
+const byName = (names: string, keys: typeof allArgs): [string, typeof allArgs][] =>
   names.split(" ").map((name) => [name, keys]);
 
 /** Commands with more than one key. */
 const MULTI_KEY_COMMANDS = new Map([
-  ...byName("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", all),
-  ...byName("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", two),
-  ...byName("MSET MSETNX", pairs),
+  ...byName("DEL EXISTS UNLINK TOUCH MGET SDIFF SINTER SUNION SDIFFSTORE SINTERSTORE SUNIONSTORE", allArgs),
+  ...byName("RENAME RENAMENX LMOVE RPOPLPUSH SMOVE", firstTwo),
+  ...byName("MSET MSETNX", everyOther),
   ...byName("BLPOP BRPOP", butLast),
 ]);
 
-export const keysOf = ({ name, hasKey }: RedisCommand, args: readonly string[]): readonly string[] =>
+export const extractKeys = ({ name, hasKey }: RedisCommand, args: readonly string[]): readonly string[] =>
   hasKey ? (MULTI_KEY_COMMANDS.get(name)?.(args) ?? args.slice(0, 1)) : [];
 
 interface RoutedRequest {
@@ -35,15 +35,15 @@ interface RoutedRequest {
 }
 
 /** The redirection error, or undefined if this node serves the command. */
-export function redirection(
+export function findRedirection(
   view: ClusterView,
   { keys, isWrite, isAsking, isReading, has }: RoutedRequest,
 ): string | undefined {
   if (keys.length === 0) return undefined;
-  const slot = slotOf(keys[0]);
+  const slot = hashSlot(keys[0]);
   const owner = view.ownerOf(slot);
   if (!owner) return "CLUSTERDOWN Hash slot not served";
-  if (keys.some((key) => slotOf(key) !== slot)) return "CROSSSLOT Keys in request don't hash to the same slot";
+  if (keys.some((key) => hashSlot(key) !== slot)) return "CROSSSLOT Keys in request don't hash to the same slot";
   if (view.state === "fail") return "CLUSTERDOWN The cluster is down";
   const { me } = view;
   const target = view.nodes.get(view.migrating.get(slot) ?? "");

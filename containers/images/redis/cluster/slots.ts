@@ -6,19 +6,19 @@ export const SLOTS = 16_384;
 export type SlotRange = readonly [from: number, to: number];
 
 const TABLE = Uint16Array.from({ length: 256 }, (_, byte) => {
-  let rest = byte << 8;
-  for (let bit = 0; bit < 8; bit++) rest = rest & 0x8000 ? (rest << 1) ^ 0x1021 : rest << 1;
-  return rest;
+  let crc = byte << 8;
+  for (let bit = 0; bit < 8; bit++) crc = crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1;
+  return crc;
 });
 
 function crc16(text: string): number {
-  let rest = 0;
-  for (let i = 0; i < text.length; i++) rest = ((rest << 8) & 0xffff) ^ TABLE[(rest >> 8) ^ text.charCodeAt(i)];
-  return rest;
+  let crc = 0;
+  for (let i = 0; i < text.length; i++) crc = ((crc << 8) & 0xffff) ^ TABLE[(crc >> 8) ^ text.charCodeAt(i)];
+  return crc;
 }
 
 /** Returns a key's hash slot. Keys with the same `{hash tag}` share a slot. */
-export const slotOf = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(key)?.[1] ?? key) % SLOTS;
+export const hashSlot = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(key)?.[1] ?? key) % SLOTS;
 
 /** Formats a slot range as `0-5460`, or a single slot as one number. */
 export const formatRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
@@ -46,7 +46,7 @@ export class SlotOwners {
 
   ownerOf = (slot: number): string | undefined => this.owners[slot];
 
-  of(id: string): readonly SlotRange[] {
+  rangesFor(id: string): readonly SlotRange[] {
     this.ranges ??= rangesByOwner(this.owners);
     return this.ranges.get(id) ?? [];
   }

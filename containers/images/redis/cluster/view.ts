@@ -60,7 +60,7 @@ export class ClusterView {
   }
   /** The masters that own slots. Only they can vote. */
   get voters(): readonly RedisNode[] {
-    return [...this.nodes.values()].filter(({ id, main }) => !main && this.slots.of(id).length > 0);
+    return [...this.nodes.values()].filter(({ id, main }) => !main && this.slots.rangesFor(id).length > 0);
   }
 
   updateNode(id: string, info: Partial<RedisNode>): void {
@@ -98,7 +98,7 @@ export class ClusterView {
       ...nodeInfoOf(node),
       health: node.health,
       isLinked: node.isLinked,
-      slots: this.slots.of(node.id),
+      slots: this.slots.rangesFor(node.id),
     });
     const { epoch, isForced } = this.election ?? {};
     const candidacy = epoch === undefined ? undefined : { epoch, ...(isForced ? { isForced } : {}) };
@@ -114,11 +114,11 @@ export class ClusterView {
   /** Merges the view that another node has sent. */
   onGossip({ epoch, nodes: [sender, ...peers], candidacy, vote, offset }: ClusterMessage, now: number): void {
     this.epoch = Math.max(this.epoch, epoch, sender.epoch);
-    const known = this.nodes.get(sender.id);
-    if (known && (known.host !== sender.host || known.port !== sender.port))
+    const existing = this.nodes.get(sender.id);
+    if (existing && (existing.host !== sender.host || existing.port !== sender.port))
       this.rules.log(`Address updated for node ${sender.id} (), now ${sender.host}:${sender.port}`);
-    if (!known) this.add(sender, now);
-    else if (known.health === "fail")
+    if (!existing) this.add(sender, now);
+    else if (existing.health === "fail")
       this.rules.log(
         `Clear FAIL state for node ${sender.id} ():${sender.main ? "replica" : "master"} is reachable again.`,
       );
@@ -131,7 +131,7 @@ export class ClusterView {
       vote,
       offset,
       missing,
-      ...(known?.isLinked ? {} : { since: now }),
+      ...(existing?.isLinked ? {} : { since: now }),
     });
     this.applySlotClaims(sender);
     for (const report of peers) this.applyGossip(report, now);
@@ -144,12 +144,12 @@ export class ClusterView {
   private applyGossip(report: RedisNodeReport, now: number): void {
     const { id, isLinked, health } = report;
     if (id === this.myId) return;
-    const known = this.nodes.get(id);
-    if (!known) {
+    const existing = this.nodes.get(id);
+    if (!existing) {
       if (!isLinked || (this.forgotten.get(id) ?? 0) > now) return;
       this.add(report, now);
-    } else if (!known.isLinked && isLinked) this.updateNode(id, nodeInfoOf(report));
-    else if (!known.isLinked && health === "fail" && known.health !== "fail") {
+    } else if (!existing.isLinked && isLinked) this.updateNode(id, nodeInfoOf(report));
+    else if (!existing.isLinked && health === "fail" && existing.health !== "fail") {
       this.rules.log(`FAIL message received about ${id} ()`);
       this.updateNode(id, { health });
     }
@@ -159,19 +159,19 @@ export class ClusterView {
   /** Records the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
   private applySlotClaims({ id, main, epoch, slots }: RedisNodeReport): void {
     if (main) return;
-    const ours = this.me.main ?? this.myId;
-    let isOurs = false;
+    const shardMasterId = this.me.main ?? this.myId;
+    let hasLostSlot = false;
     for (const [from, to] of slots)
       for (let slot = from; slot <= to; slot++) {
         if (this.slots.ownerOf(slot) === id) continue;
         const owner = this.ownerOf(slot);
         if (this.importing.has(slot) || (owner && owner.epoch >= epoch)) continue;
-        isOurs ||= owner?.id === ours;
+        hasLostSlot ||= owner?.id === shardMasterId;
         this.slots.assign(slot, id);
       }
-    const grandmain = this.master?.main;
-    if (isOurs && this.slots.of(ours).length === 0) this.becomeReplicaOf(id);
-    else if (grandmain && grandmain !== this.myId) this.becomeReplicaOf(grandmain);
+    const mastersMaster = this.master?.main;
+    if (hasLostSlot && this.slots.rangesFor(shardMasterId).length === 0) this.becomeReplicaOf(id);
+    else if (mastersMaster && mastersMaster !== this.myId) this.becomeReplicaOf(mastersMaster);
   }
 
   private becomeReplicaOf(id: string): void {
@@ -183,8 +183,8 @@ export class ClusterView {
   bumpEpoch(): boolean {
     const highest = Math.max(this.epoch, ...[...this.nodes.values()].map(({ epoch }) => epoch));
     const { epoch } = this.me;
-    const isAlone = this.peers.every((node) => node.epoch < highest);
-    if (epoch > 0 && epoch === highest && isAlone) return false;
+    const isUnique = this.peers.every((node) => node.epoch < highest);
+    if (epoch > 0 && epoch === highest && isUnique) return false;
     this.epoch = highest + 1;
     this.updateNode(this.myId, { epoch: this.epoch });
     return true;
@@ -210,11 +210,11 @@ export class ClusterView {
       this.updateNode(id, { health: "fail" });
     }
     this.vote();
-    this.elect(now, quorum);
-    const served = this.voters.filter(({ health }) => health !== "fail").flatMap(({ id }) => this.slots.of(id));
-    const isWhole = !this.rules.needsAllSlots || sizeOfRanges(served) === SLOTS;
-    const there = this.voters.filter(({ health }) => health === "").length;
-    const state = isWhole && there > this.voters.length / 2 ? "ok" : "fail";
+    this.runElection(now, quorum);
+    const served = this.voters.filter(({ health }) => health !== "fail").flatMap(({ id }) => this.slots.rangesFor(id));
+    const hasSlotCoverage = !this.rules.needsAllSlots || sizeOfRanges(served) === SLOTS;
+    const reachableVoters = this.voters.filter(({ health }) => health === "").length;
+    const state = hasSlotCoverage && reachableVoters > this.voters.length / 2 ? "ok" : "fail";
     if (state !== this.state) log(`Cluster state changed: ${state}`);
     this.state = state;
   }
@@ -223,11 +223,11 @@ export class ClusterView {
   private vote(): void {
     for (const { id, main, candidacy } of this.peers) {
       const { me } = this;
-      if (!candidacy || me.main || this.slots.of(me.id).length === 0) continue;
+      if (!candidacy || me.main || this.slots.rangesFor(me.id).length === 0) continue;
       const isDue = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
       if (
         !isDue ||
-        this.slots.of(main ?? "").length === 0 ||
+        this.slots.rangesFor(main ?? "").length === 0 ||
         candidacy.epoch < this.epoch ||
         candidacy.epoch <= (me.vote?.epoch ?? 0)
       )
@@ -242,11 +242,13 @@ export class ClusterView {
   }
 
   /** Source: clusterHandleSlaveFailover. */
-  private elect(now: number, quorum: number): void {
+  private runElection(now: number, quorum: number): void {
     const { master, me, rules } = this;
     const isForced = this.election?.isForced === true;
     const isDue =
-      master && this.slots.of(master.id).length > 0 && (isForced || (master.health === "fail" && rules.mayFailOver));
+      master &&
+      this.slots.rangesFor(master.id).length > 0 &&
+      (isForced || (master.health === "fail" && rules.mayFailOver));
     if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
       this.election = undefined;
     if (!isDue) return;

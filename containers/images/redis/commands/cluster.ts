@@ -3,7 +3,7 @@
 import type { RedisNode } from "../cluster/messages.js";
 import { describeNode, describeNodes } from "../cluster/nodes-file.js";
 import { clusterInfo, clusterShards, clusterSlots } from "../cluster/reports.js";
-import { SLOTS, slotOf } from "../cluster/slots.js";
+import { hashSlot, SLOTS } from "../cluster/slots.js";
 import type { ClusterView } from "../cluster/view.js";
 import { type CommandGroup, parseInteger, type RedisCall, syntaxError } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
@@ -17,26 +17,26 @@ interface ClusterCall extends RedisCall {
 }
 type ClusterHandler = (call: ClusterCall, ...words: string[]) => RedisReply;
 
-function slot(text: string): number {
+function parseSlot(text: string): number {
   const number = /^\d+$/.test(text) ? Number(text) : SLOTS;
   if (number >= SLOTS) throw new RedisError("ERR Invalid or out of range slot");
   return number;
 }
 
-function nodeOf(view: ClusterView, id: string, otherwise = `ERR Unknown node ${id}`): RedisNode {
+function requireNode(view: ClusterView, id: string, otherwise = `ERR Unknown node ${id}`): RedisNode {
   const node = view.nodes.get(id);
   if (!node) throw new RedisError(otherwise);
   return node;
 }
 
-const keysIn = ({ db }: RedisCall, number: number): string[] =>
-  [...db.entries().keys()].filter((key) => slotOf(key) === number);
+const keysInSlot = ({ db }: RedisCall, number: number): string[] =>
+  [...db.entries().keys()].filter((key) => hashSlot(key) === number);
 
 /** Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. */
 const assign =
   (isAdded: boolean, isRange = false): ClusterHandler =>
   ({ view }, ...words) => {
-    const numbers = words.map(slot);
+    const numbers = words.map(parseSlot);
     const name = `${isAdded ? "add" : "del"}slots${isRange ? "range" : ""}`;
     if (words.length === 0 || (isRange && words.length % 2 === 1))
       throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
@@ -63,7 +63,7 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
   const { view } = call;
   const { me } = view;
   if (me.main) throw new RedisError("ERR Please use SETSLOT only with masters.");
-  const number = slot(text);
+  const number = parseSlot(text);
   const isOurs = view.ownerOf(number) === me;
   const word = action.toLowerCase();
   if (word === "stable") for (const map of [view.migrating, view.importing]) map.delete(number);
@@ -72,29 +72,29 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
     throw new RedisError("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
   if (word === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${number}`);
   if (word === "importing" && isOurs) throw new RedisError(`ERR I'm already the owner of hash slot ${number}`);
-  const node = nodeOf(view, id, word === "node" ? undefined : `ERR I don't know about node ${id}`);
+  const node = requireNode(view, id, word === "node" ? undefined : `ERR I don't know about node ${id}`);
   if (node.main) throw new RedisError("ERR Target node is not a master");
   if (word === "migrating") view.migrating.set(number, id);
   else if (word === "importing") view.importing.set(number, id);
   else {
-    if (isOurs && node !== me && keysIn(call, number).length > 0)
+    if (isOurs && node !== me && keysInSlot(call, number).length > 0)
       throw new RedisError(
         `ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`,
       );
     view.migrating.delete(number);
     view.slots.assign(number, id);
     if (node === me && view.importing.delete(number)) view.bumpEpoch();
-    if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.updateNode(me.id, { main: id });
+    if (isOurs && node !== me && view.slots.rangesFor(me.id).length === 0) view.updateNode(me.id, { main: id });
   }
   return OK;
 };
 
 const replicate: ClusterHandler = ({ view, db }, id) => {
   const { me } = view;
-  const node = nodeOf(view, id);
+  const node = requireNode(view, id);
   if (node === me) throw new RedisError("ERR Can't replicate myself");
   if (node.main) throw new RedisError("ERR I can only replicate a master, not a replica.");
-  if (!me.main && (view.slots.of(me.id).length > 0 || db.entries().size > 0))
+  if (!me.main && (view.slots.rangesFor(me.id).length > 0 || db.entries().size > 0))
     throw new RedisError("ERR To set a master the node must be empty and without assigned slots.");
   view.updateNode(me.id, { main: id });
   return OK;
@@ -126,7 +126,7 @@ const setEpoch: ClusterHandler = ({ view }, text) => {
 };
 
 const forget: ClusterHandler = ({ view, now, server }, id) => {
-  const node = nodeOf(view, id);
+  const node = requireNode(view, id);
   if (node === view.me) throw new RedisError("ERR I tried hard but I can't forget myself...");
   if (node === view.master) throw new RedisError("ERR Can't forget my master!");
   view.forget(id, now);
@@ -155,7 +155,7 @@ const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(po
 };
 
 const replicas: ClusterHandler = ({ view, now }, id) => {
-  if (nodeOf(view, id).main) throw new RedisError("ERR The specified node is not a master");
+  if (requireNode(view, id).main) throw new RedisError("ERR The specified node is not a master");
   return [...view.nodes.values()].filter(({ main }) => main === id).map((node) => describeNode(view, node, now));
 };
 
@@ -164,7 +164,7 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   "ADDSLOTS ...": assign(true),
   "ADDSLOTSRANGE ...": assign(true, true),
   BUMPEPOCH: ({ view }) => new StatusReply(`${view.bumpEpoch() ? "BUMPED" : "STILL"} ${view.me.epoch}`),
-  "COUNTKEYSINSLOT slot": (call, text) => keysIn(call, slot(text)).length,
+  "COUNTKEYSINSLOT slot": (call, text) => keysInSlot(call, parseSlot(text)).length,
   "DELSLOTS ...": assign(false),
   "DELSLOTSRANGE ...": assign(false, true),
   "FAILOVER option?": failover,
@@ -175,9 +175,9 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
     return OK;
   },
   "FORGET id": forget,
-  "GETKEYSINSLOT slot count": (call, text, count) => keysIn(call, slot(text)).slice(0, parseInteger(count)),
+  "GETKEYSINSLOT slot count": (call, text, count) => keysInSlot(call, parseSlot(text)).slice(0, parseInteger(count)),
   INFO: ({ view, server }) => clusterInfo(view, server.cluster ?? { sent: 0, received: 0 }),
-  "KEYSLOT key": (_, key) => slotOf(key),
+  "KEYSLOT key": (_, key) => hashSlot(key),
   "MEET host port busport?": meet,
   MYID: ({ view }) => view.me.id,
   NODES: ({ view, now }) => describeNodes(view, now),
@@ -194,13 +194,13 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
 const BY_NAME = new Map(
   Object.entries(SUBCOMMANDS).map(([usage, run]) => {
     const [name, ...words] = usage.split(" ");
-    const isOpen = words[0] === "...";
+    const isVariadic = words[0] === "...";
     return [
       name,
       {
         run,
-        min: isOpen ? 0 : words.filter((word) => !word.endsWith("?")).length,
-        max: isOpen ? Number.POSITIVE_INFINITY : words.length,
+        min: isVariadic ? 0 : words.filter((word) => !word.endsWith("?")).length,
+        max: isVariadic ? Number.POSITIVE_INFINITY : words.length,
       },
     ];
   }),

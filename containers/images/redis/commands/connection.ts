@@ -18,14 +18,14 @@ function auth({ server, session }: RedisCall, ...words: string[]): RedisReply {
 }
 
 /** A line of `CLIENT LIST`, which the log uses too. */
-export const describe = (
+export const describeClient = (
   { id, address, name, since, db, lastCommand, channels, patterns, queue }: RedisSession,
   { server }: Pick<RedisCall, "server">,
 ): string => {
   const age = Math.floor((server.process.now() - since) / 1000);
-  const own = `${server.process.machine.network.address}:${server.config.get("port")}`;
+  const localAddress = `${server.process.machine.network.address}:${server.config.get("port")}`;
   const counts = `sub=${channels.size} psub=${patterns.size} ssub=0 multi=${queue?.length ?? -1}`;
-  return `id=${id} addr=${address} laddr=${own} fd=${id + 7} name=${name} age=${age} idle=0 flags=N db=${db} ${counts} cmd=${lastCommand} user=default resp=2`;
+  return `id=${id} addr=${address} laddr=${localAddress} fd=${id + 7} name=${name} age=${age} idle=0 flags=N db=${db} ${counts} cmd=${lastCommand} user=default resp=2`;
 };
 
 function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
@@ -39,9 +39,9 @@ function client(call: RedisCall, word: string, ...words: string[]): RedisReply {
       session.name = words[0] ?? "";
       return OK;
     case "INFO":
-      return `${describe(session, call)}\n`;
+      return `${describeClient(session, call)}\n`;
     case "LIST":
-      return [...server.sessions].map((connected) => `${describe(connected, call)}\n`).join("");
+      return [...server.sessions].map((connected) => `${describeClient(connected, call)}\n`).join("");
     case "SETINFO":
     case "NO-EVICT":
     case "NO-TOUCH":

@@ -1,11 +1,11 @@
 import {
   type CommandGroup,
-  float,
   formatFloat,
-  pairsOf,
+  parseDouble,
   parseInteger,
   type RedisCall,
   scanFilter,
+  toPairs,
 } from "../command.js";
 import { estimateBytes, Hash, type RedisKeyspace } from "../keyspace.js";
 import { OK } from "../protocol.js";
@@ -20,7 +20,7 @@ function put(db: RedisKeyspace, key: string, field: string, value: string): bool
 }
 
 const fill = ({ db }: RedisCall, key: string, words: readonly string[], command: string): number =>
-  pairsOf(words, command).filter(([field, value]) => put(db, key, field, value)).length;
+  toPairs(words, command).filter(([field, value]) => put(db, key, field, value)).length;
 
 export const HASHES: CommandGroup = {
   reads: {
@@ -56,7 +56,9 @@ export const HASHES: CommandGroup = {
       return sum;
     },
     "HINCRBYFLOAT key field increment": ({ db }, key, field, by) => {
-      const sum = formatFloat(float(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + float(by));
+      const sum = formatFloat(
+        parseDouble(db.hash(key)?.get(field) ?? "0", "ERR hash value is not a float") + parseDouble(by),
+      );
       put(db, key, field, sum);
       return sum;
     },

@@ -1,7 +1,7 @@
 import { wildcard } from "../../../shell/wildcard.js";
 import {
   type CommandGroup,
-  optionsOf,
+  parseCommandOptions,
   parseInteger,
   type RedisCall,
   type RedisHandler,
@@ -18,7 +18,7 @@ const expire =
   (name: string, unit: number, isAbsolute = false): RedisHandler =>
   (call, key, time, ...words) => {
     const { db } = call;
-    const options = optionsOf(words, { NX: 0, XX: 0, GT: 0, LT: 0 });
+    const options = parseCommandOptions(words, { NX: 0, XX: 0, GT: 0, LT: 0 });
     const until = parseInteger(time) * unit + (isAbsolute ? 0 : db.now());
     if (!Number.isSafeInteger(until)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
     const item = db.find(key);
@@ -70,7 +70,7 @@ export const KEYS: CommandGroup = {
     // the first reply has all keys, which the protocol allows
     "SCAN cursor ...": ({ db }, cursor, ...words) => {
       if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
-      const options = optionsOf(words, { MATCH: 1, COUNT: 1, TYPE: 1 });
+      const options = parseCommandOptions(words, { MATCH: 1, COUNT: 1, TYPE: 1 });
       if (parseInteger(options.get("COUNT")?.[0] ?? "1") < 1) throw syntaxError();
       const [type] = options.get("TYPE") ?? [];
       const isSelected = wildcard(options.get("MATCH")?.[0] ?? "*");

@@ -1,6 +1,6 @@
 import {
   type CommandGroup,
-  float,
+  parseDouble,
   parseInteger,
   type RedisCall,
   type RedisHandler,
@@ -68,7 +68,7 @@ function move({ db }: RedisCall, from: string, to: string, out: ListEnd, into: L
 const blockingPop =
   (end: ListEnd): RedisHandler =>
   ({ db, server, session }, ...words) => {
-    const seconds = float(words.pop() ?? "", "ERR timeout is not a float or out of range");
+    const seconds = parseDouble(words.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.blockedClients.block(session, seconds * 1000, () => {
       const key = words.find((candidate) => db.list(candidate));

@@ -1,7 +1,7 @@
 /** `MIGRATE` moves keys to another server. Source: migrateCommand and restoreCommand in cluster.c. */
 import type { Process } from "../../../program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
-import { optionsOf, parseInteger, type RedisCall } from "../command.js";
+import { parseCommandOptions, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { RdbError, type RdbRecord, read, write } from "../rdb.js";
 
@@ -73,7 +73,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
   const at = words.findIndex((word) => /^keys$/i.test(word));
   if (at >= 0 && key !== "")
     throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
-  const options = optionsOf(at < 0 ? words : words.slice(0, at), { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
+  const options = parseCommandOptions(at < 0 ? words : words.slice(0, at), { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
   const keys = (at < 0 ? [key] : words.slice(at + 1)).filter((name) => call.db.find(name));
   if (keys.length === 0) return new StatusReply("NOKEY");
   const [user, password] = options.get("AUTH2") ?? [undefined, options.get("AUTH")?.[0]];
@@ -95,7 +95,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
 }
 
 export function restore({ db }: RedisCall, key: string, ttl: string, value: string, ...words: string[]): RedisReply {
-  const options = optionsOf(words, { REPLACE: 0, ABSTTL: 0 });
+  const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
   if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
   const found: RdbRecord[] = [];
   try {

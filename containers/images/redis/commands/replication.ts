@@ -1,12 +1,12 @@
 import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
-import { describe } from "./connection.js";
+import { describeClient } from "./connection.js";
 
 function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   const { server, session } = call;
   const { link, stream, log } = server;
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
-  const by = `(user request from '${describe(session, call)}')`;
+  const by = `(user request from '${describeClient(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
     if (!link.master) return OK;
     link.setMaster(undefined);

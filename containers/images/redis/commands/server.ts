@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import { type CommandGroup, pairsOf, type RedisCall } from "../command.js";
+import { type CommandGroup, type RedisCall, toPairs } from "../command.js";
 import { info } from "../info.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";
@@ -12,9 +12,9 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
         throw unknownError(`the setting ${words[0]}`);
       return words.flatMap((pattern) => settings.matching(pattern));
     case "SET":
-      for (const [name] of pairsOf(words, "config|set"))
+      for (const [name] of toPairs(words, "config|set"))
         if (!settings.has(name)) throw unknownError(`the setting ${name}`);
-      for (const [name, value] of pairsOf(words, "config|set")) settings.set(name, value);
+      for (const [name, value] of toPairs(words, "config|set")) settings.set(name, value);
       if (settings.get("appendonly") === "yes" && !disk.aof.isOpen)
         try {
           disk.startAof();

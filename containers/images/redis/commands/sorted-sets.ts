@@ -1,8 +1,8 @@
 import {
   type CommandGroup,
-  float,
   formatFloat,
-  optionsOf,
+  parseCommandOptions,
+  parseDouble,
   parseInteger,
   type RedisCall,
   type RedisHandler,
@@ -32,12 +32,12 @@ function put(db: RedisKeyspace, key: string, member: string, score: number): boo
 
 function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
   const from = words.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
-  const options = optionsOf(words.slice(0, from), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
+  const options = parseCommandOptions(words.slice(0, from), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
   const pairs = words.slice(from);
   if (from < 0 || pairs.length % 2 !== 0 || (options.has("INCR") && pairs.length !== 2)) throw syntaxError();
   const entries = Array.from(
     { length: pairs.length / 2 },
-    (_, i): ScoredMember => [pairs[2 * i + 1], float(pairs[2 * i])],
+    (_, i): ScoredMember => [pairs[2 * i + 1], parseDouble(pairs[2 * i])],
   );
   let [fresh, other] = [0, 0];
   for (const [member, given] of entries) {
@@ -62,7 +62,7 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
 /** Parses a score bound. `(5` is exclusive. */
 function limit(word: string): (score: number) => number {
   const isExclusive = word.startsWith("(");
-  const at = float(word.slice(Number(isExclusive)), "ERR min or max is not a float");
+  const at = parseDouble(word.slice(Number(isExclusive)), "ERR min or max is not a float");
   return (score) => (score === at && isExclusive ? Number.NaN : score - at);
 }
 
@@ -74,7 +74,7 @@ function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: s
 const byScore =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, first, last, ...words) => {
-    const options = optionsOf(words, { WITHSCORES: 0, LIMIT: 2 });
+    const options = parseCommandOptions(words, { WITHSCORES: 0, LIMIT: 2 });
     const entries = isReversed
       ? membersInScoreRange(db, key, last, first).reverse()
       : membersInScoreRange(db, key, first, last);
@@ -97,7 +97,7 @@ const byRank = (
 const rank =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, member, ...words) => {
-    optionsOf(words, {});
+    parseCommandOptions(words, {});
     const entries = sorted(db, key);
     const at = entries.findIndex(([name]) => name === member);
     return at < 0 ? null : isReversed ? entries.length - 1 - at : at;
@@ -126,7 +126,7 @@ export const SORTED_SETS: CommandGroup = {
     "ZCARD key": ({ db }, key) => db.scores(key)?.size ?? 0,
     "ZCOUNT key min max": ({ db }, key, min, max) => membersInScoreRange(db, key, min, max).length,
     "ZRANGE key start stop ...": (call, key, first, last, ...words) => {
-      const options = optionsOf(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
+      const options = parseCommandOptions(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
       if (!options.has("BYSCORE"))
         return byRank(call, key, first, last, {
           isReversed: options.has("REV"),
@@ -145,7 +145,7 @@ export const SORTED_SETS: CommandGroup = {
     "ZREVRANGE key start stop ...": (call, key, first, last, ...words) =>
       byRank(call, key, first, last, {
         isReversed: true,
-        withScores: optionsOf(words, { WITHSCORES: 0 }).has("WITHSCORES"),
+        withScores: parseCommandOptions(words, { WITHSCORES: 0 }).has("WITHSCORES"),
       }),
     "ZREVRANGEBYSCORE key max min ...": byScore(true),
     "ZREVRANK key member ...": rank(true),
@@ -157,7 +157,7 @@ export const SORTED_SETS: CommandGroup = {
   writes: {
     "ZADD key score member ...": add,
     "ZINCRBY key increment member": ({ db }, key, by, member) => {
-      const score = float(by) + (db.scores(key)?.get(member) ?? 0);
+      const score = parseDouble(by) + (db.scores(key)?.get(member) ?? 0);
       put(db, key, member, score);
       return formatFloat(score);
     },

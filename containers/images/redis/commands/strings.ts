@@ -1,12 +1,12 @@
 import {
   type CommandGroup,
-  float,
   formatFloat,
-  optionsOf,
-  pairsOf,
+  parseCommandOptions,
+  parseDouble,
   parseInteger,
   type RedisCall,
   syntaxError,
+  toPairs,
   toSliceRange,
 } from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
@@ -40,7 +40,7 @@ function put(call: RedisCall, key: string, value: string, until?: number): void 
 
 function set(call: RedisCall, key: string, value: string, ...words: string[]): RedisReply {
   const { db } = call;
-  const options = optionsOf(words, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+  const options = parseCommandOptions(words, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
   const until = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
@@ -93,7 +93,7 @@ export const STRINGS: CommandGroup = {
     },
     "GETEX key ...": (call, key, ...words) => {
       const { db } = call;
-      const options = optionsOf(words, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
+      const options = parseCommandOptions(words, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
       const old = db.text(key);
       const until = expiryOf(db, options, "getex");
       if (old !== undefined && options.size > 0) db.expire(key, until);
@@ -108,16 +108,16 @@ export const STRINGS: CommandGroup = {
     "INCR key": ({ db }, key) => add(db, key, 1),
     "INCRBY key increment": ({ db }, key, by) => add(db, key, parseInteger(by)),
     "INCRBYFLOAT key increment": ({ db }, key, by) => {
-      const sum = formatFloat(float(db.text(key) ?? "0") + float(by));
+      const sum = formatFloat(parseDouble(db.text(key) ?? "0") + parseDouble(by));
       db.put(key, sum, db.find(key)?.until);
       return sum;
     },
     "MSET key value ...": ({ db }, ...words) => {
-      for (const [key, value] of pairsOf(words, "mset")) db.put(key, value);
+      for (const [key, value] of toPairs(words, "mset")) db.put(key, value);
       return OK;
     },
     "MSETNX key value ...": ({ db }, ...words) => {
-      const pairs = pairsOf(words, "msetnx");
+      const pairs = toPairs(words, "msetnx");
       if (pairs.some(([key]) => db.find(key))) return 0;
       for (const [key, value] of pairs) db.put(key, value);
       return 1;

@@ -1,5 +1,5 @@
 /** `redis-cli --cluster create`, `add-node` and `del-node`. Source: clusterManagerCommandCreate and its neighbours. */
-import { addressesOf } from "../../../shell/system/dns/resolver.js";
+import { resolveAddresses } from "../../../shell/system/dns/resolver.js";
 import { SLOTS } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
@@ -55,7 +55,7 @@ async function allocate(
 }
 
 const addressOf = async ({ process }: ClusterManager, host: string): Promise<string> => {
-  const [address] = await addressesOf(process, host);
+  const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new ManagerError(`Invalid IP address or hostname specified: ${host}\n`);
   return address;
 };

@@ -1,5 +1,5 @@
 import type { ProgramInput } from "../../../program.js";
-import { take } from "../../streams.js";
+import { takeBytes } from "../../streams.js";
 import { BLOCK, kindOf, type Member, type MemberHeader, paddingBytes, readHeader } from "./member.js";
 
 /** The input is not a tar file, or is truncated. */
@@ -13,11 +13,11 @@ const throwTruncated = (): never => {
 };
 async function readExactly(input: ProgramInput, length: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
-  for await (const bytes of take(input, length, throwTruncated)) chunks.push(bytes);
+  for await (const bytes of takeBytes(input, length, throwTruncated)) chunks.push(bytes);
   return Buffer.concat(chunks);
 }
 async function skip(input: ProgramInput, length: number): Promise<void> {
-  for await (const _ of take(input, length, throwTruncated));
+  for await (const _ of takeBytes(input, length, throwTruncated));
 }
 
 /** Parses the records of a pax extended header, such as `25 path=a/long/name\n`. */
@@ -93,7 +93,7 @@ export async function readArchive(
     const size = member?.size ?? header.size;
     let left = size;
     const bytes = (async function* () {
-      for await (const piece of take(input, size, throwTruncated)) {
+      for await (const piece of takeBytes(input, size, throwTruncated)) {
         left -= piece.length;
         yield piece;
       }

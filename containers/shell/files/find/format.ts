@@ -2,8 +2,8 @@
 import type { Stat } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
 import { parseTimeZone, strftime } from "../../dates.js";
-import { modeText } from "../../modes.js";
-import { onDisk } from "../../sizes.js";
+import { formatMode } from "../../modes.js";
+import { roundUpToBlocks } from "../../sizes.js";
 import { checkedWidth } from "../../text/numbers.js";
 import { lookUpName, readGroups, readUsers } from "../../users.js";
 import { baseName, parentOf } from "../copying.js";
@@ -23,7 +23,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\",
 };
 
-const blocks = ({ kind, size }: Stat): number => (kind === "link" ? 0 : onDisk(size) / 1024);
+const blocks = ({ kind, size }: Stat): number => (kind === "link" ? 0 : roundUpToBlocks(size) / 1024);
 /** Formats a time as seconds with ten decimal places. */
 const seconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
@@ -52,7 +52,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     k: ({ stat }) => blocks(stat),
     l: ({ path, stat }) => (stat.kind === "link" ? files.readLink(path) : ""),
     m: ({ stat }) => stat.mode.toString(8),
-    M: ({ stat }) => modeText(stat),
+    M: ({ stat }) => formatMode(stat),
     n: ({ stat }) => stat.links,
     p: ({ path }) => path,
     P: ({ path, startPath: top }) => path.slice(top.length).replace(/^\/+/, ""),

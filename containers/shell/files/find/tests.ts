@@ -2,7 +2,7 @@
 import type { Stat } from "../../../files/files.js";
 import type { Process } from "../../../program.js";
 import { parseTimeZone } from "../../dates.js";
-import { changedMode } from "../../modes.js";
+import { applyModeSpec } from "../../modes.js";
 import { UsageError } from "../../options.js";
 import { parseDate } from "../../parse-date.js";
 import { isGnu, lookUpId, lookUpName, readGroups, readUsers } from "../../users.js";
@@ -43,7 +43,7 @@ function bySize(text: string, { files }: Process): FindTest {
 }
 
 function byPermissions(text: string): FindTest {
-  const mode = changedMode(text.replace(/^[-/+]/, ""), 0);
+  const mode = applyModeSpec(text.replace(/^[-/+]/, ""), 0);
   if (mode === undefined) throw new UsageError(`invalid mode '${text}'`);
   if (text.startsWith("-")) return ({ stat }) => (stat.mode & mode) === mode;
   if (/^[/+]/.test(text)) return ({ stat }) => mode === 0 || (stat.mode & mode) !== 0;

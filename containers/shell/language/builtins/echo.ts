@@ -1,6 +1,6 @@
 import { encode } from "../bytes.js";
 import type { Dialect } from "../dialect.js";
-import { unescaped } from "../escapes.js";
+import { expandEscapes } from "../escapes.js";
 
 /**
  * Formats the output of `echo`, with the options `-n`, `-e` and `-E`. Dash supports only `-n`, and always interprets
@@ -17,6 +17,6 @@ export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): U
     }
   const text = args.slice(from).join(" ");
   if (!isEscaped) return encode(hasEnd ? `${text}\n` : text);
-  const result = unescaped(text, "echo", dialect);
+  const result = expandEscapes(text, "echo", dialect);
   return encode(result.text + (hasEnd && !result.isStopped ? "\n" : ""));
 }

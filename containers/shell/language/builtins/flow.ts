@@ -1,6 +1,6 @@
 import { SystemError } from "../../../errors.js";
 import { parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
-import { inputOf, readAll } from "../../streams.js";
+import { openInput, readAll } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
 import type { Shell } from "../shell.js";
@@ -9,7 +9,7 @@ import { drive, wait } from "../steps.js";
 import type { TrapEvent } from "../traps.js";
 import type { ShellBuiltin } from "./index.js";
 
-function statusOf(shell: Shell, word: string | undefined): number {
+function parseExitStatus(shell: Shell, word: string | undefined): number {
   if (word === undefined) return shell.status;
   if (!/^-?\d+$/.test(word))
     throw new ShellError(
@@ -22,7 +22,7 @@ function statusOf(shell: Shell, word: string | undefined): number {
 export const exit: ShellBuiltin = async (shell, args) => {
   if (shell.isInteractive && shell.isBash) await shell.print("exit\n");
   try {
-    throw new ShellExit(statusOf(shell, args[1]));
+    throw new ShellExit(parseExitStatus(shell, args[1]));
   } catch (error) {
     if (!(error instanceof ShellError) || !shell.isBash) throw error;
     throw new ShellExit(await shell.reportError(error));
@@ -32,12 +32,12 @@ export const exit: ShellBuiltin = async (shell, args) => {
 export const returnBuiltin: ShellBuiltin = (shell, args) => {
   if (shell.isBash && shell.functionDepth === 0 && !shell.isInFile)
     throw new ShellError("can only `return' from a function or sourced script", 2);
-  const status = statusOf(shell, args[1]);
-  shell.skip = { kind: "return", levels: 0 };
+  const status = parseExitStatus(shell, args[1]);
+  shell.pendingJump = { kind: "return", levels: 0 };
   return status;
 };
 
-const leave =
+const loopControlBuiltin =
   (kind: "break" | "continue"): ShellBuiltin =>
   async (shell, args) => {
     const levels = Number(args[1] ?? 1);
@@ -47,13 +47,13 @@ const leave =
         `Illegal number: ${args[1]}`,
         `${args[1]}: loop count out of range`,
       ]);
-    if (shell.loops === 0 && shell.isBash)
+    if (shell.loopDepth === 0 && shell.isBash)
       await shell.printError("only meaningful in a `for', `while', or `until' loop");
-    if (shell.loops > 0) shell.skip = { kind, levels: Math.min(levels, shell.loops) };
+    if (shell.loopDepth > 0) shell.pendingJump = { kind, levels: Math.min(levels, shell.loopDepth) };
     return 0;
   };
-export const breakBuiltin = leave("break");
-export const continueBuiltin = leave("continue");
+export const breakBuiltin = loopControlBuiltin("break");
+export const continueBuiltin = loopControlBuiltin("continue");
 
 /** Runs the code of `eval` or `source`. Bash continues after a syntax error in it. */
 async function runInner(shell: Shell, text: string, line = 1): Promise<number> {
@@ -88,7 +88,7 @@ export const source: ShellBuiltin = async (shell, args) => {
   const path = [...folders, name].find((candidate) => files.kind(candidate) === "file") ?? name;
   let text: string;
   try {
-    text = decode(await readAll(shell.process, inputOf(shell.process, path)));
+    text = decode(await readAll(shell.process, openInput(shell.process, path)));
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     if (shell.isBash) {
@@ -113,8 +113,8 @@ export const source: ShellBuiltin = async (shell, args) => {
   if (shell.isBash) Object.assign(shell, { textName: undefined, fileName: name });
   try {
     const status = await runInner(shell, text);
-    if (shell.skip?.kind !== "return") return status;
-    shell.skip = undefined;
+    if (shell.pendingJump?.kind !== "return") return status;
+    shell.pendingJump = undefined;
     return shell.status;
   } finally {
     Object.assign(shell, { command, isInFile, textName, fileName, calls });
@@ -122,7 +122,7 @@ export const source: ShellBuiltin = async (shell, args) => {
   }
 };
 
-function eventOf(word: string, isBash: boolean): TrapEvent | undefined {
+function parseTrapEvent(word: string, isBash: boolean): TrapEvent | undefined {
   const name = word.toUpperCase();
   if (name === "EXIT" || name === "0") return "EXIT";
   return isBash && (name === "ERR" || name === "DEBUG" || name === "RETURN") ? name : parseSignal(word);
@@ -143,7 +143,7 @@ export const trap: ShellBuiltin = async (shell, args) => {
   const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;
   let status = 0;
   for (const word of events) {
-    const event = eventOf(word, shell.isBash);
+    const event = parseTrapEvent(word, shell.isBash);
     if (event) shell.traps.set(event, action === "-" ? undefined : action);
     else {
       if (shell.isDash) await shell.print(`trap: ${word}: bad trap\n`);

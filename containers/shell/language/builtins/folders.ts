@@ -6,19 +6,19 @@ import type { ShellBuiltin } from "./index.js";
 
 /** Removes `.` and `..` without resolving symlinks. */
 function normalizePath(path: string): string {
-  const steps: string[] = [];
+  const components: string[] = [];
   for (const step of path.split("/")) {
-    if (step === "..") steps.pop();
-    else if (step !== "" && step !== ".") steps.push(step);
+    if (step === "..") components.pop();
+    else if (step !== "" && step !== ".") components.push(step);
   }
-  return `/${steps.join("/")}`;
+  return `/${components.join("/")}`;
 }
 
 /** The logical working directory, with symlinks unresolved. */
-export function folderOf({ process, variables }: Shell): string {
+export function logicalWorkingDir({ process, variables }: Shell): string {
   const { files } = process;
-  const known = variables.find("PWD")?.value;
-  return known?.startsWith("/") && tryCall(() => files.real(known)) === files.folder ? known : files.folder;
+  const pwdValue = variables.find("PWD")?.value;
+  return pwdValue?.startsWith("/") && tryCall(() => files.real(pwdValue)) === files.folder ? pwdValue : files.folder;
 }
 
 export const cd: ShellBuiltin = async (shell, args) => {
@@ -26,7 +26,7 @@ export const cd: ShellBuiltin = async (shell, args) => {
   const isPhysical = args.includes("-P");
   if (words.length === 0 && shell.isBash && shell.get("HOME") === undefined) throw new ShellError("HOME not set");
   const [word = shell.get("HOME") ?? ""] = words;
-  const from = folderOf(shell);
+  const from = logicalWorkingDir(shell);
   const target = word === "-" ? shell.get("OLDPWD") : word;
   if (target === undefined) throw new ShellError("OLDPWD not set", 1);
   if (target === "") return 0;
@@ -48,6 +48,6 @@ export const cd: ShellBuiltin = async (shell, args) => {
 };
 
 export const pwd: ShellBuiltin = async (shell, args) => {
-  await shell.process.stdout.write(`${args[1] === "-P" ? shell.process.files.folder : folderOf(shell)}\n`);
+  await shell.process.stdout.write(`${args[1] === "-P" ? shell.process.files.folder : logicalWorkingDir(shell)}\n`);
   return 0;
 };

@@ -12,7 +12,7 @@ import { cd, pwd } from "./folders.js";
 import { history } from "./history.js";
 import { background, disown, foreground, jobs, kill, wait } from "./jobs.js";
 import { mapfile } from "./mapfile.js";
-import { alias, builtin, command, hash, replace, type, unalias } from "./names.js";
+import { alias, builtin, command, execBuiltin, hash, type, unalias } from "./names.js";
 import { formatPrintf, printf } from "./printf.js";
 import { read } from "./read.js";
 import { getopts, set, shift, ulimit, umask } from "./settings.js";
@@ -56,11 +56,11 @@ const help: ShellBuiltin = async ({ process, dialect }, args) => {
   await process.stdout.write(`The shell itself has these commands. Tab lists all others.\n\n${list}`);
   return 0;
 };
-const lacking: ShellBuiltin = (_, [name]) => {
+const unsimulatedBuiltin: ShellBuiltin = (_, [name]) => {
   throw unsimulatedError(name);
 };
 /** Interactive builtins that have no effect here. */
-const silent: ShellBuiltin = () => 0;
+const noopBuiltin: ShellBuiltin = () => 0;
 
 const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   ":": () => 0,
@@ -68,28 +68,28 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   "[": testBuiltin,
   alias,
   bg: background,
-  bind: silent,
+  bind: noopBuiltin,
   break: breakBuiltin,
   builtin,
-  caller: lacking,
+  caller: unsimulatedBuiltin,
   cd,
   chdir: cd,
   command,
-  compgen: lacking,
+  compgen: unsimulatedBuiltin,
   complete,
-  compopt: silent,
+  compopt: noopBuiltin,
   continue: continueBuiltin,
   declare,
   dirs: dirs,
   disown: disown,
   echo,
-  enable: lacking,
+  enable: unsimulatedBuiltin,
   eval: evalBuiltin,
-  exec: replace,
+  exec: execBuiltin,
   exit,
   export: exportBuiltin,
   false: () => 1,
-  fc: lacking,
+  fc: unsimulatedBuiltin,
   fg: foreground,
   getopts,
   hash,
@@ -112,7 +112,7 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   shift,
   shopt,
   source,
-  suspend: lacking,
+  suspend: unsimulatedBuiltin,
   test: testBuiltin,
   times,
   trap,
@@ -126,17 +126,17 @@ const BUILTINS: Readonly<Record<string, ShellBuiltin>> = {
   wait,
 };
 
-const OF_BASH =
+const BASH_ONLY =
   "bind builtin caller compgen complete compopt declare dirs disown enable help mapfile popd pushd readarray shopt suspend typeset".split(
     " ",
   );
 const MISSING: Readonly<Record<Dialect, ReadonlySet<string>>> = {
-  dash: new Set([...OF_BASH, "fc", "history", "let", "source"]),
-  ash: new Set([...OF_BASH, "fc"]),
+  dash: new Set([...BASH_ONLY, "fc", "history", "let", "source"]),
+  ash: new Set([...BASH_ONLY, "fc"]),
   bash: new Set(["chdir"]),
 };
 
-export const builtinOf = (dialect: Dialect, name: string): ShellBuiltin | undefined =>
+export const findBuiltin = (dialect: Dialect, name: string): ShellBuiltin | undefined =>
   Object.hasOwn(BUILTINS, name) && !MISSING[dialect].has(name) ? BUILTINS[name] : undefined;
 
 /** Whether any shell has this built-in command. */

@@ -3,7 +3,7 @@ import { sendSignal, splitSignal } from "../../system/kill.js";
 import { forDialect } from "../dialect.js";
 import { ShellError } from "../errors.js";
 import { waitInForeground } from "../interactive/foreground.js";
-import { jobLine, type ShellJob, stateOf } from "../jobs.js";
+import { describeJobState, formatJobLine, type ShellJob } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
@@ -11,7 +11,7 @@ import type { ShellBuiltin } from "./index.js";
 async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
   const status = job.status ?? (await shell.traps.interruptible(job.children[job.children.length - 1].exited));
   if (status === undefined) return shell.traps.status;
-  shell.jobs.forget(job);
+  shell.jobs.remove(job);
   const { endedBy } = job.children[job.children.length - 1];
   const text = endedBy && describeSignal(endedBy);
   if (text !== undefined && !shell.isBash) await shell.print(`${text}\n`);
@@ -29,7 +29,7 @@ export const wait: ShellBuiltin = async (shell, args) => {
       ),
     );
     if (!first) return shell.traps.status;
-    shell.jobs.forget(first.job);
+    shell.jobs.remove(first.job);
     return first.status;
   }
   if (words.length === 0) {
@@ -52,10 +52,10 @@ export const jobs: ShellBuiltin = async (shell, args) => {
   const isNumbers = args.includes("-p");
   const all = shell.jobs.list();
   for (const job of all) {
-    const state = stateOf(job);
+    const state = describeJobState(job);
     const mark = job === all.at(-1) ? "+" : job === all.at(-2) ? "-" : " ";
-    await shell.process.stdout.write(isNumbers ? `${job.children[0].pid}\n` : jobLine(shell, job, state, mark));
-    if (job.status !== undefined) shell.jobs.forget(job);
+    await shell.process.stdout.write(isNumbers ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark));
+    if (job.status !== undefined) shell.jobs.remove(job);
   }
   return 0;
 };
@@ -71,7 +71,7 @@ export const foreground: ShellBuiltin = async (shell, args) => {
   await shell.process.stdout.write(`${job.text}\n`);
   if (!job.gate || job.status !== undefined) return waitFor(shell, job);
   const status = await waitInForeground(shell, job.children, job.gate, job.text);
-  if (!job.gate.isStopped) shell.jobs.forget(job);
+  if (!job.gate.isStopped) shell.jobs.remove(job);
   return status;
 };
 
@@ -79,7 +79,7 @@ export const foreground: ShellBuiltin = async (shell, args) => {
 export const background: ShellBuiltin = async (shell, args) => {
   const job = jobNamed(shell, args);
   await shell.process.stdout.write(`[${job.number}]+ ${job.text} &\n`);
-  job.gate?.set("background");
+  job.gate?.setState("background");
   return 0;
 };
 
@@ -91,7 +91,7 @@ export const disown: ShellBuiltin = (shell, args) => {
       : args.length > 1
         ? shell.jobs.list()
         : [shell.jobs.find("%%")];
-  for (const job of jobs) if (job) shell.jobs.forget(job);
+  for (const job of jobs) if (job) shell.jobs.remove(job);
   return jobs.every((job) => job) ? 0 : 1;
 };
 

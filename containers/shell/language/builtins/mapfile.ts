@@ -3,13 +3,13 @@ import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
 import { quoteForTrace } from "../trace.js";
 import type { ShellBuiltin } from "./index.js";
-import { optionsOf, readUpTo } from "./read.js";
+import { parseBuiltinOptions, readUpTo } from "./read.js";
 
 const DEFAULT_QUANTUM = 5000;
 
 /** `mapfile`, also called `readarray`: reads lines into an array. */
 export const mapfile: ShellBuiltin = async (shell, args) => {
-  const options = optionsOf(shell, args, "td:n:s:O:u:C:c:");
+  const options = parseBuiltinOptions(shell, args, "td:n:s:O:u:C:c:");
   const numberOf = (letter: string, fallback: number): number => {
     const text = options.value(letter);
     if (text !== undefined && !/^\d+$/.test(text))

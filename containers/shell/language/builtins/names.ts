@@ -1,9 +1,9 @@
 import { locate } from "../../../kernel/find.js";
 import { tryCall } from "../../complain.js";
-import { Replaced, ShellError } from "../errors.js";
+import { ExecRequest, ShellError } from "../errors.js";
 import { findProgram } from "../programs.js";
 import type { Shell } from "../shell.js";
-import { builtinOf, type ShellBuiltin } from "./index.js";
+import { findBuiltin, type ShellBuiltin } from "./index.js";
 
 const RESERVED = /^(?:if|then|else|elif|fi|do|done|case|esac|while|until|for|\{|\}|!|in|\[\[|function|time)$/;
 
@@ -17,7 +17,7 @@ function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
   if (alias !== undefined) return { kind: "alias", text: alias };
   if (RESERVED.test(name)) return { kind: "keyword", text: name };
   if (shell.functions.has(name)) return { kind: "function", text: name };
-  if (builtinOf(shell.dialect, name)) return { kind: "builtin", text: name };
+  if (findBuiltin(shell.dialect, name)) return { kind: "builtin", text: name };
   const path = tryCall(() => locate(shell.process.files, name, shell.get("PATH")));
   return path === undefined ? undefined : { kind: "file", text: path };
 }
@@ -67,9 +67,9 @@ export const command: ShellBuiltin = async (shell, args) => {
   }
   const words = args.slice(option === "-p" || option === "--" ? 2 : 1);
   if (words.length === 0) return 0;
-  const own = builtinOf(shell.dialect, words[0]);
-  shell.command = own ? words[0] : undefined;
-  if (own) return own(shell, words);
+  const handler = findBuiltin(shell.dialect, words[0]);
+  shell.command = handler ? words[0] : undefined;
+  if (handler) return handler(shell, words);
   const env = shell.variables.environment();
   const found = await findProgram(shell, words, env);
   return typeof found === "number" ? found : shell.process.until(shell.process.run({ ...found, env }).exited);
@@ -77,17 +77,17 @@ export const command: ShellBuiltin = async (shell, args) => {
 
 export const builtin: ShellBuiltin = (shell, args) => {
   if (args.length < 2) return 0;
-  const own = builtinOf(shell.dialect, args[1]);
-  if (!own) throw new ShellError(`${args[1]}: not a shell builtin`, 1);
-  return own(shell, args.slice(1));
+  const handler = findBuiltin(shell.dialect, args[1]);
+  if (!handler) throw new ShellError(`${args[1]}: not a shell builtin`, 1);
+  return handler(shell, args.slice(1));
 };
 
 /** Implements `command exec …`, whose redirections do not persist. */
-export const replace: ShellBuiltin = async (shell, args) => {
+export const execBuiltin: ShellBuiltin = async (shell, args) => {
   const env = shell.variables.environment();
   const found = args.length < 2 ? 0 : await findProgram(shell, args.slice(1), env);
   if (typeof found === "number") return found;
-  throw new Replaced(found.args, env);
+  throw new ExecRequest(found.args, env);
 };
 
 export const hash: ShellBuiltin = async (shell, args) => {

@@ -3,7 +3,7 @@ import { parseTimeZone, strftime } from "../../dates.js";
 import { formatNumber, MAX_WIDTH } from "../../text/format.js";
 import { encode } from "../bytes.js";
 import type { Dialect, PerDialect } from "../dialect.js";
-import { unescaped } from "../escapes.js";
+import { expandEscapes } from "../escapes.js";
 
 /** Matches a `%` directive. The conversion letter is optional here, so that a missing letter can be reported. */
 const DIRECTIVE =
@@ -37,8 +37,8 @@ export async function printf(
   return status;
 }
 
-const badNumber = (value: string, isBegun: boolean): PerDialect<string> => [
-  `${value}: ${isBegun ? "not completely converted" : "expected numeric value"}`,
+const badNumber = (value: string, hasNumericPrefix: boolean): PerDialect<string> => [
+  `${value}: ${hasNumericPrefix ? "not completely converted" : "expected numeric value"}`,
   `invalid number '${value}'`,
   `${value}: invalid number`,
 ];
@@ -59,24 +59,24 @@ export function formatPrintf(
 ): PrintfResult {
   const errors: PerDialect<string>[] = [];
   let status = 0;
-  const left = [...args];
+  const remainingArgs = [...args];
   let text = "";
   let isStopped = false;
-  const plain = (part: string): void => {
-    const result = unescaped(part, "format", dialect);
+  const appendLiteral = (part: string): void => {
+    const result = expandEscapes(part, "format", dialect);
     text += result.text;
     isStopped ||= result.isStopped;
   };
   do {
-    const before = left.length;
+    const before = remainingArgs.length;
     let from = 0;
     for (const match of format.matchAll(DIRECTIVE)) {
-      plain(format.slice(from, match.index));
+      appendLiteral(format.slice(from, match.index));
       from = match.index + match[0].length;
       if (isStopped) break;
       const [all, date, dateFormat = "", flags = "", width, precision, letter] = match;
       if (all === "%%") text += "%";
-      else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, left.shift(), process);
+      else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, remainingArgs.shift(), process);
       else if (letter === undefined || (letter === "q" && dialect !== "bash")) {
         const rest = format.slice(match.index);
         const char = rest[all.length - (letter ? 1 : 0)];
@@ -95,20 +95,20 @@ export function formatPrintf(
         const size = (field: string | undefined): number | undefined =>
           field === undefined
             ? undefined
-            : Math.min(MAX_WIDTH, field === "*" ? Number(left.shift()) || 0 : Number(field) || 0);
+            : Math.min(MAX_WIDTH, field === "*" ? Number(remainingArgs.shift()) || 0 : Number(field) || 0);
         const [wide, exact] = [size(width), size(precision)];
-        const value = left.shift();
+        const value = remainingArgs.shift();
         if (letter === "b") {
-          const result = unescaped(value ?? "", "echo", dialect);
+          const result = expandEscapes(value ?? "", "echo", dialect);
           text += padded(result.text, flags, wide);
           isStopped ||= result.isStopped;
-        } else text += directive({ letter, flags, width: wide, precision: exact }, value, errors, dialect);
+        } else text += formatDirective({ letter, flags, width: wide, precision: exact }, value, errors, dialect);
       }
       if (isStopped) break;
     }
-    if (!isStopped) plain(format.slice(from));
-    if (left.length === before) break;
-  } while (left.length > 0 && !isStopped);
+    if (!isStopped) appendLiteral(format.slice(from));
+    if (remainingArgs.length === before) break;
+  } while (remainingArgs.length > 0 && !isStopped);
   return { bytes: encode(text), errors, status: status || (errors.length > 0 ? 1 : 0) };
 }
 
@@ -134,7 +134,7 @@ interface FormatDirective {
   readonly precision: number | undefined;
 }
 
-function directive(
+function formatDirective(
   { letter, flags, width, precision }: FormatDirective,
   value: string | undefined,
   errors: PerDialect<string>[],
@@ -143,27 +143,27 @@ function directive(
   if (letter === "s") return padded((value ?? "").slice(0, precision), flags, width);
   if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
-  const number = "diouxX".includes(letter) ? integerOf(value, errors, dialect) : floatOf(value, errors);
+  const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
   const exact = precision === undefined || precision < 0 ? "" : `.${precision}`;
   return formatNumber(`%${flags}${(width ?? 0) < 0 ? "-" : ""}${Math.abs(width ?? 0) || ""}${exact}${letter}`, number);
 }
 
-function floatOf(text: string | undefined, errors: PerDialect<string>[]): number {
+function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): number {
   if (text === undefined || text.trim() === "") return 0;
-  const [begun] = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|^\s*[-+]?(?:inf|nan)/i.exec(text) ?? [];
-  if (begun !== text) errors.push(badNumber(text, begun !== undefined));
-  return Number(begun?.replace(/inf/i, "Infinity") ?? 0);
+  const [numericPrefix] = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?|^\s*[-+]?(?:inf|nan)/i.exec(text) ?? [];
+  if (numericPrefix !== text) errors.push(badNumber(text, numericPrefix !== undefined));
+  return Number(numericPrefix?.replace(/inf/i, "Infinity") ?? 0);
 }
 
-function integerOf(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
+function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[], dialect: Dialect): bigint {
   const trimmed = text?.trim() ?? "";
   if (text === undefined || (trimmed === "" && dialect !== "ash")) return 0n;
   // `'A` is the character's code
   if (/^["']/.test(trimmed)) return BigInt(trimmed.codePointAt(1) ?? 0);
   const [, sign, digits] = /^([-+]?)(0[xX][0-9a-fA-F]+|\d+)$/.exec(trimmed) ?? [];
   if (digits === undefined) {
-    const isBegun = /^[-+]?\d/.test(trimmed);
-    errors.push(badNumber(text, isBegun));
+    const hasNumericPrefix = /^[-+]?\d/.test(trimmed);
+    errors.push(badNumber(text, hasNumericPrefix));
     if (dialect === "ash") return 0n;
     return BigInt(/^[-+]?\d+/.exec(trimmed)?.[0].replace("+", "") ?? 0);
   }

@@ -65,22 +65,22 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
  * Splits a line into at most `count` fields, with the remainder in the last one. In `line`, a `\0` precedes each
  * backslash-escaped character.
  */
-function fieldsOf(line: string, count: number, separators: string): string[] {
+function splitLine(line: string, count: number, separators: string): string[] {
   const isBlank = (char: string): boolean => separators.includes(char) && /[ \t\n]/.test(char);
   const fields: string[] = [];
   let at = 0;
-  const blanks = (): void => {
+  const skipBlanks = (): void => {
     while (at < line.length && isBlank(line[at])) at++;
   };
-  blanks();
+  skipBlanks();
   while (at < line.length && fields.length < count - 1) {
     const from = at;
     while (at < line.length && !separators.includes(line[at])) at += line[at] === "\0" ? 2 : 1;
     fields.push(line.slice(from, at));
-    blanks();
+    skipBlanks();
     if (at < line.length && separators.includes(line[at])) {
       at++;
-      blanks();
+      skipBlanks();
     }
   }
   if (at < line.length) {
@@ -88,11 +88,11 @@ function fieldsOf(line: string, count: number, separators: string): string[] {
     while (end > at && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
     const last = line.slice(at, end);
     // a single separator at the end is not a part of the last field
-    const isOne =
+    const hasLoneTrailingSeparator =
       last !== "" &&
       separators.includes(last.slice(-1)) &&
       ![...last.slice(0, -1)].some((char) => separators.includes(char));
-    fields.push(isOne ? last.slice(0, -1) : last);
+    fields.push(hasLoneTrailingSeparator ? last.slice(0, -1) : last);
   }
   return fields.map((field) => field.replaceAll("\0", ""));
 }
@@ -101,7 +101,7 @@ export const read: ShellBuiltin = async (shell, args) => {
   const { isDash, isBash } = shell;
   if (isDash && !args.slice(1).every((arg) => !/^-[^rp]/.test(arg)))
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
-  const options = optionsOf(shell, args, "+rsep:t:n:N:d:u:a:i:");
+  const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
   const wrong =
     options.rest.find((name) => !isName(name) && !isBash) ??
@@ -147,17 +147,17 @@ export const read: ShellBuiltin = async (shell, args) => {
   if (array !== undefined)
     shell.variables.setItems(
       array,
-      new Map(fieldsOf(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])),
+      new Map(splitLine(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])),
     );
   else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
   else {
-    const fields = options.has("N") ? [text.replaceAll("\0", "")] : fieldsOf(text, options.rest.length, separators);
+    const fields = options.has("N") ? [text.replaceAll("\0", "")] : splitLine(text, options.rest.length, separators);
     for (const [i, name] of options.rest.entries()) setElement(shell, name, fields[i] ?? "");
   }
   return line.status;
 };
 
-export function optionsOf({ isBash }: Shell, args: readonly string[], letters: string): CommandOptions {
+export function parseBuiltinOptions({ isBash }: Shell, args: readonly string[], letters: string): CommandOptions {
   try {
     return readOptions(args, letters);
   } catch (error) {

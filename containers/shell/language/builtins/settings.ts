@@ -24,20 +24,20 @@ export function setOptions(
   args: readonly string[],
   from: number,
   letters = "",
-): { readonly next: number; readonly found: string } {
+): { readonly next: number; readonly extraFlags: string } {
   let next = from;
-  let found = "";
+  let extraFlags = "";
   for (; /^[-+]./.test(args[next] ?? "") && args[next] !== "--"; next++) {
     const word = args[next];
     const isOn = word.startsWith("-");
     for (const letter of word.slice(1)) {
-      if (letters.includes(letter)) found += letter;
+      if (letters.includes(letter)) extraFlags += letter;
       else if (letter === "o") {
         const name = args[++next];
         if (name !== undefined) setOption(shell, name, isOn);
-        else found += "o";
+        else extraFlags += "o";
       } else if (letter === "H" && shell.isBash) setOption(shell, "histexpand", isOn);
-      else if (Object.hasOwn(LETTERS, letter)) put(shell, LETTERS[letter], isOn);
+      else if (Object.hasOwn(LETTERS, letter)) toggleOption(shell, LETTERS[letter], isOn);
       else
         throw new ShellError(
           [
@@ -49,7 +49,7 @@ export function setOptions(
         );
     }
   }
-  return { next, found };
+  return { next, extraFlags };
 }
 
 function setOption(shell: Shell, name: string, isOn: boolean): void {
@@ -73,10 +73,10 @@ function setOption(shell: Shell, name: string, isOn: boolean): void {
       [`Illegal option ${sign}o ${name}`, `illegal option ${sign}o ${name}`, `${name}: invalid option name`],
       2,
     );
-  put(shell, option, isOn);
+  toggleOption(shell, option, isOn);
 }
 
-function put(shell: Shell, option: Option, isOn: boolean): void {
+function toggleOption(shell: Shell, option: Option, isOn: boolean): void {
   if (isOn) shell.options.add(option);
   else shell.options.delete(option);
 }
@@ -97,8 +97,8 @@ export const set: ShellBuiltin = async (shell, args) => {
       throw error;
     return shell.reportError(error);
   }
-  const { next, found } = result;
-  if (found.includes("o"))
+  const { next, extraFlags } = result;
+  if (extraFlags.includes("o"))
     await shell.process.stdout.write(
       NAMES.map((name) => `${name.padEnd(16)}${shell.options.has(name) ? "on" : "off"}\n`).join(""),
     );

@@ -1,7 +1,7 @@
 /** Bash's directory stack. */
 import { ShellError } from "../errors.js";
 import type { Shell } from "../shell.js";
-import { cd, folderOf } from "./folders.js";
+import { cd, logicalWorkingDir } from "./folders.js";
 import type { ShellBuiltin } from "./index.js";
 
 async function enter(shell: Shell, path: string): Promise<void> {
@@ -16,13 +16,13 @@ export const dirs: ShellBuiltin = async (shell, args) => {
   const home = shell.get("HOME") ?? "";
   const short = (path: string): string =>
     home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
-  const all = [folderOf(shell), ...shell.directoryStack].map(short);
+  const all = [logicalWorkingDir(shell), ...shell.directoryStack].map(short);
   await shell.process.stdout.write(`${all.join(args.includes("-p") ? "\n" : " ")}\n`);
   return 0;
 };
 
 export const pushd: ShellBuiltin = async (shell, args) => {
-  const here = folderOf(shell);
+  const here = logicalWorkingDir(shell);
   const [path] = args.slice(1).filter((arg) => arg !== "--");
   if (path === undefined) {
     const [top, ...rest] = shell.directoryStack;

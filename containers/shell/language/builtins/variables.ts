@@ -1,6 +1,6 @@
-import { calculate } from "../arithmetic.js";
+import { evaluateArithmetic } from "../arithmetic.js";
 import { ShellError } from "../errors.js";
-import { keyIn, numbersOf } from "../expansion.js";
+import { arithmeticContext, resolveSubscript } from "../expansion.js";
 import type { Shell } from "../shell.js";
 import { isName, keysOf, type Variable } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
@@ -24,12 +24,16 @@ function applyAssignment(shell: Shell, word: string): string {
   if (value === undefined) return name;
   const isNumber = shell.variables.find(name)?.isNumber;
   const text = isAdded ? (shell.get(name) ?? "") + value : value;
-  shell.variables.set(name, isNumber ? String(calculate(text, numbersOf(shell))) : text);
+  shell.variables.set(name, isNumber ? String(evaluateArithmetic(text, arithmeticContext(shell))) : text);
   return name;
 }
 
 /** Prints all variables of a kind, as commands that set them. */
-async function list(shell: Shell, command: string, isSelected: (variable: Variable) => unknown): Promise<number> {
+async function printVariables(
+  shell: Shell,
+  command: string,
+  isSelected: (variable: Variable) => unknown,
+): Promise<number> {
   let text = "";
   for (const name of shell.variables.names()) {
     const variable = shell.variables.find(name);
@@ -50,7 +54,7 @@ async function list(shell: Shell, command: string, isSelected: (variable: Variab
   return 0;
 }
 
-const wordsOf = (args: readonly string[]): { readonly letters: string; readonly words: readonly string[] } => {
+const splitFlags = (args: readonly string[]): { readonly letters: string; readonly words: readonly string[] } => {
   const first = args.findIndex((arg, i) => i > 0 && !/^[-+]./.test(arg));
   const words = first < 0 ? [] : args.slice(first);
   return { letters: args.slice(1, first < 0 ? undefined : first).join(""), words };
@@ -73,16 +77,16 @@ async function exportFunctions(shell: Shell, names: readonly string[]): Promise<
 }
 
 export const exportBuiltin: ShellBuiltin = async (shell, args) => {
-  const { letters, words } = wordsOf(args);
+  const { letters, words } = splitFlags(args);
   if (letters.includes("f") && shell.isBash) return exportFunctions(shell, words);
-  if (words.length === 0) return list(shell, "export", (variable) => variable.isExported);
+  if (words.length === 0) return printVariables(shell, "export", (variable) => variable.isExported);
   for (const word of words) shell.variables.export(applyAssignment(shell, word), !letters.includes("n"));
   return 0;
 };
 
 export const readonly: ShellBuiltin = async (shell, args) => {
-  const { words } = wordsOf(args);
-  if (words.length === 0) return list(shell, "readonly", (variable) => variable.isReadOnly);
+  const { words } = splitFlags(args);
+  if (words.length === 0) return printVariables(shell, "readonly", (variable) => variable.isReadOnly);
   for (const word of words) shell.variables.getWritable(applyAssignment(shell, word)).isReadOnly = true;
   return 0;
 };
@@ -91,16 +95,16 @@ export const readonly: ShellBuiltin = async (shell, args) => {
 export function setElement(shell: Shell, target: string, value: string): void {
   const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(target) ?? [];
   if (name === undefined) shell.variables.set(target, value);
-  else shell.variables.setItem(name, keyIn(shell, name, index), value);
+  else shell.variables.setItem(name, resolveSubscript(shell, name, index), value);
 }
 
 export const unset: ShellBuiltin = (shell, args) => {
-  const { letters, words } = wordsOf(args);
+  const { letters, words } = splitFlags(args);
   for (const word of words) {
     const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(word) ?? [];
     if (name === undefined && !letters.includes("f") && !shell.isBash) parseAssignment(word);
     if (name !== undefined && (index === "@" || index === "*")) shell.variables.find(name)?.items?.clear();
-    else if (name !== undefined) shell.variables.find(name)?.items?.delete(keyIn(shell, name, index));
+    else if (name !== undefined) shell.variables.find(name)?.items?.delete(resolveSubscript(shell, name, index));
     else if (letters.includes("f") || (!shell.variables.find(word) && !letters.includes("v")))
       shell.functions.delete(word);
     else shell.variables.unset(word);
@@ -149,11 +153,11 @@ async function showVariables(
   names: readonly string[],
   isSelected: (variable: Variable) => unknown,
 ): Promise<number> {
-  if (names.length === 0) return list(shell, "declare --", isSelected);
+  if (names.length === 0) return printVariables(shell, "declare --", isSelected);
   let status = 0;
   for (const name of names) {
     const variable = shell.variables.find(name);
-    if (variable) await list(shell, "declare --", (candidate) => candidate === variable);
+    if (variable) await printVariables(shell, "declare --", (candidate) => candidate === variable);
     else {
       await shell.reportError(new ShellError(`${name}: not found`));
       status = 1;
@@ -166,7 +170,7 @@ async function showVariables(
 export const declare: ShellBuiltin = async (shell, args) => {
   const [command] = args;
   // other shells have `local`, but no attributes
-  const { letters, words } = shell.isBash ? wordsOf(args) : { letters: "", words: args.slice(1) };
+  const { letters, words } = shell.isBash ? splitFlags(args) : { letters: "", words: args.slice(1) };
   if (command === "local" && shell.functionDepth === 0)
     throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
   const signs = args
@@ -178,7 +182,7 @@ export const declare: ShellBuiltin = async (shell, args) => {
   if (wrong && shell.isBash) throw new ShellError(`-${wrong.letter}: invalid option`, 2);
   if (/[fF]/.test(letters)) return showFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
-  if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, meantBy(letters));
+  if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, createAttributeFilter(letters));
   for (const word of words) {
     const { name, value } = parseAssignment(word);
     if (shell.functionDepth > 0 && !letters.includes("g"))
@@ -196,7 +200,7 @@ export const declare: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-const meantBy =
+const createAttributeFilter =
   (letters: string) =>
   ({ items, hasKeys, isNumber, isExported, isReadOnly }: Variable): boolean =>
     [
@@ -210,6 +214,6 @@ const meantBy =
 export const letBuiltin: ShellBuiltin = (shell, args) => {
   if (args.length < 2) throw new ShellError("expression expected");
   let last = 0n;
-  for (const text of args.slice(1)) last = calculate(text, numbersOf(shell));
+  for (const text of args.slice(1)) last = evaluateArithmetic(text, arithmeticContext(shell));
   return last === 0n ? 1 : 0;
 };

@@ -50,6 +50,7 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   const more = (quote !== "" || full.startsWith("$") ? rest : escaped(rest)) + end;
   if (more !== "") return line.insert(more);
   if (isOnly || !ui.isAgain) return "\x07";
-  const isWanted = all.length < QUERY_THRESHOLD || (await ui.ask(`Display all ${all.length} possibilities? (y or n)`));
+  const isWanted =
+    all.length < QUERY_THRESHOLD || (await ui.confirm(`Display all ${all.length} possibilities? (y or n)`));
   return `\n${isWanted ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
 }

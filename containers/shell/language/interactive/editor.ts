@@ -51,7 +51,7 @@ export interface CompletionUi {
   /** The previous key was also TAB, and changed nothing. */
   readonly isAgain: boolean;
   /** Asks a question that `y` or `n` answers. */
-  ask(question: string): Promise<boolean>;
+  confirm(question: string): Promise<boolean>;
   /** Resolves to undefined if the user interrupts the wait. */
   interruptible<T>(promise: Promise<T>): Promise<T | undefined>;
 }
@@ -74,10 +74,10 @@ interface LineEditState {
   readonly entries: string[];
   entry: number;
   /** The previous key; empty after a completion. */
-  last: string;
+  lastKey: string;
   hasCompleted: boolean;
   /** The undo stack, for ^_. */
-  readonly changes: string[];
+  readonly undoStack: string[];
   /** How often Alt+. has been typed, and the length of what it has inserted. */
   argument: { readonly back: number; readonly length: number };
 }
@@ -103,14 +103,14 @@ export class Editor {
   /** Reads a line. Returns "interrupted" after ^C, and undefined at EOF. */
   async read(prompt: string): Promise<string | "interrupted" | undefined> {
     const { terminal } = this.stream;
-    const marks = this.options.marksPastes?.() === true;
+    const usesBracketedPaste = this.options.marksPastes?.() === true;
     terminal.raw = true;
     try {
-      if (marks) await this.show(BRACKETED_PASTE.on);
+      if (usesBracketedPaste) await this.show(BRACKETED_PASTE.on);
       return await this.edit(prompt);
     } finally {
       terminal.redraw = undefined;
-      if (marks) this.stream.sink?.put(encode(`${BRACKETED_PASTE.off}\r`), () => {});
+      if (usesBracketedPaste) this.stream.sink?.put(encode(`${BRACKETED_PASTE.off}\r`), () => {});
       terminal.raw = false;
     }
   }
@@ -121,14 +121,14 @@ export class Editor {
     const line = new LineEditor(prompt, () => terminal.columns);
     const entries = [...this.history.lines, ""];
     const keys = new KeyReader(this.process, source);
-    const typing: LineEditState = {
+    const state: LineEditState = {
       line,
       keys,
       entries,
       entry: entries.length - 1,
-      last: "",
+      lastKey: "",
       hasCompleted: false,
-      changes: [],
+      undoStack: [],
       argument: { back: 0, length: 0 },
     };
     await this.show(line.draw());
@@ -145,35 +145,35 @@ export class Editor {
         return name === "^C" ? "interrupted" : line.text;
       }
       // consecutive typed characters are one undo step
-      const before = isTyped(key) && isTyped({ name: typing.last }) ? undefined : line.text;
+      const before = isTyped(key) && isTyped({ name: state.lastKey }) ? undefined : line.text;
       if (name === "^_") {
-        const old = typing.changes.pop();
+        const old = state.undoStack.pop();
         await this.show(old === undefined ? "\x07" : line.set(old));
       } else if (name === "^X") {
-        if (await this.compose(typing)) return line.text;
-      } else if (name === "^R") await this.search(typing);
-      else await this.show(text === undefined ? await this.press(typing, name) : line.insert(text));
-      if (before !== undefined && before !== line.text && name !== "^_") typing.changes.push(before);
-      typing.last = typing.hasCompleted ? "" : name;
-      typing.hasCompleted = false;
+        if (await this.compose(state)) return line.text;
+      } else if (name === "^R") await this.search(state);
+      else await this.show(text === undefined ? await this.press(state, name) : line.insert(text));
+      if (before !== undefined && before !== line.text && name !== "^_") state.undoStack.push(before);
+      state.lastKey = state.hasCompleted ? "" : name;
+      state.hasCompleted = false;
     }
   }
 
   /** Handles a key press, and returns the terminal output. */
-  private async press(typing: LineEditState, name: string): Promise<string> {
-    const { line, keys, entry } = typing;
-    if (name === "up" || name === "^P") return this.recall(typing, entry - 1);
-    if (name === "down" || name === "^N") return this.recall(typing, entry + 1);
-    if (name === "Alt+<") return this.recall(typing, 0);
-    if (name === "Alt+>") return this.recall(typing, typing.entries.length - 1);
-    if (name === "Alt+." || name === "Alt+_") return this.lastArgument(typing);
+  private async press(state: LineEditState, name: string): Promise<string> {
+    const { line, keys, entry } = state;
+    if (name === "up" || name === "^P") return this.recall(state, entry - 1);
+    if (name === "down" || name === "^N") return this.recall(state, entry + 1);
+    if (name === "Alt+<") return this.recall(state, 0);
+    if (name === "Alt+>") return this.recall(state, state.entries.length - 1);
+    if (name === "Alt+." || name === "Alt+_") return this.lastArgument(state);
     if (name === "^Y") return line.insert(this.killBuffer);
-    if (name === "tab") return this.complete(typing);
+    if (name === "tab") return this.complete(state);
     if (Object.hasOwn(KILL_KEYS, name)) {
       const count = KILL_KEYS[name](line);
-      const gone = line.textNearCursor(count);
-      const isNext = Object.hasOwn(KILL_KEYS, typing.last);
-      this.killBuffer = !isNext ? gone : count < 0 ? gone + this.killBuffer : this.killBuffer + gone;
+      const killed = line.textNearCursor(count);
+      const isNext = Object.hasOwn(KILL_KEYS, state.lastKey);
+      this.killBuffer = !isNext ? killed : count < 0 ? killed + this.killBuffer : this.killBuffer + killed;
       return line.replace(count);
     }
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
@@ -187,33 +187,33 @@ export class Editor {
     return line.insert(text);
   }
 
-  private recall(typing: LineEditState, to: number): string {
-    const { line, entries, entry } = typing;
+  private recall(state: LineEditState, to: number): string {
+    const { line, entries, entry } = state;
     if (to < 0 || to >= entries.length) return "";
     entries[entry] = line.text;
-    typing.entry = to;
+    state.entry = to;
     return line.set(entries[to]);
   }
 
   /** Alt+.: inserts the last word of the previous line. Repeating it goes further back. */
-  private lastArgument(typing: LineEditState): string {
-    const { line, last, argument } = typing;
-    const isAgain = last === "Alt+." || last === "Alt+_";
+  private lastArgument(state: LineEditState): string {
+    const { line, lastKey, argument } = state;
+    const isAgain = lastKey === "Alt+." || lastKey === "Alt+_";
     const back = isAgain ? argument.back + 1 : 1;
     const before = this.history.lines.at(-back);
     if (before === undefined) return "\x07";
     const word = /(?:"[^"]*"|'[^']*'|\\.|[^\s"'\\])+(?=\s*$)/s.exec(before)?.[0] ?? "";
-    typing.argument = { back, length: [...word].length };
+    state.argument = { back, length: [...word].length };
     return line.replace(isAgain ? -argument.length : 0, word);
   }
 
-  private async complete(typing: LineEditState): Promise<string> {
-    const { line, keys, last } = typing;
+  private async complete(state: LineEditState): Promise<string> {
+    const { line, keys, lastKey } = state;
     const { text } = line;
     const ui: CompletionUi = {
       columns: this.stream.terminal.columns,
-      isAgain: last === "tab",
-      ask: async (question) => {
+      isAgain: lastKey === "tab",
+      confirm: async (question) => {
         await this.show(`\n${question}`);
         for (let key = await keys.next(); key; key = await keys.next()) {
           if (/^(?:[yY ]|tab)$/.test(key.name)) return true;
@@ -224,7 +224,7 @@ export class Editor {
       interruptible: (promise) => keys.waitUnlessInterrupted(promise),
     };
     const shown = (await this.options.complete?.(line, ui)) ?? "";
-    typing.hasCompleted = line.text !== text;
+    state.hasCompleted = line.text !== text;
     return shown;
   }
 
@@ -244,19 +244,19 @@ export class Editor {
   /** ^R: reverse history search. The key that ends the search is then processed normally. */
   private async search({ line, keys }: LineEditState): Promise<void> {
     const before = line.text;
-    let wanted = "";
+    let query = "";
     let back = 0;
     await this.show(line.set(""));
     for (;;) {
-      const hits = wanted === "" ? [] : this.history.lines.filter((text) => text.includes(wanted)).reverse();
+      const hits = query === "" ? [] : this.history.lines.filter((text) => text.includes(query)).reverse();
       const hit = hits[Math.min(back, hits.length - 1)];
-      const text = `(${wanted !== "" && hit === undefined ? "failed " : ""}reverse-i-search)\`${wanted}': ${hit?.replaceAll("\n", " ") ?? ""}`;
+      const text = `(${query !== "" && hit === undefined ? "failed " : ""}reverse-i-search)\`${query}': ${hit?.replaceAll("\n", " ") ?? ""}`;
       await this.show(`\r\x1b[J${prefixWithin(text, Math.max(20, this.stream.terminal.columns - 1))}`);
       const key = await keys.peek();
       if (!key) return;
       if (key.name === "^R") back++;
-      else if (key.name === "backspace") wanted = wanted.slice(0, -1);
-      else if (isTyped(key)) wanted += key.name;
+      else if (key.name === "backspace") query = query.slice(0, -1);
+      else if (isTyped(key)) query += key.name;
       else {
         if (key.name === "^G") keys.consume(key);
         return this.show(line.set(key.name === "^G" ? before : (hit ?? before)));

@@ -1,7 +1,7 @@
 /** Programs in the foreground of a terminal: ^C ends them, and ^Z stops them. */
 import type { Descriptor } from "../../../kernel/descriptor.js";
 import type { Child } from "../../../program.js";
-import { jobLine, stateOf } from "../jobs.js";
+import { describeJobState, formatJobLine } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import { TerminalGate } from "./gate.js";
 
@@ -9,15 +9,15 @@ import { TerminalGate } from "./gate.js";
 const STOPPED = 148;
 
 /** Creates the streams for a program that ^Z can suspend. Undefined if the shell has no terminal. */
-export function gateFor({
+export function createTerminalGate({
   process,
   isInteractive,
 }: Shell): { readonly gate: TerminalGate; readonly descriptors: ReadonlyMap<number, Descriptor> } | undefined {
   const { descriptors } = process;
-  const own = [...descriptors.values()].find(({ terminal }) => terminal);
-  if (!isInteractive || !own?.terminal) return undefined;
-  const { terminal } = own;
-  const gate = new TerminalGate({ ...own, terminal });
+  const terminalDescriptor = [...descriptors.values()].find(({ terminal }) => terminal);
+  if (!isInteractive || !terminalDescriptor?.terminal) return undefined;
+  const { terminal } = terminalDescriptor;
+  const gate = new TerminalGate({ ...terminalDescriptor, terminal });
   const gated = [...descriptors].map(([number, descriptor]): [number, Descriptor] => [
     number,
     descriptor.terminal === terminal ? gate.descriptor : descriptor,
@@ -36,16 +36,16 @@ export async function waitInForeground(
   const before = terminal.stop;
   const last = children[children.length - 1];
   for (const { pid } of children) terminal.groups.add(pid);
-  gate.set("foreground");
+  gate.setState("foreground");
   const stopped = new Promise<undefined>((resolve) => {
     terminal.stop = () => resolve(undefined);
   });
   try {
     const status = await shell.process.until(Promise.race([last.exited, stopped]));
     if (status !== undefined) return status;
-    gate.set("stopped");
+    gate.setState("stopped");
     const job = shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, text, gate);
-    await shell.print(`\n${jobLine(shell, job, stateOf(job), "+")}`);
+    await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), "+")}`);
     return STOPPED;
   } finally {
     for (const { pid } of children) terminal.groups.delete(pid);

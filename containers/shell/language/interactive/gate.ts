@@ -15,22 +15,22 @@ interface GateCall {
 
 export class TerminalGate {
   readonly descriptor: OpenedTerminal;
-  private reads = true;
-  private writes = true;
+  private canRead = true;
+  private canWrite = true;
   private readonly calls = new Set<GateCall>();
 
   constructor(inner: OpenedTerminal) {
     const { source, sink, terminal } = inner;
-    const taking: ByteSource | undefined = source && {
+    const gatedSource: ByteSource | undefined = source && {
       take: (done) => this.call(true, (finish) => source.take((bytes) => finish(() => done(bytes)))),
       untake: (bytes) => source.untake(bytes),
     };
-    const putting: ByteSink | undefined = sink && {
+    const gatedSink: ByteSink | undefined = sink && {
       put: (bytes, done) => this.call(false, (finish) => sink.put(bytes, (isRead) => finish(() => done(isRead)))),
     };
     this.descriptor = {
-      ...(taking ? { source: taking } : {}),
-      ...(putting ? { sink: putting } : {}),
+      ...(gatedSource ? { source: gatedSource } : {}),
+      ...(gatedSink ? { sink: gatedSink } : {}),
       terminal,
       hold: () => inner.hold(),
       release: () => inner.release(),
@@ -38,17 +38,17 @@ export class TerminalGate {
   }
 
   get isStopped(): boolean {
-    return !this.writes;
+    return !this.canWrite;
   }
 
   /** Changes the job's state, and resumes or holds back its I/O. A background job can write but not read. */
-  set(state: "foreground" | "background" | "stopped"): void {
-    this.reads = state === "foreground";
-    this.writes = state !== "stopped";
+  setState(state: "foreground" | "background" | "stopped"): void {
+    this.canRead = state === "foreground";
+    this.canWrite = state !== "stopped";
     for (const call of [...this.calls]) {
       if (!call.cancel && this.allows(call)) call.begin();
       // only reads can be cancelled
-      else if (call.cancel && call.isRead && !this.reads) {
+      else if (call.cancel && call.isRead && !this.canRead) {
         call.cancel();
         call.cancel = undefined;
       }
@@ -56,7 +56,7 @@ export class TerminalGate {
   }
 
   private allows({ isRead }: GateCall): boolean {
-    return isRead ? this.reads : this.writes;
+    return isRead ? this.canRead : this.canWrite;
   }
 
   /**

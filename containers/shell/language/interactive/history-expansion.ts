@@ -6,9 +6,10 @@ const EVENT = /!(?:(!)|(-?\d+)|\?([^?\n]*)\??|(?=[$^*:])|([^\s:^$*?!"'|;&()<>=][
 const WORDS = /(?::?([$^*])|:(\d+)(?:-(\d+|\$)|(\*))?)?/y;
 const MODIFIER = /:(?:([hptre])|g?s(.)((?:(?!\2).)*)\2((?:(?!\2).)*)\2?)/y;
 
-const wordsOf = (line: string): readonly string[] => line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs) ?? [];
+const splitWords = (line: string): readonly string[] =>
+  line.match(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs) ?? [];
 
-function eventOf(
+function findEvent(
   lines: readonly string[],
   first: number,
   [, last, number, part, start]: readonly (string | undefined)[],
@@ -19,7 +20,7 @@ function eventOf(
 }
 
 function selectWords(line: string, [, sign, from, to, rest]: readonly (string | undefined)[]): string | undefined {
-  const words = wordsOf(line);
+  const words = splitWords(line);
   if (sign === "*") return words.slice(1).join(" ");
   if (sign !== undefined) return sign === "$" ? words.at(-1) : words[1];
   if (from === undefined) return line;
@@ -72,7 +73,7 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
     }
     const words = match(WORDS, line, EVENT.lastIndex) ?? [""];
     let end = at + event[0].length + words[0].length;
-    const found = eventOf(lines, first, event);
+    const found = findEvent(lines, first, event);
     if (found === undefined) return { error: `${line.slice(at, end)}: event not found` };
     let part = selectWords(found, words);
     if (part === undefined) return { error: `${words[0]}: bad word specifier` };

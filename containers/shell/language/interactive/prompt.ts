@@ -1,23 +1,23 @@
 /** The prompts of shells. */
 import { parseTimeZone, strftime } from "../../dates.js";
-import { folderOf } from "../builtins/folders.js";
+import { logicalWorkingDir } from "../builtins/folders.js";
 import { forDialect } from "../dialect.js";
-import { joinedOf } from "../expansion.js";
+import { expandToString } from "../expansion.js";
 import { ShellParser } from "../parser.js";
 import type { Shell } from "../shell.js";
 import { drive } from "../steps.js";
 
-export async function promptOf(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
+export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
   const { machine, files } = shell.process;
   const isRoot = files.user.uid === 0;
   const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
   const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
   const folder = (): string => {
-    const [home, at] = [shell.get("HOME") ?? "", folderOf(shell)];
+    const [home, at] = [shell.get("HOME") ?? "", logicalWorkingDir(shell)];
     return home.length > 1 && (at === home || at.startsWith(`${home}/`)) ? `~${at.slice(home.length)}` : at;
   };
   const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
-  const values: Readonly<Record<string, () => string>> = {
+  const escapes: Readonly<Record<string, () => string>> = {
     "!": () => String((shell.history?.first ?? 1) + (shell.history?.lines.length ?? 0)),
     $: () => (isRoot ? "#" : "$"),
     "[": () => "",
@@ -42,7 +42,7 @@ export async function promptOf(shell: Shell, name: "PS1" | "PS2"): Promise<strin
     ? text
     : text.replace(/\\(?:([0-7]{3})|(.))/g, (all, octal?: string, letter?: string) => {
         if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
-        return letter && Object.hasOwn(values, letter) ? values[letter]().replace(/[\\$`]/g, "\\$&") : all;
+        return letter && Object.hasOwn(escapes, letter) ? escapes[letter]().replace(/[\\$`]/g, "\\$&") : all;
       });
-  return drive(joinedOf(shell, new ShellParser("", { dialect: shell.dialect }).document(escaped)));
+  return drive(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
 }

@@ -2,7 +2,7 @@
 import { tryCall } from "../../complain.js";
 import { decode, encode } from "../bytes.js";
 import { Interrupted, ShellError, ShellSyntaxError } from "../errors.js";
-import { jobLine, stateOf } from "../jobs.js";
+import { describeJobState, formatJobLine } from "../jobs.js";
 import { ShellParser } from "../parser.js";
 import { runList, runTraps } from "../run.js";
 import type { Shell } from "../shell.js";
@@ -13,7 +13,7 @@ import { Editor } from "./editor.js";
 import type { OpenedTerminal } from "./gate.js";
 import { CommandHistory, loadHistory, onOneLine, rememberLine } from "./history.js";
 import { expandEvents } from "./history-expansion.js";
-import { promptOf } from "./prompt.js";
+import { expandPrompt } from "./prompt.js";
 import { runStartupFiles, type StartupOptions } from "./startup.js";
 
 /** Loads an interactive shell's history and startup files. */
@@ -77,7 +77,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
   for (;;) {
     await reportFinishedJobs(shell);
     if (text === "" && shell.isBash) await runPromptCommand(shell);
-    const read = await editor.read(await promptOf(shell, text === "" ? "PS1" : "PS2"));
+    const read = await editor.read(await expandPrompt(shell, text === "" ? "PS1" : "PS2"));
     if (read === undefined) {
       await shell.print(shell.isBash ? "exit\n" : "\n");
       return shell.status;
@@ -135,7 +135,7 @@ async function runIfComplete(shell: Shell, text: string, line: number, begin = (
     for (let list = parser.next(); list; list = parser.next()) {
       once();
       await drive(runList(shell, list));
-      shell.skip = undefined;
+      shell.pendingJump = undefined;
     }
     await runTraps(shell);
   } catch (error) {
@@ -156,7 +156,7 @@ async function runIfComplete(shell: Shell, text: string, line: number, begin = (
 async function reportFinishedJobs(shell: Shell): Promise<void> {
   for (const job of shell.jobs.list()) {
     if (job.status === undefined) continue;
-    shell.jobs.forget(job);
-    await shell.print(jobLine(shell, job, stateOf(job), "+"));
+    shell.jobs.remove(job);
+    await shell.print(formatJobLine(shell, job, describeJobState(job), "+"));
   }
 }

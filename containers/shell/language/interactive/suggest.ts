@@ -12,9 +12,9 @@ import type { CompletionUi } from "./editor.js";
 import type { TypedWords } from "./words.js";
 
 const MAX_OUTPUT = 1024 * 1024;
-const plain = (texts: readonly string[]): Suggestion[] => texts.map((text) => ({ text }));
+const toSuggestions = (texts: readonly string[]): Suggestion[] => texts.map((text) => ({ text }));
 
-function commands(shell: Shell, start: string): Suggestion[] {
+function suggestCommands(shell: Shell, start: string): Suggestion[] {
   const folders = (shell.get("PATH") ?? "").split(":").filter((folder) => folder !== "");
   const names = [
     ...builtinNames(shell.dialect),
@@ -22,10 +22,10 @@ function commands(shell: Shell, start: string): Suggestion[] {
     ...shell.aliases.keys(),
     ...folders.flatMap((folder) => tryCall(() => shell.process.files.names(folder)) ?? []),
   ];
-  return plain([...new Set(names)].filter((name) => name.startsWith(start)).sort());
+  return toSuggestions([...new Set(names)].filter((name) => name.startsWith(start)).sort());
 }
 
-function paths(
+function suggestPaths(
   shell: Shell,
   start: string,
   { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {},
@@ -50,9 +50,9 @@ async function runCompleter(
   shell: Shell,
   args: readonly string[],
   ui: CompletionUi,
-  more: Readonly<Record<string, string>> = {},
+  extraEnv: Readonly<Record<string, string>> = {},
 ): Promise<string> {
-  const env = new Map([...shell.variables.environment(), ...Object.entries(more)]);
+  const env = new Map([...shell.variables.environment(), ...Object.entries(extraEnv)]);
   const { reader, writer } = pipe();
   const descriptors = new Map([NULL, writer, NULL].entries());
   const child = tryCall(() =>
@@ -93,13 +93,13 @@ async function suggestFromRule(
   const { cobra, program, words, hasFiles, hasFolders, isOpen } = rule;
   if (cobra !== undefined) return parseCompletions(await runCompleter(shell, completionArgs(cobra, typed), ui));
   const last = typed.at(-1) ?? "";
-  const asked = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
+  const completionEnv = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
   const output =
     program === undefined
       ? ""
-      : await runCompleter(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], ui, asked);
+      : await runCompleter(shell, [...program.split(/\s+/), command, last, typed.at(-2) ?? ""], ui, completionEnv);
   return {
-    all: plain([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
+    all: toSuggestions([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
     hasFiles,
     hasFolders,
     isOpen,
@@ -118,13 +118,13 @@ export async function suggest(
   const [, sign, name] = /^(\$\{?)(\w*)$/.exec(start) ?? [];
   if (name !== undefined && typed.quote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
-    return { all: plain(names.map((variableName) => `${sign}${variableName}${sign === "$" ? "" : "}"}`)) };
+    return { all: toSuggestions(names.map((variableName) => `${sign}${variableName}${sign === "$" ? "" : "}"}`)) };
   }
-  if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: commands(shell, start) };
+  if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, start) };
   const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
   const all = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
   if (all.length > 0) return { ...found, all };
   if (found && !found.hasFiles && !found.hasFolders) return { all };
   const isFolder = !found && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
-  return { all: paths(shell, start, isFolder ? { hasFolders: true } : found) };
+  return { all: suggestPaths(shell, start, isFolder ? { hasFolders: true } : found) };
 }

@@ -4,7 +4,7 @@ import { SystemError } from "../../../errors.js";
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
 import { CommandError, readOptions } from "../../options.js";
-import { inputOf, outputOf, readAll } from "../../streams.js";
+import { openInput, openOutputFile, readAll } from "../../streams.js";
 import { readUsers } from "../../users.js";
 import { findAccount, runAs } from "../su.js";
 import { type Crontab, type CrontabJob, isDue, readCrontab } from "./schedule.js";
@@ -38,7 +38,7 @@ class Crond {
     for (const user of files.names(this.folder).filter((name) => users.has(name))) {
       const path = `${this.folder}/${user}`;
       if (files.kind(path) !== "file" || files.stat(path).uid !== 0) continue;
-      const { jobs: own, wrong }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
+      const { jobs: own, invalidFields: wrong }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
       for (const field of wrong) await this.log(`user ${user}: parse error at ${field}`);
       jobs.push(...own.map((job) => ({ ...job, user })));
     }
@@ -96,7 +96,7 @@ export const crond: Program = async (process) => {
   const path = options.value("L");
   // Without `-L` or `-d`, crond logs to syslog, which containers do not have.
   const output: ProgramOutput | undefined =
-    path !== undefined ? outputOf(process, path, true) : options.has("d") ? process.stderr : undefined;
+    path !== undefined ? openOutputFile(process, path, true) : options.has("d") ? process.stderr : undefined;
   const level = Number(options.value("d") ?? options.value("l") ?? DEFAULT_LOG_LEVEL);
   const log = async (text: string): Promise<void> => {
     if (level <= DEFAULT_LOG_LEVEL) await output?.write(`crond: ${text}\n`);
@@ -134,7 +134,7 @@ export const crontab: Program = async (process) => {
   else {
     const [source] = options.rest;
     if (source === undefined) throw new CommandError("missing operand");
-    const input = inputOf(process, source);
+    const input = openInput(process, source);
     files.write(path, await readAll(process, input), { mode: 0o600 });
     input.close();
   }

@@ -19,7 +19,7 @@ interface CronTimes {
 export interface Crontab {
   readonly jobs: readonly CrontabJob[];
   /** Invalid time fields. */
-  readonly wrong: readonly string[];
+  readonly invalidFields: readonly string[];
 }
 
 const WEEKDAYS = "sun mon tue wed thu fri sat".split(" ");
@@ -38,7 +38,7 @@ const NAMED: Readonly<Record<string, string>> = {
  * Parses a field such as `1-5`, `0-59/15` or `mon,wed`, or returns undefined if it is invalid. The field has `count`
  * possible values, starting at `first`.
  */
-function valuesOf(
+function parseField(
   text: string,
   count: number,
   first = 0,
@@ -60,7 +60,10 @@ function valuesOf(
 }
 
 /** If both day of month and day of week are restricted, either may match. Otherwise only the restricted one applies. */
-function daysOf(days: ReadonlySet<number>, weekdays: ReadonlySet<number>): Pick<CronTimes, "days" | "weekdays"> {
+function combineDayFields(
+  days: ReadonlySet<number>,
+  weekdays: ReadonlySet<number>,
+): Pick<CronTimes, "days" | "weekdays"> {
   const [hasDays, hasWeekdays] = [days.size < 32, weekdays.size < 7];
   if (hasDays === hasWeekdays) return { days, weekdays };
   return hasDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
@@ -68,16 +71,16 @@ function daysOf(days: ReadonlySet<number>, weekdays: ReadonlySet<number>): Pick<
 
 export function readCrontab(text: string): Crontab {
   const jobs: CrontabJob[] = [];
-  const wrong: string[] = [];
+  const invalidFields: string[] = [];
   let [shell, path]: (string | undefined)[] = [];
   for (const line of text.split("\n").map((rawLine) => rawLine.trim())) {
     const [, name, value] = /^(SHELL|PATH|MAILTO)=(.*)$/.exec(line) ?? [];
     if (name === "SHELL") shell = value;
     if (name === "PATH") path = value;
     if (name !== undefined || line === "" || line.startsWith("#")) continue;
-    const own = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
+    const jobEnv = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
     const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
-    if (special === "reboot") jobs.push({ times: undefined, command: rest, ...own });
+    if (special === "reboot") jobs.push({ times: undefined, command: rest, ...jobEnv });
     const full = special === undefined ? line : Object.hasOwn(NAMED, special) ? `${NAMED[special]} ${rest}` : "";
     const [, minute, hour, day, month, weekday, command] =
       /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(full) ?? [];
@@ -86,18 +89,18 @@ export function readCrontab(text: string): Crontab {
       field: string,
       ...rule: [count: number, first?: number, names?: readonly string[]]
     ): ReadonlySet<number> => {
-      const values = valuesOf(field, ...rule);
-      if (!values) wrong.push(field);
+      const values = parseField(field, ...rule);
+      if (!values) invalidFields.push(field);
       return values ?? new Set();
     };
     const [minutes, hours, months] = [read(minute, 60), read(hour, 24), read(month, 12, 1, MONTHS)];
     jobs.push({
-      times: { minutes, hours, months, ...daysOf(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) },
+      times: { minutes, hours, months, ...combineDayFields(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) },
       command,
-      ...own,
+      ...jobEnv,
     });
   }
-  return { jobs, wrong };
+  return { jobs, invalidFields };
 }
 
 /** Whether a job is due in the minute that begins at this time. */

@@ -3,7 +3,7 @@ import { TlsError } from "../../../kernel/secure.js";
 import type { Process, Program, ProgramOutput } from "../../../program.js";
 import { baseName } from "../../files/copying.js";
 import type { CommandOptions } from "../../options.js";
-import { outputOf } from "../../streams.js";
+import { openOutputFile } from "../../streams.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../connection.js";
 import { HttpProtocolError, type HttpRequest, type HttpResponse, portOf, sendRequest } from "../http.js";
 import { parseDuration } from "../sleep.js";
@@ -22,7 +22,7 @@ establish a secure connection to it. To learn more about this situation and
 how to fix it, please visit the webpage mentioned above.`;
 
 /** Source: curl's lib/vtls/openssl.c. */
-function tlsErrorOf({ verifyFailure, message }: TlsError, host: string): CurlError {
+function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): CurlError {
   if (verifyFailure === undefined) return new CurlError(35, `TLS connect error: ${message}`);
   if (verifyFailure === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
   const what = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
@@ -32,13 +32,13 @@ function tlsErrorOf({ verifyFailure, message }: TlsError, host: string): CurlErr
 /** The step that has timed out, in curl's wording. */
 type CurlStage = "Resolving" | "Connection" | "Operation";
 
-function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
+function toCurlError(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: number): CurlError | undefined {
   if (error instanceof CurlError) return error;
   if (error instanceof NameError) return new CurlError(6, `Could not resolve host: ${error.message}`);
   if (error instanceof Unreachable) {
-    const isLate = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
+    const isTimeout = error.cause instanceof SystemError && error.cause.code === "ETIMEDOUT";
     return new CurlError(
-      isLate ? 28 : 7,
+      isTimeout ? 28 : 7,
       `Failed to connect to ${url.hostname} port ${portOf(url)} after ${ms} ms: Couldn't connect to server`,
     );
   }
@@ -47,7 +47,7 @@ function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: n
       28,
       `${stage} timed out after ${ms} milliseconds${stage === "Operation" ? " with 0 bytes received" : ""}`,
     );
-  if (error instanceof TlsError) return tlsErrorOf(error, url.hostname);
+  if (error instanceof TlsError) return toCurlTlsError(error, url.hostname);
   if (error instanceof HttpProtocolError) return new CurlError(1, "Received HTTP/0.9 when not allowed");
   return error instanceof SystemError && error.code === "ECONNRESET"
     ? new CurlError(52, "Empty reply from server")
@@ -59,26 +59,26 @@ function buildRedirectRequest(
   request: HttpRequest,
   { status }: HttpResponse,
   location: string,
-  isFixed: boolean,
+  hasExplicitMethod: boolean,
 ): HttpRequest {
   const url = new URL(location, request.url);
-  const isPlain = request.method === "POST" && status <= 303 && !isFixed;
+  const becomesGet = request.method === "POST" && status <= 303 && !hasExplicitMethod;
   const headers = request.headers
     .map(([name, value]) => [name, name === "Host" ? url.host : value] as const)
     .filter(
       ([name]) =>
-        !(isPlain && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== request.url.host),
+        !(becomesGet && name.startsWith("Content-")) && !(name === "Authorization" && url.host !== request.url.host),
     );
   return {
     ...request,
-    method: isPlain ? "GET" : request.method,
+    method: becomesGet ? "GET" : request.method,
     url,
     headers,
-    ...(isPlain ? { body: undefined } : {}),
+    ...(becomesGet ? { body: undefined } : {}),
   };
 }
 
-const head = ({ version, status, reason, headers }: HttpResponse): readonly string[] => [
+const headerLines = ({ version, status, reason, headers }: HttpResponse): readonly string[] => [
   `HTTP/${version} ${status} ${reason}`,
   ...headers.map((pair) => pair.join(": ")),
   "",
@@ -118,14 +118,14 @@ class Curl {
       ...headers.map((pair) => pair.join(": ")),
       "",
     ]);
-    await this.verbose("<", head(reply));
+    await this.verbose("<", headerLines(reply));
     return reply;
   }
 
   private output(): ProgramOutput & { close(): void } {
     const { options, request, process } = this;
     this.path = options.value("o") ?? (options.has("O") ? baseName(request.url.pathname) : undefined);
-    return outputOf(process, this.path ?? "-");
+    return openOutputFile(process, this.path ?? "-");
   }
 
   /** Sends the request, follows redirects and writes the response. Throws CurlError or a network error. */
@@ -139,7 +139,7 @@ class Curl {
         const location = reply.status >= 300 && reply.status < 400 ? reply.header("location") : undefined;
         if (options.has("i") || options.has("I"))
           await output.write(
-            head(reply)
+            headerLines(reply)
               .map((line) => `${line}\r\n`)
               .join(""),
           );
@@ -176,7 +176,7 @@ function formatProgress(size: number): string {
 const printCurlError = (process: Process, { code, message }: CurlError): Promise<void> =>
   process.stderr.write(`curl: (${code}) ${message}\n`);
 
-async function get(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
+async function runTransfer(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const curl = new Curl(process, options, request);
   const from = process.now();
   const limit = options.value("m") ?? options.value("connect-timeout");
@@ -185,7 +185,7 @@ async function get(process: Process, options: CommandOptions, request: HttpReque
   try {
     await withTimeout(process, ms, curl.transfer());
   } catch (error) {
-    failure = failureOf(error, curl.request, curl.stage, process.now() - from);
+    failure = toCurlError(error, curl.request, curl.stage, process.now() - from);
     if (!failure) throw error;
   }
   const { path, size } = curl;
@@ -224,9 +224,9 @@ async function getWithRetries(process: Process, options: CommandOptions, request
   );
   const until = seconds > 0 ? process.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
   for (let i = 0; ; i++) {
-    const code = await get(process, options, request);
-    const isWorthIt = options.has("retry-all-errors") ? code !== 0 : RETRYABLE_CODES.has(code);
-    if (!isWorthIt || !(i < tries) || process.now() >= until) return code;
+    const code = await runTransfer(process, options, request);
+    const isRetryable = options.has("retry-all-errors") ? code !== 0 : RETRYABLE_CODES.has(code);
+    if (!isRetryable || !(i < tries) || process.now() >= until) return code;
     await process.sleep(1000 * (delay || Math.min(2 ** i, 600)));
   }
 }

@@ -2,8 +2,8 @@ import type { TlsTrust } from "../../../kernel/secure.js";
 import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { type CommandOptions, readOptions } from "../../options.js";
-import { inputOf, readAll } from "../../streams.js";
-import { type HttpRequest, joinHeaders, urlOf } from "../http.js";
+import { openInput, readAll } from "../../streams.js";
+import { type HttpRequest, joinHeaders, parseUrl } from "../http.js";
 
 const OPTIONS = `
   s,silent,no-progress-meter S,show-error f,fail i,include,show-headers k,insecure I,head L,location v,verbose o,output: O,remote-name w,write-out:
@@ -18,13 +18,13 @@ const DATA = ["d", "data-raw", "data-binary", "data-urlencode"];
 export const readCurl = (args: readonly string[]): CommandOptions => readOptions(args, OPTIONS);
 
 /** Returns the bytes for one `--data…` option, reading `@file` from that file. */
-async function dataOf(process: Process, option: string, text: string): Promise<Buffer> {
+async function readDataOption(process: Process, option: string, text: string): Promise<Buffer> {
   if (option === "data-urlencode") {
     const [name, value] = text.includes("=") ? text.split(/=(.*)/s) : ["", text];
     return Buffer.from(`${name}${name ? "=" : ""}${encodeURIComponent(value)}`);
   }
   if (option === "data-raw" || !text.startsWith("@")) return Buffer.from(text);
-  const bytes = await readAll(process, inputOf(process, text.slice(1)));
+  const bytes = await readAll(process, openInput(process, text.slice(1)));
   return option === "data-binary" ? bytes : Buffer.from(bytes.toString("latin1").replace(/[\r\n\0]/g, ""), "latin1");
 }
 
@@ -42,24 +42,24 @@ export class CurlError extends Error {
 const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
 /** Loads curl's TLS settings. Throws CurlError 58 or 77 if a file cannot be read. */
-function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
+function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
   const given = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
-  const isThere = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");
+  const isReadable = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");
   const isOpen = options.has("k");
-  if (given !== undefined && !isOpen && !(isThere(given) && isPem(files.read(given))))
+  if (given !== undefined && !isOpen && !(isReadable(given) && isPem(files.read(given))))
     throw new CurlError(77, `error adding trust anchors from file: ${given}`);
   const ca = given ?? BUNDLE;
   const [cert, key = cert] = [options.value("E"), options.value("key")];
-  if (cert !== undefined && !isThere(cert))
+  if (cert !== undefined && !isReadable(cert))
     throw new CurlError(
       58,
       `could not load PEM client certificate from ${cert}, OpenSSL error error:80000002:system library::No such file or directory, (no key found, wrong pass phrase, or wrong file format?)`,
     );
-  if (cert !== undefined && key !== undefined && !isThere(key))
+  if (cert !== undefined && key !== undefined && !isReadable(key))
     throw new CurlError(58, `unable to set private key file: '${key}' type PEM`);
   return {
     isOpen,
-    ...(!isOpen && isThere(ca) ? { ca: files.read(ca) } : {}),
+    ...(!isOpen && isReadable(ca) ? { ca: files.read(ca) } : {}),
     ...(cert !== undefined && key !== undefined ? { cert: files.read(cert), key: files.read(key) } : {}),
   };
 }
@@ -78,7 +78,7 @@ function checkInterface({ machine }: Process, options: CommandOptions): void {
 
 /** Builds the request for a URL. Throws CurlError. */
 export async function buildRequest(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
-  const url = urlOf(text);
+  const url = parseUrl(text);
   if (!url) throw new CurlError(3, "URL rejected: Malformed input to a URL function");
   if (OTHER_PROTOCOLS.test(url.protocol)) throw new CurlError(1, notSimulatedMessage(`the protocol ${url.protocol}//`));
   await warnOfIgnored(
@@ -88,15 +88,15 @@ export async function buildRequest(process: Process, options: CommandOptions, te
   checkInterface(process, options);
   const parts: Buffer[] = [];
   for (const option of DATA)
-    for (const value of options.values(option)) parts.push(await dataOf(process, option, value));
+    for (const value of options.values(option)) parts.push(await readDataOption(process, option, value));
   const json = options.value("json");
   const upload = options.value("T");
   let body: Buffer | undefined =
     parts.length > 0
       ? Buffer.concat(parts.flatMap((part, i) => (i === 0 ? [part] : [Buffer.from("&"), part])))
       : undefined;
-  if (json !== undefined) body = await dataOf(process, "data-binary", json);
-  if (upload !== undefined) body = await readAll(process, inputOf(process, upload));
+  if (json !== undefined) body = await readDataOption(process, "data-binary", json);
+  if (upload !== undefined) body = await readAll(process, openInput(process, upload));
   if (options.has("G") && body) {
     url.search += `${url.search === "" ? "?" : "&"}${body}`;
     body = undefined;
@@ -111,7 +111,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     options.value("u") ??
     (url.username ? `${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}` : undefined);
   const type = json !== undefined ? "application/json" : "application/x-www-form-urlencoded";
-  const own = {
+  const defaultHeaders = {
     Host: url.host,
     Authorization: user === undefined ? undefined : `Basic ${Buffer.from(user).toString("base64")}`,
     "User-Agent": options.value("A") ?? "curl/8.14.1",
@@ -122,6 +122,12 @@ export async function buildRequest(process: Process, options: CommandOptions, te
     "Content-Type": body && upload === undefined ? type : undefined,
   };
   // `-H 'Accept:'` removes a header
-  const trust = url.protocol === "https:" ? { trust: trustOf(process, options) } : {};
-  return { method, url, headers: joinHeaders(own, given).filter(([, value]) => value !== ""), body, ...trust };
+  const trust = url.protocol === "https:" ? { trust: loadTlsTrust(process, options) } : {};
+  return {
+    method,
+    url,
+    headers: joinHeaders(defaultHeaders, given).filter(([, value]) => value !== ""),
+    body,
+    ...trust,
+  };
 }

@@ -3,7 +3,7 @@ import { notSimulatedMessage, unsimulatedOrUnknown } from "../../../kernel/unsim
 import type { Process } from "../../../program.js";
 import { UsageError } from "../../options.js";
 import { type DnsRecord, type RecordType, TYPES } from "./message.js";
-import { addressesOf, resolverConfig } from "./resolver.js";
+import { resolveAddresses, resolverConfig } from "./resolver.js";
 
 const SOA = ["origin", "mail addr", "serial", "refresh", "retry", "expire", "minimum"];
 
@@ -56,7 +56,7 @@ export function readRequest(args: readonly string[]): LookupRequest {
 export async function serverFor(process: Process, server: string | undefined): Promise<string | undefined> {
   const { servers } = resolverConfig(process.files);
   if (server === undefined) return servers[0];
-  const addresses = await addressesOf(process, server);
+  const addresses = await resolveAddresses(process, server);
   for (const address of addresses)
     if (servers.includes(address) || (await process.until(process.machine.network.isPodServer(address))))
       return address;

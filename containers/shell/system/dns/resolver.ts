@@ -22,7 +22,7 @@ interface ResolvConfSettings {
   readonly ndots: number;
 }
 
-const linesIn = (files: ProcessFiles, path: string): readonly (readonly string[])[] =>
+const readConfigLines = (files: ProcessFiles, path: string): readonly (readonly string[])[] =>
   unobserved(files, () => files.may(path, "read"))
     ? Buffer.from(files.read(path))
         .toString()
@@ -36,10 +36,11 @@ const linesIn = (files: ProcessFiles, path: string): readonly (readonly string[]
     : [];
 
 /** Parses /etc/hosts. Each entry holds an address, its canonical name, and any aliases. */
-export const hostsOf = (files: ProcessFiles): readonly (readonly string[])[] => linesIn(files, "/etc/hosts");
+export const readHostsFile = (files: ProcessFiles): readonly (readonly string[])[] =>
+  readConfigLines(files, "/etc/hosts");
 
 export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
-  const lines = linesIn(files, "/etc/resolv.conf");
+  const lines = readConfigLines(files, "/etc/resolv.conf");
   const last = (key: string): readonly string[] => lines.findLast(([word]) => word === key)?.slice(1) ?? [];
   const options = lines.filter(([word]) => word === "options").flat();
   const [, ndots = "1"] = options.map((option) => /^ndots:(\d+)$/.exec(option)).findLast((match) => match) ?? [];
@@ -52,7 +53,7 @@ export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
 }
 
 /** The names to query, in order. */
-export function candidates(name: string, { search, ndots }: ResolvConfSettings): readonly string[] {
+export function searchCandidates(name: string, { search, ndots }: ResolvConfSettings): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const longer = search.map((domain) => `${name}.${domain.replace(/\.$/, "")}`);
   return name.split(".").length > ndots ? [name, ...longer] : [...longer, name];
@@ -65,15 +66,15 @@ const TIMEOUT = 5000;
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
   let onMessage: (answer?: Uint8Array) => void = () => {};
-  const heard = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
-  const own = network.bind(0, (message) => onMessage(message));
+  const reply = new Promise<Uint8Array | undefined>((resolve) => (onMessage = resolve));
+  const socket = network.bind(0, (message) => onMessage(message));
   const cancel = process.after(TIMEOUT, () => onMessage());
-  process.background(own.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
+  process.background(socket.send(question, server, 53).then((isHeard) => isHeard || onMessage()));
   try {
-    return await process.until(heard);
+    return await process.until(reply);
   } finally {
     cancel();
-    own.close();
+    socket.close();
   }
 }
 
@@ -113,12 +114,12 @@ async function exchange(
 }
 
 /** Looks a name up using the search list. Gives up if the server does not respond. */
-export async function find(
+export async function searchRecords(
   process: Process,
   name: string,
   type: RecordType,
 ): Promise<{ readonly name: string; readonly records: readonly DnsRecord[] } | undefined> {
-  for (const candidate of candidates(name, resolverConfig(process.files))) {
+  for (const candidate of searchCandidates(name, resolverConfig(process.files))) {
     const answer = await query(process, candidate, type);
     if (!answer) return { name, records: [] };
     const records = answer.answers.filter((record) => record.type === type);
@@ -135,20 +136,21 @@ export async function lookUp(
   name: string,
 ): Promise<{ readonly name: string; readonly addresses: readonly string[] }> {
   if (isAddress(name)) return { name, addresses: [name] };
-  const known = hostsOf(process.files).filter(([, ...names]) => names.includes(name));
-  if (known.length > 0) return { name: known[0][1], addresses: known.map(([address]) => address) };
+  const hostsMatch = readHostsFile(process.files).filter(([, ...names]) => names.includes(name));
+  if (hostsMatch.length > 0) return { name: hostsMatch[0][1], addresses: hostsMatch.map(([address]) => address) };
   if (name === "localhost") return { name, addresses: ["127.0.0.1"] };
-  const { records = [] } = (await find(process, name, "A")) ?? (await find(process, name, "AAAA")) ?? {};
+  const { records = [] } =
+    (await searchRecords(process, name, "A")) ?? (await searchRecords(process, name, "AAAA")) ?? {};
   return { name: records[0]?.name ?? name, addresses: records.map(({ fields }) => fields[0]) };
 }
 
 /** Resolves a host name. Returns an empty list if it has no address. */
-export const addressesOf = async (process: Process, name: string): Promise<readonly string[]> =>
+export const resolveAddresses = async (process: Process, name: string): Promise<readonly string[]> =>
   (await lookUp(process, name)).addresses;
 
-export async function nameOfAddress(process: Process, address: string): Promise<string | undefined> {
-  const known = hostsOf(process.files).find(([hostAddress]) => hostAddress === address);
-  if (known) return known[1];
+export async function reverseLookUp(process: Process, address: string): Promise<string | undefined> {
+  const hostsMatch = readHostsFile(process.files).find(([hostAddress]) => hostAddress === address);
+  if (hostsMatch) return hostsMatch[1];
   const answer = await query(process, reverseName(address) ?? address, "PTR");
   return answer?.answers.find(({ type }) => type === "PTR")?.fields[0];
 }

@@ -2,7 +2,7 @@ import { SystemError } from "../../../errors.js";
 import type { Program } from "../../../program.js";
 import { printError, tryOrReport, withErrorExitCode } from "../../complain.js";
 import { readOptions, UsageError } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { readProgram, toBinaryString } from "../bytes.js";
 import { AwkMachine, type MainInput } from "./machine.js";
@@ -82,7 +82,7 @@ class Operands implements MainInput {
   }
 
   private async openFile(path: string): Promise<boolean> {
-    const input = await tryOrReport(this.machine.process, path, () => inputOf(this.machine.process, path));
+    const input = await tryOrReport(this.machine.process, path, () => openInput(this.machine.process, path));
     this.hasFailed ||= !input;
     if (!input) return false;
     this.reader = new RecordReader(this.machine.process, input);

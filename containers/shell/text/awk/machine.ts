@@ -113,7 +113,7 @@ export class AwkMachine {
 
   setElement(array: AwkArray, key: string, value: AwkValue): void {
     array.set(key, value);
-    this.memory.wrote(ENTRY_OVERHEAD + key.length + estimateSize(value));
+    this.memory.recordWrite(ENTRY_OVERHEAD + key.length + estimateSize(value));
   }
 
   private measureMemory(): number {

@@ -41,7 +41,7 @@ function join(machine: AwkMachine): void {
   const right = machine.popText();
   const text = machine.popText() + right;
   if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
-  machine.memory.wrote(STRING_OVERHEAD + Math.min(right.length, text.length - right.length));
+  machine.memory.recordWrite(STRING_OVERHEAD + Math.min(right.length, text.length - right.length));
   machine.push(text);
 }
 

@@ -2,7 +2,7 @@ import type { ByteSource, Descriptor } from "../../../kernel/descriptor.js";
 import { pipe } from "../../../kernel/pipe.js";
 import type { Child, Process } from "../../../program.js";
 import { tryCall } from "../../complain.js";
-import { inputOf, outputOf, readerOf } from "../../streams.js";
+import { openInput, openOutputFile, toProgramInput } from "../../streams.js";
 import { BufferedOutput, fromBinaryString } from "../bytes.js";
 import { RecordReader } from "./reader.js";
 
@@ -71,7 +71,7 @@ export class AwkStreams {
   }
 
   private fileToWrite(name: string, appends: boolean): OpenStream<BufferedOutput> {
-    const file = outputOf(this.process, fromBinaryString(name), appends);
+    const file = openOutputFile(this.process, fromBinaryString(name), appends);
     const writer = new BufferedOutput(file);
     return {
       end: writer,
@@ -84,7 +84,7 @@ export class AwkStreams {
   }
 
   private fileToRead(name: string): OpenStream<RecordReader> {
-    const file = inputOf(this.process, fromBinaryString(name));
+    const file = openInput(this.process, fromBinaryString(name));
     return {
       end: new RecordReader(this.process, file),
       async close() {
@@ -114,7 +114,7 @@ export class AwkStreams {
     end.hold();
     const child = this.start(command, { 1: writer });
     return {
-      end: new RecordReader(this.process, readerOf(this.process, end.source as ByteSource)),
+      end: new RecordReader(this.process, toProgramInput(this.process, end.source as ByteSource)),
       close: async () => {
         end.release();
         return this.process.until(child.exited);

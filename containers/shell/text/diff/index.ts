@@ -4,7 +4,7 @@ import { withErrorExitCode } from "../../complain.js";
 import { parseTimeZone, strftime } from "../../dates.js";
 import { Allocation } from "../../memory.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { BufferedOutput, type Lines, readLines, toBinaryString } from "../bytes.js";
 import { parseCount } from "../numbers.js";
@@ -147,7 +147,7 @@ class Diff {
   private async read(path: string): Promise<Lines> {
     if (path === "/dev/null" || (this.options.has("N") && path !== "-" && this.process.files.kind(path) === undefined))
       return EMPTY_FILE;
-    const input = inputOf(this.process, path);
+    const input = openInput(this.process, path);
     const text = await readLines(this.process, input, "\n", this.memory);
     input.close();
     return text;

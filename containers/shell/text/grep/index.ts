@@ -2,7 +2,7 @@ import { SystemError } from "../../../errors.js";
 import type { Process, Program, ProgramInput } from "../../../program.js";
 import { commandName, printError, withErrorExitCode } from "../../complain.js";
 import { Allocation, STRING_OVERHEAD } from "../../memory.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { BufferedOutput, lineBatches, toBinaryString } from "../bytes.js";
 import type { RegexMatch } from "../regex.js";
@@ -71,7 +71,7 @@ class Grep {
   async path(path: string, depth = 0): Promise<void> {
     const { has, includesFile, entersFolder } = this.search;
     const { files } = this.process;
-    let input: ReturnType<typeof inputOf> | undefined;
+    let input: ReturnType<typeof openInput> | undefined;
     try {
       if (path !== "-" && files.kind(path || ".") === "directory") {
         if (!has("r") && !has("R")) {
@@ -93,7 +93,7 @@ class Grep {
         }
         return;
       }
-      input = inputOf(this.process, path);
+      input = openInput(this.process, path);
       await this.searchFile(input, path === "-" ? STDIN : path);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;

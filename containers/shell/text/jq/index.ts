@@ -1,7 +1,7 @@
 import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { UsageError } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { Halt } from "./builtins.js";
 import { JqEvaluator } from "./evaluate.js";
 import { splitJsonStream } from "./inputs.js";
@@ -69,7 +69,7 @@ class Jq {
     if (has("n") && !/\binputs?\b/.test(filter)) return;
     for (const path of paths.length > 0 ? paths : ["-"])
       try {
-        const input = inputOf(this.process, path);
+        const input = openInput(this.process, path);
         this.path = path === "-" ? "<stdin>" : path;
         yield* splitJsonStream(this.process, input);
         input.close();

@@ -1,7 +1,7 @@
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
-import { rulesOf, UsageError } from "../../options.js";
-import { inputOf, readAll } from "../../streams.js";
+import { parseOptionSpec, UsageError } from "../../options.js";
+import { openInput, readAll } from "../../streams.js";
 import { type JqJson, JsonError, JsonReader, objectOf } from "./json.js";
 
 export interface JqOptions {
@@ -41,8 +41,9 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
     throw new UsageError(text);
   };
   const resolveOption = (name: string): string =>
-    rulesOf(OPTIONS).get(name)?.name ?? fail(unsimulatedOrUnknown(`option ${name}`));
-  const readFile = async (path: string): Promise<string> => (await readAll(process, inputOf(process, path))).toString();
+    parseOptionSpec(OPTIONS).get(name)?.name ?? fail(unsimulatedOrUnknown(`option ${name}`));
+  const readFile = async (path: string): Promise<string> =>
+    (await readAll(process, openInput(process, path))).toString();
   while (remainingArgs.length > 0) {
     const word = remainingArgs.shift() as string;
     const name = word.slice(2);

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../../program.js";
 import { tryOrReport } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { CommandError, readOptions } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { findTerminal, runFullScreen } from "../../terminal/full-screen.js";
 import { lineBatches, MAX_VALUE_LENGTH } from "../bytes.js";
 import { printFiles } from "../cat.js";
@@ -13,7 +13,11 @@ import { LessPager } from "./pager.js";
 const OPTIONS =
   "F,quit-if-one-screen R,RAW-CONTROL-CHARS X,no-init S,chop-long-lines N,LINE-NUMBERS i,ignore-case I EMmhernsf~";
 
-async function load(process: Process, inputs: readonly ReturnType<typeof inputOf>[], pager: LessPager): Promise<never> {
+async function load(
+  process: Process,
+  inputs: readonly ReturnType<typeof openInput>[],
+  pager: LessPager,
+): Promise<never> {
   let size = 0;
   for (const input of inputs)
     try {
@@ -49,11 +53,11 @@ export const less: Program = async (process: Process) => {
   // -F prints short input without paging; the length is not known yet, so always print
   if (!terminal || options.has("F")) return printFiles(process, paths);
   if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
-  const inputs: ReturnType<typeof inputOf>[] = [];
+  const inputs: ReturnType<typeof openInput>[] = [];
   for (const path of paths.length > 0 ? paths : ["-"]) {
     const input = await tryOrReport(process, path, () => {
       if (path !== "-" && process.files.kind(path) === "directory") throw new SystemError("EISDIR");
-      return inputOf(process, path);
+      return openInput(process, path);
     });
     if (input) inputs.push(input);
   }

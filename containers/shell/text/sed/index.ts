@@ -2,7 +2,7 @@ import { SystemError } from "../../../errors.js";
 import type { Process, Program } from "../../../program.js";
 import { printError, withErrorExitCode } from "../../complain.js";
 import { CommandError, readOptions } from "../../options.js";
-import { outputOf } from "../../streams.js";
+import { openOutputFile } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { readProgram } from "../bytes.js";
 import { LineSource } from "./lines.js";
@@ -28,7 +28,7 @@ async function edit(
   process: Process,
   path: string,
   suffix: string,
-  run: (source: LineSource, output: ReturnType<typeof outputOf>) => Promise<number | undefined>,
+  run: (source: LineSource, output: ReturnType<typeof openOutputFile>) => Promise<number | undefined>,
 ) {
   const { files } = process;
   if (files.kind(path) !== "file") {
@@ -40,9 +40,9 @@ async function edit(
   }
   const { mode, uid, gid } = files.stat(path);
   const temporary = `${path}${process.pid.toString(36).padStart(6, "X")}`;
-  let output: ReturnType<typeof outputOf>;
+  let output: ReturnType<typeof openOutputFile>;
   try {
-    output = outputOf(process, temporary);
+    output = openOutputFile(process, temporary);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     throw new CommandError(`can't create temp file '${path}XXXXXX': ${error.message}`);

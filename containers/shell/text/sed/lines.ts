@@ -1,7 +1,7 @@
 import { SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { printError } from "../../complain.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { type Lines, lineBatches } from "../bytes.js";
 
 /**
@@ -56,7 +56,7 @@ export class LineSource {
           const path = this.remainingPaths.shift();
           if (path === undefined) return false;
           this.nextPath = path;
-          const input = inputOf(this.process, path);
+          const input = openInput(this.process, path);
           this.close = input.close;
           this.groups = lineBatches(this.process, input, this.end);
         }

@@ -1,5 +1,5 @@
 import type { Process, ProgramOutput } from "../../../program.js";
-import { outputOf } from "../../streams.js";
+import { openOutputFile } from "../../streams.js";
 import { BufferedOutput } from "../bytes.js";
 import type { SedCommand } from "./script.js";
 
@@ -43,7 +43,7 @@ export class SedFiles {
     for (const { action } of commands) {
       const path = action.name === "w" ? action.file : action.name === "s" ? action.substitution.file : undefined;
       if (path === undefined || path === "/dev/stdout" || this.files.has(path)) continue;
-      const file = outputOf(process, path);
+      const file = openOutputFile(process, path);
       this.files.set(path, { output: new SedOutput(file, "\n"), close: file.close });
     }
   }

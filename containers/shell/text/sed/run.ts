@@ -2,7 +2,7 @@ import { OutOfMemory, SystemError } from "../../../errors.js";
 import type { Process } from "../../../program.js";
 import { STRING_OVERHEAD, textSize, VariableMemory } from "../../memory.js";
 import { CommandError } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { eachLine, MAX_VALUE_LENGTH, toBinaryString } from "../bytes.js";
 import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
@@ -55,7 +55,7 @@ export class Sed {
 
   private countGrowth(): void {
     const length = this.pattern.length + this.hold.length;
-    if (length > this.length) this.memory.wrote(STRING_OVERHEAD + length - this.length);
+    if (length > this.length) this.memory.recordWrite(STRING_OVERHEAD + length - this.length);
     this.length = length;
   }
 
@@ -232,7 +232,7 @@ export class Sed {
       if ("text" in action) await this.out.text(action.text);
       else
         try {
-          for await (const line of eachLine(this.process, inputOf(this.process, action.file)))
+          for await (const line of eachLine(this.process, openInput(this.process, action.file)))
             await this.out.text(`${line}\n`);
         } catch (error) {
           // a missing file counts as empty

@@ -2,7 +2,7 @@ import type { Process, Program } from "../../../program.js";
 import { printError, withErrorExitCode } from "../../complain.js";
 import { STRING_OVERHEAD } from "../../memory.js";
 import { readOptions, UsageError } from "../../options.js";
-import { outputOf } from "../../streams.js";
+import { openOutputFile } from "../../streams.js";
 import { isGnu } from "../../users.js";
 import { allLines, BufferedOutput, eachFile, toBinaryString } from "../bytes.js";
 import { createSortValueGetter, extractKey, readKey, type SortValue } from "./compare.js";
@@ -96,7 +96,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
     return wrong < 0 ? 0 : 1;
   }
   const result = await mergeSort(process, lines.length, compare);
-  const file = outputOf(process, options.value("o") ?? "-");
+  const file = openOutputFile(process, options.value("o") ?? "-");
   const out = new BufferedOutput(file);
   for (let i = 0; i < result.length; i++) {
     if (options.has("u") && i > 0 && byKeys(result[i - 1], result[i]) === 0) continue;

@@ -3,7 +3,7 @@ import { NULL } from "../../../kernel/descriptor.js";
 import type { Process, Program } from "../../../program.js";
 import { printError } from "../../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
-import { inputOf } from "../../streams.js";
+import { openInput } from "../../streams.js";
 import { fromBinaryString, requireInput, toBinaryString } from "../bytes.js";
 import { parseCount } from "../numbers.js";
 import { decodeSedEscapes } from "../sed/replace.js";
@@ -69,7 +69,7 @@ class Xargs {
 
   /** `-p`: asks the user at the terminal. */
   private async confirm(): Promise<boolean> {
-    const tty = inputOf(this.process, "/dev/tty");
+    const tty = openInput(this.process, "/dev/tty");
     const answer = await tty.read();
     return answer !== undefined && /^[yY]/.test(Buffer.from(answer).toString());
   }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { readNodesFile, writeNodesFile } from "../../../../containers/images/redis/cluster/nodes-file.js";
-import { slotOf } from "../../../../containers/images/redis/cluster/slots.js";
+import { hashSlot } from "../../../../containers/images/redis/cluster/slots.js";
 import { ClusterView } from "../../../../containers/images/redis/cluster/view.js";
 import { shareSlots } from "../../../../containers/images/redis/manager/create.js";
 
@@ -68,8 +68,10 @@ const THREE = { a: [0, 5000], b: [5001, 10_000], c: [10_001, 16_383] } as const;
 
 describe("redis: ClusterView", () => {
   it("hashes keys to slots, honouring hash tags", () => {
-    const slots = ["foo", "hello", "123456789", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", ""].map(slotOf);
-    expect(slots).toEqual([12_182, 866, 12_739, slotOf("user1000"), 8363, slotOf("{bar"), 0]);
+    const slots = ["foo", "hello", "123456789", "{user1000}.following", "foo{}{bar}", "foo{{bar}}zap", ""].map(
+      hashSlot,
+    );
+    expect(slots).toEqual([12_182, 866, 12_739, hashSlot("user1000"), 8363, hashSlot("{bar"), 0]);
     expect(shareSlots(5).map(([from, to]) => to - from + 1)).toEqual([3277, 3277, 3276, 3277, 3277]);
   });
 
@@ -110,13 +112,13 @@ describe("redis: ClusterView", () => {
     const winners = logs.filter((line) => line.endsWith("Failover election won: I'm the new master."));
     expect(winners).toHaveLength(1);
     const [winner, other] = winners[0].startsWith("d") ? ["d", "e"] : ["e", "d"];
-    expect(view("b").slots.of(winner)).toEqual([[0, 5000]]);
+    expect(view("b").slots.rangesFor(winner)).toEqual([[0, 5000]]);
     expect(view(other).me.main).toBe(winner);
     expect(view("b").state).toBe("ok");
     back("a");
     settle(3000);
     expect(view("a").me.main).toBe(winner);
-    expect(view("a").slots.of("a")).toEqual([]);
+    expect(view("a").slots.rangesFor("a")).toEqual([]);
   });
 
   it("resolves a config epoch collision", () => {

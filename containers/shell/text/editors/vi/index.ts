@@ -2,7 +2,7 @@ import type { Program } from "../../../../program.js";
 import { tryCall } from "../../../complain.js";
 import { decode } from "../../../language/bytes.js";
 import { CommandError, readOptions } from "../../../options.js";
-import { inputOf, readAll } from "../../../streams.js";
+import { openInput, readAll } from "../../../streams.js";
 import { findTerminal, runFullScreen } from "../../../terminal/full-screen.js";
 import { editorFiles } from "../file.js";
 import { ViEditor } from "./editor.js";
@@ -18,7 +18,7 @@ export const vi: Program = async (process) => {
   );
   const [path] = options.rest;
   const editor = new ViEditor(editorFiles(process.files));
-  if (path === "-") editor.show(decode(await readAll(process, inputOf(process, "-"))));
+  if (path === "-") editor.show(decode(await readAll(process, openInput(process, "-"))));
   else if (path !== undefined) editor.open(path);
   const own = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
   for (const line of own.split("\n"))
