@@ -44,7 +44,10 @@ const ALL: ImageCatalogue = {
   },
 };
 
-/** Tools that an image can be named after. Ambiguous words are omitted: `example.com/echo` is probably a server. */
+/**
+ * An unknown image named after one of these tools runs that tool. Ambiguous names are omitted: `example.com/echo` is
+ * probably a server.
+ */
 const TOOLS_OF_SYSTEM = /^(?:curl|dig|jq|nc|nslookup|telnet|wget)$/;
 const CLIENTS: Readonly<Record<string, string>> = {
   mongosh: "library/mongo",
@@ -85,11 +88,13 @@ function lookUp(full: string): Image | undefined {
   return path.includes("/distroless/") ? DISTROLESS : undefined;
 }
 
-/** More images than a cluster uses at a time. */
+/** The cache is cleared at this size, which is more images than a cluster uses at a time. */
 const MAX_CACHED_IMAGES = 500;
 const cache = new Map<string, Image>();
 
-/** Memoized: all containers of an image share its immutable files, across clusters. */
+/**
+ * Returns the simulated image for a name. It is cached, so that all containers and clusters share its immutable files.
+ */
 export function imageOf(name: string): Image {
   let image = cache.get(name);
   if (!image) {

@@ -1,4 +1,4 @@
-/** Language images: they print their versions, and run no programs. */
+/** Images of programming languages. They simulate only version flags and simple one-liners. */
 import type { Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
@@ -82,7 +82,7 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
 };
 /** Other names of the same image. */
 const ALIASES: Readonly<Record<string, string>> = { amazoncorretto: "openjdk", "eclipse-temurin": "openjdk" };
-/** Images that start bash; others start their language's own program. */
+/** The images whose default command is bash, rather than the language's interpreter. */
 const SHELLS = new Set(["golang", "openjdk", "rust"]);
 
 const runner =

@@ -59,7 +59,7 @@ export async function listenOrReport<T>(
   return work().finally(close);
 }
 
-/** A connection to a server; undefined when none answers. */
+/** Connects to a server. Returns undefined if it cannot be resolved or reached. */
 async function connectToServer(process: Process, port: number, host = "localhost"): Promise<Duplex | undefined> {
   try {
     return (await dialHost(process, host, port)).stream;

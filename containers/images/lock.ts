@@ -5,7 +5,10 @@ import type { Process } from "../program.js";
 /** The descriptor that holds the lock. */
 const LOCK_FD = 19;
 
-/** Locks a server's data directory until the process ends. False if another server has it, perhaps in another pod. */
+/**
+ * Locks a server's data directory until the process ends. Returns false if another server, possibly in another pod,
+ * holds the lock.
+ */
 export function lockFile(process: Process, path: string): boolean {
   const stream = open(process, path, { read: true, write: true, create: true, mode: 0o600 });
   process.assign(LOCK_FD, stream);

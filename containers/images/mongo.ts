@@ -163,7 +163,7 @@ export const MONGO: ImageCatalogue = {
       command: ["mongod"],
       env: { MONGO_VERSION: version },
       servers: new Set(["mongod"]),
-      // another server may have locked a mounted data directory
+      // Start the server immediately if a volume is mounted here, because another server may have locked it.
       settings: "/data",
       layer: layers(system, installed(programs), layer),
     };

@@ -22,7 +22,10 @@ const RELEASES = {
 /** The PID of the temporary server that the entry point starts to initialize the database. */
 const TEMPORARY_SERVER_PID = 82;
 
-/** Whether `mysqld --initialize` refuses the data directory. MySQL 8 ignores lost+found, and MariaDB all files. */
+/**
+ * Whether the data directory has files that make `mysqld --initialize` fail. MySQL 8 ignores lost+found, and MariaDB
+ * ignores all files.
+ */
 function hasFiles(
   { files }: Process,
   { product, version }: SqlDialect,

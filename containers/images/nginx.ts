@@ -84,7 +84,8 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
 }
 
 const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
-  // most clients open a connection for each request
+  // The connection number for the error log. Counting requests is close enough, because most clients do not reuse
+  // connections.
   let connections = 0;
   return async (request, process) => {
     connections++;
@@ -209,7 +210,7 @@ async function sendSignal(process: Process, what: string, path: string): Promise
   return process.machine.signal(pid, SIGNALS[what as keyof typeof SIGNALS]) ? 0 : 1;
 }
 
-/** Whether it stays in the foreground, by its arguments or its configuration. */
+/** Whether nginx stays in the foreground, because `-g` or the configuration says `daemon off`. */
 const runsInForeground = (process: Process, path: string, more = ""): boolean =>
   /\bdaemon\s+off\b/.test(more) ||
   readConfig(process.files, path).some(({ name, args }) => name === "daemon" && args[0] === "off");
@@ -258,7 +259,7 @@ const SCRIPTS = [
 ];
 const SITE_FILE = "/etc/nginx/conf.d/default.conf";
 
-/** What the first script of the entry point prints about the default site. */
+/** Returns the messages that the entry point's first script prints about the default site. */
 function siteNotes(process: Process): readonly string[] {
   const { files } = process;
   if (files.kind(SITE_FILE) !== "file") return [`${SITE_FILE} is not a file or does not exist`];
@@ -314,9 +315,9 @@ const UNPRIVILEGED_CONFIG = CONFIG.replace("user  nginx;\n", "")
 interface Variant {
   /** The server may run as any user. */
   readonly isUnprivileged?: true;
-  /** The image has the script that checks the configuration first. */
+  /** The image starts nginx directly, without the entry point script. */
   readonly isPlain?: boolean;
-  /** Its own `default.conf`, when it differs. */
+  /** Replaces the contents of `default.conf`. */
   readonly ownSite?: string;
 }
 
@@ -372,7 +373,7 @@ const FRONTEND =
 
 export const NGINX: ImageCatalogue = {
   "e2e-test-images/nginx": (tag) => image(`${tag}-alpine`),
-  // nginx does not start without that service
+  // Start this image immediately, because nginx must fail if the `hello` Service does not exist.
   "google-samples/hello-frontend": () => ({ ...image("1.14", { ownSite: FRONTEND }), isBusy: () => true }),
   "library/nginx": (tag) => image(tag),
   "nginx-slim": (tag) => image(tag.replace(/^0\./, "1."), { isPlain: true }),

@@ -4,7 +4,10 @@ import type { CommandList, Redirection, ShellCommand, ShellWord } from "../shell
 import { parseScript } from "../syntax.js";
 
 export interface Script {
-  /** In source order, including commands that may never run. `$` replaces words that are known only at run time. */
+  /**
+   * The commands in source order, including any that may never run. `$` stands for a word that is known only at run
+   * time.
+   */
   readonly commands: readonly (readonly string[])[];
   /** Some commands run only if another one fails. */
   readonly hasBranches: boolean;

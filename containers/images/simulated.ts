@@ -8,7 +8,7 @@ import { finish } from "./write.js";
 
 /** Longer command lines are truncated in the output. */
 const MAX_COMMAND_LENGTH = 200;
-/** Longer than the header of any request. */
+/** The limit on a request's headers. */
 const MAX_REQUEST_LENGTH = 65_536;
 
 export const lineOf = ({ args }: Pick<Process, "args">): string =>
@@ -56,7 +56,7 @@ export function answerOtherPorts(network: NetworkStack, args: readonly string[])
   try {
     return network.listen("others", (connection) => answer(connection, greetingOf(args)));
   } catch (error) {
-    // another container of the pod has the ports, and answers in the same way
+    // Another placeholder in the pod already listens on these ports.
     if (error instanceof SystemError) return () => {};
     throw error;
   }
@@ -65,14 +65,14 @@ export function answerOtherPorts(network: NetworkStack, args: readonly string[])
 interface PlaceholderOptions {
   /** Fail instead of simulating. */
   readonly isStrict?: boolean;
-  /** It succeeds at once, instead of running until it is stopped. */
+  /** Exit successfully at once, instead of running until stopped. */
   readonly ends?: boolean;
   /** Print a note that the pod's command was not run. */
   readonly hasNote?: boolean;
   readonly isSilent?: boolean;
 }
 
-/** The main program of a container whose own command mockube does not run. */
+/** Creates the program that stands in for a container's command when mockube cannot run it. */
 export const createPlaceholder =
   ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {

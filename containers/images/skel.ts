@@ -19,7 +19,7 @@ alias l='ls -CF'
 `;
 
 export const DEBIAN_SKEL: FolderEntry = folder({ etc: folder({ skel: folder({ ".bashrc": file(DEBIAN) }) }) });
-/** Root has this file only in Ubuntu. */
+/** Unlike Debian, Ubuntu also gives root this `.bashrc`. */
 export const UBUNTU_SKEL: FolderEntry = folder({
   etc: folder({ skel: folder({ ".bashrc": file(UBUNTU) }) }),
   root: folder({ ".bashrc": file(UBUNTU) }, { mode: 0o700 }),

@@ -31,7 +31,7 @@ interface SystemOptions extends Accounts {
   readonly isSplit?: boolean;
 }
 
-/** The first of these that a system has is its `sh`. */
+/** The candidates for `sh`, in order of preference. */
 const SHELLS = ["dash", "ash", "bash"];
 const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const empty = (...names: readonly string[]): Record<string, LayerEntry> =>

@@ -5,9 +5,7 @@ import { packages } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
 import { layers, release, system } from "./system.js";
 
-/**
- * Newest first, each with the Debian version that it is based on; `latest` is the last release with long-term support.
- */
+/** Ubuntu releases, newest first, each with its base Debian release. The tag `latest` means the newest LTS release. */
 const RELEASES = [
   ["26.04", "26.04 LTS", "Resolute Raccoon", "forky"],
   ["25.10", "25.10", "Questing Quokka", "forky"],

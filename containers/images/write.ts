@@ -19,7 +19,7 @@ export async function append(process: Process, path: string, text: string): Prom
   }
 }
 
-/** The paths of the visible entries of a folder, which may be missing. */
+/** Lists the paths of a folder's non-hidden entries. Returns an empty list if the folder cannot be read. */
 export const filesIn = (files: ProcessFiles, folder: string): string[] =>
   files.kind(folder) === "directory" && files.may(folder, "read")
     ? files.names(folder).flatMap((name) => (name.startsWith(".") ? [] : `${folder}/${name}`))

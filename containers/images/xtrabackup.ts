@@ -11,7 +11,7 @@ import { DATA_FILE, SEED_FILE } from "./sql/store.js";
 import { installed, layers } from "./system.js";
 import { finish, makeFolders } from "./write.js";
 
-/** Written last, so that only a complete backup looks like a data directory. */
+/** This file is written last, so that only a complete backup looks like a data directory. */
 const MARKER = "mysql/xtrabackup_checkpoints";
 
 function extract({ files }: Process, path: string, bytes: Uint8Array, append = false): void {
@@ -48,7 +48,7 @@ const xtrabackup: Program = async (process) => {
   return finish(stderr, "completed OK!\n");
 };
 
-/** In the stream, each file follows a line with its name and size. */
+/** Extracts a backup stream, in which each file follows a header line with its name and size. */
 const xbstream: Program = async (process) => {
   const options = readOptions(process.args, "x,extract v,verbose C,directory: p,parallel:");
   for (let line = await takeLine(process.stdin, 100); line; line = await takeLine(process.stdin, 100)) {

@@ -123,7 +123,7 @@ export const WRITES: Readonly<Record<string, MongoHandler>> = {
   create(call) {
     if (call.server.store.collections.has(nameOf(call)))
       throw new MongoError("BadValue", `Collection ${nameOf(call)} already exists.`);
-    // deleting a document that does not exist leaves an empty collection
+    // Create the collection by logging the deletion of a nonexistent document.
     call.server.write([{ collection: nameOf(call), key: "" }]);
     return { ok: 1 };
   },

@@ -16,7 +16,7 @@ export interface MongoMember extends MongoDocument {
 export interface MongoSetConfig extends MongoDocument {
   readonly _id: string;
   readonly version: number;
-  /** The term in which it was made. */
+  /** The election term in which the configuration was created. */
   readonly term: number;
   readonly members: readonly MongoMember[];
   readonly settings: MongoDocument & { readonly electionTimeoutMillis: number };

@@ -32,8 +32,8 @@ async function probeMember(process: Process, host: string, set: string): Promise
 }
 
 /**
- * Returns the host name of the server with this ID. `isFirst`: all members must respond, not just a majority. Throws
- * MongoError.
+ * Checks that a majority of members respond, or all of them for the initial configuration. Returns the host name of the
+ * server with the given ID. Throws MongoError.
  */
 export async function checkQuorum(
   parent: Process,
@@ -42,7 +42,8 @@ export async function checkQuorum(
   isFirst: boolean,
 ): Promise<string> {
   let answers: readonly QuorumAnswer[] = [];
-  // runs in a child process, because the server's own process counts as idle
+  // Probe from a child process, so that the container counts as busy. The server's process is blocked, and counts as
+  // idle.
   const child = parent.run({
     args: ["mongod"],
     async program(process) {

@@ -77,7 +77,7 @@ export class ReplicaSetView {
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
   }
 
-  /** Installs a configuration. `host`: this member's name in it. */
+  /** Installs a configuration in which this member is named `host`. */
   installConfig(config: MongoSetConfig, host: string): void {
     this.config = config;
     this.host = host;
@@ -117,7 +117,7 @@ export class ReplicaSetView {
     this.frozenUntil = now + seconds * 1000;
   }
 
-  /** Updates this member's role and vote from the current view. `position`: the length of its oplog. */
+  /** Updates this member's role and vote from the current view. `position` is the length of its oplog. */
   evaluate(now: number, position: number): void {
     const { me } = this;
     if (!me) return;

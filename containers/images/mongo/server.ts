@@ -171,7 +171,7 @@ export class MongoServer implements PeerHandler {
         to: host,
         ...store.entriesSince(heartbeat.position, last),
       } satisfies MemberMessage);
-    // the primary replies with the missing oplog entries
+    // This secondary is out of date, so send its position. The primary replies with the missing oplog entries.
     if (view.role === "SECONDARY" && heartbeat.role === "PRIMARY") links.send(host, this.stateFor(host));
     return host;
   }

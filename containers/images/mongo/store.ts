@@ -79,8 +79,8 @@ export class MongoStore {
   }
 
   /**
-   * The entries missing from a member whose log has `length` entries and ends with `last`. `from` is 0 if the logs have
-   * diverged.
+   * Returns the entries that another member lacks, given the length and last ID of its log. `from` is 0 if the logs
+   * have diverged.
    */
   entriesSince(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
     const from = length > 0 && this.log[length - 1]?.id === last ? length : 0;

@@ -27,7 +27,7 @@ export const objectId = (now: number): MongoDocument => ({
       .padStart(8, "0") + randomBytes(8).toString("hex"),
 });
 
-/** The wrapped string or number, used to compare values of the same type. */
+/** Unwraps an Extended JSON value to its string or number, for comparison. */
 const keyOf = (value: MongoValue): MongoValue =>
   specialType(value) ? Object.values(value as MongoDocument)[0] : value;
 

@@ -81,7 +81,7 @@ function* formatRows(
   }
 }
 
-/** What the interactive client prints after a statement. */
+/** Formats the summary that the interactive client prints after a statement. */
 function summarize({ tag, rows, count, matched, records = 0 }: SqlReply, time: string): string {
   if (tag === "USE") return "Database changed\n";
   if (rows) return `${rows.length > 0 ? `${plural(rows.length)} in set` : "Empty set"} ${time}\n\n`;
@@ -108,7 +108,7 @@ export const mysqlClient =
     const isTerminal = isInteractive(process) && !options.has("B");
     const isTyped = isTerminal && !options.has("e");
     const style = options.has("t") || (isTerminal && !options.has("s")) ? "table" : "tabs";
-    /** Returns the exit code if the client has to end. */
+    /** Runs statements. Returns an exit code if the client must exit, or undefined to continue. */
     const run = async (inputs: AsyncIterable<SqlInput>, depth = 0): Promise<number | undefined> => {
       for await (const { sql, command = "", lines } of inputs) {
         const [word, argument] = command.split(/\s+/);
@@ -175,6 +175,6 @@ export const mysqladmin =
     await process.stderr.write(
       `${name}: connect to server at '${options.value("h") ?? "localhost"}' failed\nerror: '${error.message}'\n`,
     );
-    // a server that refuses the password is alive
+    // `ping` succeeds on error 1045 (access denied), because the server did respond.
     return command === "ping" && error.code.startsWith("1045") ? 0 : 1;
   };

@@ -92,7 +92,10 @@ export class MysqlReplica {
     private readonly log: (text: string) => Promise<void>,
   ) {}
 
-  /** A backup has another UUID, so it does not inherit the settings. */
+  /**
+   * The catalog key of the replication settings. It includes the server's UUID, so that a restored backup does not
+   * inherit them.
+   */
   private get key(): string {
     return `source:${this.server.variables.get("@@server_uuid")}`;
   }
@@ -162,7 +165,10 @@ export class MysqlReplica {
       );
   }
 
-  /** Applies one batch, or waits until the source has one. False if the connection was lost too early. */
+  /**
+   * Applies one batch, or waits until the source has one. Returns false if the connection is lost before the source
+   * replies.
+   */
   private async fetchBatch(process: Process, channel: SqlChannel): Promise<boolean> {
     const { store, variables } = this.server;
     const identity = await channel.request<BinlogBatch>({});

@@ -19,7 +19,7 @@ import { checkDatabase, executeMysql, parseSetting, readPersisted } from "./stat
 
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
-/** A variable of the image: `MYSQL_USER`, or in MariaDB also `MARIADB_USER`. */
+/** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
 export const imageSetting = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
   settingOf(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
 
@@ -88,7 +88,7 @@ function checkRelease(release: string, { product, version }: SqlDialect): string
 function flavorOf(replica: () => MysqlReplica): SqlFlavor {
   return {
     async greet({ connection }) {
-      // an error packet with the number 1040, instead of the greeting
+      // Send real clients an error packet (code 1040) instead of a handshake, so that they print its message.
       const body = Buffer.concat([Buffer.of(0xff, 0x10, 0x04), Buffer.from(GREETING)]);
       connection.stream.write(Buffer.concat([Buffer.of(body.length, 0, 0, 0), body, Buffer.from("\n")]));
       return true;
@@ -127,7 +127,7 @@ const DEFAULTS = {
   max_connections: 151,
   read_only: 0,
   super_read_only: 0,
-  // dumps save and restore these
+  // SQL dumps save and restore the following variables.
   autocommit: 1,
   foreign_key_checks: 1,
   unique_checks: 1,

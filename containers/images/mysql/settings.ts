@@ -37,7 +37,7 @@ export function readClientOptions(process: Process, group: string, known: string
   return readOptions(withOptionFiles(process, ["client", group]).filter(isKnown), known);
 }
 
-/** The server's settings, by the names of its variables. An option without a value is 1. */
+/** Reads the server's settings, keyed by variable name. An option without a value gets "1". */
 export function readServerSettings(process: Process, args = process.args): Map<string, string> {
   const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd"], args);
   const settings = new Map([["datadir", "/var/lib/mysql"]]);

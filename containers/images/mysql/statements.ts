@@ -33,7 +33,7 @@ const SESSION_VARIABLES =
 const HARMLESS_VALUES =
   /^(?:time_zone=(?:\+00:00|UTC|SYSTEM)|sql_mode=(?:NO_AUTO_VALUE_ON_ZERO|.*STRICT_.*|TRADITIONAL))$/i;
 
-/** What SET PERSIST has saved. */
+/** Reads the variables saved by SET PERSIST. */
 export const readPersisted = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
   process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
 
@@ -121,7 +121,9 @@ function show({ user, database: current, server }: SqlSession, context: SqlConte
     : fail("notSimulated", `the variable ${pattern}`);
 }
 
-/** The statements of replication: MySQL 8.0 has added the new names, and 8.4 has removed the old ones. */
+/**
+ * Maps the old replication statements to their new names. MySQL 8.0 added the new names, and 8.4 removed the old ones.
+ */
 const RENAMED = {
   "CHANGE MASTER TO": "CHANGE REPLICATION SOURCE TO",
   "START SLAVE": "START REPLICA",

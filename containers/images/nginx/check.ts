@@ -1,7 +1,4 @@
-/**
- * Finds what nginx refuses in its configuration: unknown directives, and those in the wrong place or with wrong
- * arguments.
- */
+/** Validates an nginx configuration, rejecting directives that are unknown, misplaced or have invalid arguments. */
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { DIRECTIVES } from "./directives.js";
 
@@ -43,7 +40,7 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
 
 /** Validates directives and their nested blocks. Throws NginxConfigError. */
 export function checkDirectives(directives: readonly NginxDirective[], context = "main"): void {
-  // the directives of loaded modules are not listed
+  // Skip validation if modules are loaded, because their directives are unknown to mockube.
   if (directives.some(({ name }) => name === "load_module")) return;
   for (const directive of directives) {
     const { name, block, at } = directive;

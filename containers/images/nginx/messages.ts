@@ -24,7 +24,7 @@ const TITLES: Readonly<Record<number, string>> = {
 /** The reason phrases of internal status codes, which clients receive as 400. */
 const REASONS: Readonly<Record<number, string>> = { 497: "The plain HTTP request was sent to HTTPS port" };
 
-/** nginx's own page for a status; empty when there is none. */
+/** Returns nginx's built-in page for a status, or an empty string if it has none. */
 export function pageOf(status: number, server: string): string {
   const reason = REASONS[status];
   const seen = reason ? 400 : status;

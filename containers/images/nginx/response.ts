@@ -71,7 +71,7 @@ export function expand(text: string, context: NginxRequest, more: Readonly<Recor
     const { site, request } = context;
     const places = [locationFor(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
     const set = places.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
-    // the variable may contain itself
+    // Expand the variable as empty within its own value, to stop infinite recursion.
     return set ? expand(set.args[1] ?? "", context, { ...more, [name]: "" }) : "";
   });
 }

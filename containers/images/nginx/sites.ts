@@ -104,7 +104,7 @@ export function defaultSite(sites: readonly NginxSite[], port: number): NginxSit
 export const siteFor = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
   namedSite(sites, port, host) ?? defaultSite(sites, port);
 
-/** The directive that applies in a location: the innermost one. */
+/** Returns the directives with this name from the innermost block that has any. */
 export function settingOf(
   { outerDirectives }: NginxSite,
   location: NginxLocation | undefined,

@@ -23,7 +23,7 @@ const EXPECTED: Readonly<Record<string, string>> = {
 const READING = { cert: "PEM_read_bio_X509_AUX", key: "PEM_read_bio_PrivateKey" } as const;
 const NAMES = { cert: "certificate", key: "certificate key" } as const;
 
-/** Checks that OpenSSL accepts the certificate. `what`: the name of the step in nginx's message. */
+/** Checks that OpenSSL accepts a certificate or key. `operation` names the failed step in nginx's error message. */
 function check(identity: Partial<TlsIdentity>, what: string): void {
   try {
     createTlsContext(identity);
@@ -54,7 +54,7 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
 /** Relative paths are resolved against the configuration folder. */
 const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
 
-/** The first certificate of a server. All of them are checked. */
+/** Loads all certificates of a server to validate them, and returns the first. */
 function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
   const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) =>
     settingOf(site, undefined, name).map(({ args }) => resolvePath(args[0] ?? "")),

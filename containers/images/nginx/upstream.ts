@@ -84,7 +84,10 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
   return groups;
 }
 
-/** A name with variables is resolved for each request, without the search list. */
+/**
+ * Resolves a `proxy_pass` host that contains variables, on each request and without the search list. Returns an error
+ * message on failure.
+ */
 async function resolveUpstream(
   { site, process }: NginxRequest,
   location: NginxLocation | undefined,
@@ -143,7 +146,7 @@ function headersFor(
   const given = request.fields.filter(
     ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !names.has(name.toLowerCase()),
   );
-  // without the Upgrade header, the protocol stays HTTP
+  // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
   return [
     ...fallback,
     ...configured.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),

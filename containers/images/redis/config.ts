@@ -63,7 +63,7 @@ const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings that accumulate when repeated. */
 const CUMULATIVE_SETTINGS = new Set(["save"]);
 
-/** Older names have "slave" instead of "replica". */
+/** Normalizes a setting's name, including the older "slave" for "replica". */
 const nameOf = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
@@ -98,7 +98,7 @@ export class RedisConfig {
     return [...this.given].filter(isIgnored);
   }
 
-  /** Names and values; renamed settings appear under both names. */
+  /** Lists the names and values that match a pattern. Renamed settings appear under both names. */
   matching(pattern: string): string[] {
     const isSelected = wildcard(pattern.toLowerCase());
     return [...this.values].flatMap(([name, value]) => {
@@ -116,7 +116,7 @@ export class RedisConfig {
     this.set(name, before + text);
   }
 
-  /** Throws SystemError when the file, or one that it includes, cannot be read. */
+  /** Applies a configuration file and its includes. Throws SystemError if a file cannot be read. */
   readFile(files: ProcessFiles, path: string, depth = 0): void {
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
       const [name = "", ...words] = line.trim().match(/"[^"]*"|'[^']*'|\S+/g) ?? [];

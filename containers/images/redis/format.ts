@@ -15,7 +15,7 @@ const LETTERS: Readonly<Record<string, string>> = {
 const quoted = (text: string): string =>
   `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
-/** The human-readable format. `indent`: the prefix of all lines but the first. */
+/** Formats a reply for a terminal. `indent` precedes every line but the first. */
 export function formatReply(reply: RedisReply, indent = ""): string {
   if (reply instanceof StatusReply) return `${reply.text}\n`;
   if (reply instanceof RedisError) return `(error) ${reply.message}\n`;

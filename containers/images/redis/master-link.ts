@@ -40,7 +40,7 @@ export class ReplicationLink {
     this.changed();
   }
 
-  /** Runs as long as the server. */
+  /** Maintains the connection to the master for the server's lifetime. */
   async run(): Promise<never> {
     const { process, log } = this.server;
     for (;;) {
@@ -56,7 +56,7 @@ export class ReplicationLink {
     }
   }
 
-  /** Resolves when the connection has ended; true when it was established. */
+  /** Connects to the master and replicates until the connection ends. Returns whether it was established. */
   private async connectOnce(master: MasterAddress): Promise<boolean> {
     const { process, log } = this.server;
     this.state = "connecting";

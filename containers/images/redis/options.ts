@@ -7,7 +7,7 @@ export interface RedisOptions {
   readonly db: number;
   readonly user?: string;
   readonly password?: string;
-  /** Undefined: depends on whether the output is a terminal. */
+  /** Whether to print raw replies. Defaults to true unless the output is a terminal. */
   readonly isRaw?: boolean;
   readonly repeat: number;
   /** Seconds between repetitions. */
@@ -76,7 +76,7 @@ const CLUSTER_VALUES = clusterNames("replicas master-id from to slots timeout pi
 const CLUSTER_FLAGS = clusterNames("yes simulate replace slave use-empty-masters only-masters only-replicas");
 const QUIET = "--no-auth-warning";
 
-/** Throws with redis-cli's message for an unknown option. */
+/** Parses redis-cli's arguments. Throws with redis-cli's message for an unknown option. */
 export function readOptions(args: readonly string[], env: ReadonlyMap<string, string>): RedisOptions {
   const password = env.get("REDISCLI_AUTH");
   const clusterOptions = new Map<string, string>();

@@ -35,7 +35,7 @@ export class RedisDisk {
     return this.server.config.get("dbfilename");
   }
 
-  /** All data, in the format for replicas and files. */
+  /** Serializes all data in RDB format. */
   snapshot(isBase = false): string {
     const { databases, stream, process, version, link } = this.server;
     const position = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };

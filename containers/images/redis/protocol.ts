@@ -41,7 +41,7 @@ interface ReplyItem {
   readonly end: number;
 }
 
-/** The number in a header such as `$12`; -1 stands for null. */
+/** Parses the length in a header such as `$12`. A length of -1 means null. */
 function lengthOf(text: string, max: number, what: string): number {
   const length = /^(?:-1|\d{1,9})$/.test(text) ? Number(text) : Number.NaN;
   if (!(length <= max)) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
@@ -55,7 +55,7 @@ const unescaped = (text: string): string =>
     hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (ESCAPED[letter] ?? letter),
   );
 
-/** The words of a typed line; quotes keep spaces. Undefined if a quote is not closed. */
+/** Splits a command line into words, honouring quotes. Returns undefined if a quote is not closed. */
 export function wordsOf(line: string): string[] | undefined {
   const text = line.trim();
   const word = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
@@ -80,7 +80,7 @@ export class RedisReader {
   /** Values that `next` has not returned yet. */
   readonly pendingReplies: RedisReply[] = [];
 
-  /** The next value of a connection; undefined at its end. */
+  /** Reads the next value from a connection. Returns undefined at EOF. */
   async next(input: ProgramInput): Promise<RedisReply | undefined> {
     while (this.pendingReplies.length === 0) {
       const bytes = await input.read();
@@ -90,7 +90,7 @@ export class RedisReader {
     return this.pendingReplies.shift();
   }
 
-  /** The complete values, in order. Throws RedisError for bytes that do not follow the protocol. */
+  /** Parses more input, and returns the values that it completes. Throws RedisError on a protocol error. */
   push(bytes: Uint8Array): RedisReply[] {
     this.chunks.push(Buffer.from(bytes).toString("latin1"));
     this.bufferedLength += bytes.length;

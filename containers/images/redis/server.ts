@@ -120,7 +120,7 @@ export class RedisServer {
     session.onClose(() => this.sessions.delete(session));
   }
 
-  /** The reply for a client, which may be an error. */
+  /** Runs a client's command, converting errors to error replies. */
   handleCommand(session: RedisSession, words: readonly string[]): RedisResult {
     this.commands++;
     try {
@@ -167,7 +167,7 @@ export class RedisServer {
     return command.kind === "writes" ? this.write(command, call, words) : command.run(call, ...args);
   }
 
-  /** Throws RedisError when another node has the keys. */
+  /** Throws a redirection error if another cluster node owns the command's keys. */
   private route({ view }: ClusterBus, command: RedisCommand, session: RedisSession, args: readonly string[]): void {
     const { isAsking, isReading } = session;
     session.isAsking = false;

@@ -17,7 +17,7 @@ export class RedisSession {
   isAsking = false;
   /** `READONLY`: a replica may answer instead of its master. */
   isReading = false;
-  /** Commands after `MULTI`. */
+  /** The commands queued since `MULTI`, or undefined outside a transaction. */
   queue: (readonly string[])[] | undefined;
   /** A queued command was invalid, so EXEC will abort. */
   hasQueueError = false;

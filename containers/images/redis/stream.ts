@@ -43,7 +43,7 @@ export class ReplicationStream {
     this.db = undefined;
   }
 
-  /** The text of a command, after a SELECT when the database changes. */
+  /** Encodes a command for replicas, preceded by SELECT if the database has changed. */
   encodeCommand(db: number, words: readonly string[]): string {
     const select = db === this.db ? "" : encode(["SELECT", String(db)]);
     this.db = db;

@@ -12,7 +12,7 @@ export interface SqlUser {
   readonly host: string;
   /** The password's hash. */
   readonly password: string;
-  /** Privileges by `*.*`, `shop.*` or `shop.orders`. */
+  /** The privileges by scope, such as `*.*`, `shop.*` or `shop.orders`. */
   readonly grants: Readonly<Record<string, readonly string[]>>;
   readonly cannotLogin?: boolean;
 }
@@ -24,7 +24,7 @@ export interface SqlDatabase {
 
 export const SUPERUSER = { "*.*": ["ALL"] };
 export const userKey = ({ name, host }: Pick<SqlUser, "name" | "host">): string => `user:${name}@${host}`;
-/** The format of MariaDB's `PASSWORD()`, in which its image accepts a hash. */
+/** Hashes a password like MariaDB's `PASSWORD()`, because the image accepts hashes in that format. */
 export const hashPassword = (password: string): string =>
   `*${createHash("sha1").update(createHash("sha1").update(password).digest()).digest("hex").toUpperCase()}`;
 export const createUser = (name: string, host: string, password: string, grants: SqlUser["grants"] = {}): SqlUser => ({
@@ -109,7 +109,7 @@ export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
   const scopes = readScopes(context);
   tokens.expect("TO");
   const account = readAccount(context);
-  // MariaDB and MySQL 5 create the user
+  // In MariaDB and MySQL 5, `GRANT … IDENTIFIED BY` also creates the user.
   const creates =
     tokens.key() === "IDENTIFIED" && (tokens.dialect.product === "MariaDB" || tokens.dialect.version.startsWith("5."));
   const user = creates

@@ -38,7 +38,8 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     tokens.expect("=");
     scope.used.length = 0;
     const sql = readValue(context, column);
-    // MySQL would use the new value, and SQLite the old one
+    // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
+    // its old one.
     if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
       fail("notSimulated", "an assignment that uses an earlier one");
     values.set(column, stored(sql, column));
@@ -118,7 +119,9 @@ export function translateDelete(context: SqlContext): SqlPlan {
   return withReturning(context, "DELETE", table, sql);
 }
 
-/** Turns SQLite's message about a violated constraint into the server's error. `written`: a column's last value. */
+/**
+ * Converts SQLite's constraint violation to the server's error. `written` supplies the last value written to a column.
+ */
 export function explainViolation(
   { isPostgres, tokens }: SqlContext,
   { tag, table }: SqlPlan,

@@ -1,4 +1,7 @@
-/** How mockube's SQL clients and servers talk: one JSON object per line, not the real protocols. */
+/**
+ * The protocol between mockube's SQL clients and servers, which is one JSON object per line. The real wire protocols
+ * are not implemented.
+ */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
@@ -40,14 +43,14 @@ export const tableReply = (names: readonly string[], rows: SqlReply["rows"]): Sq
   rows,
 });
 
-/** The response to `SELECT 1`. Undefined for statements that do more. */
+/** Answers a query such as `SELECT 1` without SQLite. Returns undefined for any other statement. */
 export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undefined {
   const [, number] = /^select\s+(0|[1-9]\d*);?$/i.exec(sql.trim()) ?? [];
   const columns = [{ name: isPostgres ? "?column?" : number, isNumber: true, isRequired: true }];
   return number === undefined ? undefined : { tag: "SELECT", columns, rows: [[number]] };
 }
 
-/** A server's first line contains this, which real clients print as an error. */
+/** Part of a server's first message. Real clients print it as an error. */
 export const GREETING = "the wire protocol is not simulated by mockube: use the command-line client in a pod";
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before concluding that the server is another program. */

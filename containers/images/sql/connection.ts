@@ -59,7 +59,7 @@ export class SqlConnection {
     this.database = database;
     database.exec(`PRAGMA max_page_count = ${MAX_DATABASE / 4096}`);
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT);
-    // a replica runs whatever its source sends, so the translation is not the only guard
+    // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
     capi.sqlite3_set_authorizer(database, (_, action) => (action === capi.SQLITE_PRAGMA ? capi.SQLITE_DENY : 0), 0);
     capi.sqlite3_progress_handler(database, 200, () => Number(this.isPastDeadline()), 0);
@@ -148,7 +148,10 @@ export class SqlConnection {
     return new SqlError("other", message.replace(/^.*result code \d+: /, ""));
   }
 
-  /** Returns the rows of each statement, and what the last one has changed. `timeFactor` multiplies the time limit. */
+  /**
+   * Runs an event's statements. Returns the rows of each, and the change count of the last. `timeFactor` multiplies the
+   * time limit.
+   */
   run(event: SqlEvent, timeFactor = 1): { results: SqlScalar[][][]; changes: number; lastId: number } {
     const { capi } = this.file.sqlite;
     this.event = event;

@@ -32,7 +32,7 @@ const isSerial = (column: SqlColumn) => column.default?.sql.startsWith("nextval(
 class TableBuilder {
   /** CHECK and FOREIGN KEY, which SQLite accepts only when it creates the table. */
   readonly constraints: string[] = [];
-  /** What has to run once the table and its columns exist. */
+  /** Statements to run after the table and its columns have been created. */
   readonly statements: string[] = [];
 
   constructor(
@@ -54,7 +54,7 @@ class TableBuilder {
       );
   }
 
-  /** Reads a constraint of the table, or of a column. False if there is none. */
+  /** Parses a table or column constraint. Returns false if none follows. */
   readConstraint(column?: SqlColumn): boolean {
     const { context, table } = this;
     const { tokens } = context;
@@ -139,7 +139,7 @@ class TableBuilder {
   }
 }
 
-/** Skips an option of a column, table or database that changes nothing here. False if there is none. */
+/** Skips a column, table or database option that has no effect here. Returns false if none follows. */
 export function readOption({ tokens }: SqlContext): boolean {
   const words = ["ENGINE", "COMMENT", "CHARACTER SET", "CHARSET", "COLLATE", "ENCODING", "ENCRYPTION"];
   const word = tokens.take(...words, ...words.map((option) => `DEFAULT ${option}`));
@@ -174,7 +174,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
     fail("notSimulated", "AUTO_INCREMENT on a column that is not the primary key");
   const key = primaryKey && !counter ? [`PRIMARY KEY (${primaryKey.map(quoteName)})`] : [];
   const parts = [...table.columns.map((column) => builder.columnSql(column)), ...key, ...builder.constraints];
-  // like InnoDB, such a table keeps its rows in the order of the primary key
+  // WITHOUT ROWID keeps the rows in primary key order, as InnoDB does.
   const order = key.length > 0 && !isPostgres ? " WITHOUT ROWID" : "";
   return builder.plan("CREATE TABLE", `CREATE TABLE ${sqliteName(table)} (${parts})${order}`);
 }

@@ -1,4 +1,4 @@
-/** What the entry points of the database images have in common. Sources: github.com/docker-library/mysql, /postgres. */
+/** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
 import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
 import type { Process, ProcessStart } from "../../program.js";
 import { CommandError } from "../../shell/options.js";
@@ -38,7 +38,7 @@ async function runScript(process: Process, start: ProcessStart, onGap: () => voi
   return isUnknown ? undefined : code;
 }
 
-/** Runs the scripts while the server listens. `client`: the command that reads SQL from its input. */
+/** Runs the init scripts against the listening server. `client` is the command line that executes SQL from stdin. */
 export async function runScripts(
   server: SqlServer,
   client: readonly string[],

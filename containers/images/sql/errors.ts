@@ -1,6 +1,9 @@
 /** The errors of both SQL dialects. Sources: MySQL's error reference, and the messages of PostgreSQL 15. */
 
-/** MySQL's number, SQLSTATE and message, then after `|` PostgreSQL's message. `$1` is the first value. */
+/**
+ * Each entry holds MySQL's error number, SQLSTATE and message, then a `|` and PostgreSQL's message. `$1` is the first
+ * argument.
+ */
 const MESSAGES = {
   syntax:
     "1064 42000 You have an error in your SQL syntax; check the manual that corresponds to your $2 server version for the right syntax to use near '$1' at line $3|syntax error at $1",

@@ -24,7 +24,7 @@ export interface SqlValue {
   readonly type: SqlType;
   /** The name of the column, or the heading that PostgreSQL gives the value. */
   readonly name?: string;
-  /** Whether it cannot be NULL, which makes its column narrower in the output of `mysql`. */
+  /** Whether the value cannot be NULL. `mysql` then does not reserve column width for "NULL". */
   readonly isRequired?: boolean;
   readonly literal?: { readonly text: string; readonly at: number };
 }
@@ -32,7 +32,7 @@ export interface SqlValue {
 /** A table or subquery in FROM. */
 export interface SqlSource {
   readonly alias: string;
-  /** Its name in the translation, if that differs. */
+  /** The source's name in the translated SQL, if it differs from the alias. */
   readonly sql?: string;
   readonly columns: readonly { readonly name: string; readonly type: SqlType; readonly isRequired?: boolean }[];
   readonly primaryKey?: readonly string[];
@@ -85,7 +85,10 @@ export const isSameName = ({ isPostgres }: SqlContext, a: string, b = ""): boole
 export const asText = ({ sql, type }: SqlValue): string =>
   type.kind === "text" || type.kind === "unknown" ? sql : `format_as(${sql}, ${typeText(type)})`;
 
-/** The SQL for a value in another type. A literal is converted now, so that an error can point at it. */
+/**
+ * Returns SQL that casts a value to a type. A literal is converted immediately, so that an error can report its
+ * position.
+ */
 export function cast({ isPostgres }: SqlContext, value: SqlValue, type: SqlType): string {
   const { literal, sql, type: from } = value;
   if (from.kind === type.kind || (isNumeric(from) && isNumeric(type)) || sql === "NULL") return sql;

@@ -96,7 +96,7 @@ function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): S
 export function translateCall(context: SqlContext): SqlValue {
   const { tokens } = context;
   const name = tokens.name().toLowerCase();
-  // their arguments have a grammar of their own
+  // These functions have a special argument syntax, which the parser does not support.
   if (/^(?:convert|extract|group_concat|position|string_agg)$/.test(name))
     fail("notSimulated", `the function ${name}()`);
   const read = (): SqlValue =>

@@ -8,11 +8,11 @@ import { MAX_STATEMENT } from "./connection.js";
 import { tokenize } from "./tokens.js";
 
 export interface SqlInput {
-  /** Empty if there is only a client command. */
+  /** The SQL statement, or an empty string if the input is only a client command. */
   readonly sql: string;
-  /** The client's command that follows it: `\G`, `\dt`, `use shop`. */
+  /** The client command that follows the statement, such as `\G`, `\dt` or `use shop`. */
   readonly command?: string;
-  /** The numbers of its first and last line. */
+  /** The statement's first and last line numbers. */
   readonly lines: readonly [number, number];
 }
 

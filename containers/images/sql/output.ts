@@ -1,4 +1,4 @@
-/** What the tables of `mysql` and `psql` have in common. */
+/** Table formatting shared by `mysql` and `psql`. */
 import type { ProgramOutput } from "../../program.js";
 import { textWidth } from "../../shell/terminal/width.js";
 

@@ -135,7 +135,10 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
   return ` ORDER BY ${keys}`;
 }
 
-/** SQLite would take an ungrouped column from any row of the group. MariaDB and MySQL 5.6 do that too. */
+/**
+ * Rejects columns that are neither grouped nor aggregated, which SQLite would take from an arbitrary row. MariaDB and
+ * MySQL 5.6 allow them too, and are not checked.
+ */
 function checkGrouping({ scope, tokens: { dialect } }: SqlContext, keys: readonly SqlValue[]): void {
   if (dialect.product === "MariaDB" || !isAtLeast(dialect.version, "5.7") || !(scope.hasAggregate || keys.length > 0))
     return;
@@ -148,14 +151,14 @@ function checkGrouping({ scope, tokens: { dialect } }: SqlContext, keys: readonl
       failAt(at, "ungrouped", `${source.alias}.${value.name}`);
 }
 
-/** One SELECT. It leaves its scope in the context, for ORDER BY. */
+/** Parses a single SELECT, and leaves its scope in the context for ORDER BY. */
 function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly keys: readonly SqlValue[] } {
   const { tokens } = context;
   const scope = new SqlScope(outer);
   context.scope = scope;
   tokens.expect("SELECT");
   const quantifier = tokens.take("DISTINCT", "ALL") ?? "";
-  // FROM comes first, because it defines the columns
+  // Parse FROM first, because it defines the columns that the select list can use.
   const start = tokens.position;
   let depth = 0;
   while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key()))

@@ -1,4 +1,4 @@
-/** What the servers of MySQL and PostgreSQL have in common. */
+/** The server code shared by MySQL and PostgreSQL. */
 import type { Duplex } from "node:stream";
 import { ProcessEnded } from "../../errors.js";
 import { isLoopback, type SocketPeer } from "../../kernel/network.js";
@@ -56,7 +56,7 @@ export class SqlServer {
           this.serveConnection(process, stream as Duplex & SocketPeer).finally(() => stream.end()),
         );
       } catch {
-        // too many processes
+        // The container is at its process limit, so drop the connection.
         stream.destroy();
       }
     };

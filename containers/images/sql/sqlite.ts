@@ -10,7 +10,7 @@ export interface SqliteFile {
   readonly sqlite: Sqlite3Static;
   /** Opens another connection. SQLite's locks do nothing, so the caller must allow only one writer at a time. */
   connect(): Database;
-  /** From now on, connections cannot touch the file: it may belong to another server. */
+  /** Cuts all connections off from the file, because another server may now own it. */
   detach(): void;
 }
 
@@ -93,7 +93,7 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
 
 async function load(): Promise<Sqlite3Static> {
   const sqlite = await (await import("@sqlite.org/sqlite-wasm")).default();
-  // the package leaves its loader among the globals of the user's process
+  // The SQLite package leaks its loader as a global, so remove it from the user's process.
   Reflect.deleteProperty(globalThis, "sqlite3InitModule");
   // errors of statements go to clients, not to the console
   Object.assign(sqlite.config, { warn() {} });

@@ -43,7 +43,7 @@ export const readSeed = ({ files }: Process, folder: string): SqlSeed | undefine
 export const writeSeed = (process: Process, folder: string, seed: SqlSeed): void =>
   replaceFile(process, `${folder}/${SEED_FILE}`, `${JSON.stringify(seed)}\n`);
 
-/** The statement that sets an entry of the catalog, or removes it. */
+/** Builds the SQL that sets a catalog entry, or deletes it if `value` is undefined. */
 export const setEntry = (key: string, value?: unknown): string =>
   value === undefined
     ? `DELETE FROM catalog WHERE key = ${quoteText(key)}`
@@ -68,7 +68,7 @@ export class SqlStore {
     private readonly seed: SqlSeed,
   ) {}
 
-  /** Opens the file if it exists. The seed is then out of date. */
+  /** Opens the database file if it exists, in which case it supersedes the seed. */
   async load(): Promise<void> {
     if (!this.file && this.process.files.kind(`${this.folder}/${DATA_FILE}`)) await this.open();
   }

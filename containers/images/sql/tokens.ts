@@ -9,7 +9,7 @@ export interface SqlDialect {
 }
 
 export interface SqlToken {
-  /** `open`: a string or comment that does not end. */
+  /** The kind `open` is an unterminated string or comment. */
   readonly kind: "comment" | "string" | "name" | "open" | "number" | "word" | "symbol" | "end";
   readonly text: string;
   readonly at: number;
@@ -99,7 +99,7 @@ export class SqlTokens {
     return this.take(...phrases) ?? this.unexpected();
   }
 
-  /** An identifier. PostgreSQL folds unquoted ones to lower case. */
+  /** Parses an identifier. PostgreSQL folds unquoted identifiers to lower case. */
   name(): string {
     const { kind, text } = this.peek();
     if (kind === "name") return this.string();
@@ -108,7 +108,7 @@ export class SqlTokens {
     return this.dialect.isPostgres ? text.toLowerCase() : text;
   }
 
-  /** The value of a quoted token, or the text of another one. */
+  /** Consumes a token and returns its text, unquoted. */
   string(): string {
     const { kind, text } = this.next();
     if (kind !== "string" && kind !== "name") return text;

@@ -5,7 +5,7 @@ import { quoteText, type SqlTokens } from "./tokens.js";
 export type SqlScalar = string | number | bigint | null;
 
 export interface SqlType {
-  /** `unknown`: NULL or a string literal, which takes the type of its context. */
+  /** The kind `unknown` is for NULL and string literals, which take the type of their context. */
   readonly kind: "integer" | "decimal" | "float" | "boolean" | "text" | "date" | "timestamp" | "time" | "unknown";
   /** The type name as the server spells it, without a size. */
   readonly name: string;
@@ -26,7 +26,10 @@ export const DATE: SqlType = { kind: "date", name: "date" };
 export const TIMESTAMP: SqlType = { kind: "timestamp", name: "timestamp with time zone" };
 export const UNKNOWN: SqlType = { kind: "unknown", name: "unknown" };
 
-/** The spellings of each type, its kind, its names in MySQL (empty: as spelled) and PostgreSQL, and its bits. */
+/**
+ * Each entry lists a type's spellings, kind, MySQL name, PostgreSQL name and bit width. An empty MySQL name means the
+ * name as spelled.
+ */
 const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number?])[] = [
   ["TINYINT", "integer", "", "smallint", 8],
   ["SMALLINT,INT2,SMALLSERIAL", "integer", "smallint", "smallint", 16],
@@ -140,7 +143,7 @@ export function convert(value: SqlScalar, type: SqlType, isPostgres: boolean, co
     : kept;
 }
 
-/** A value as the server sends it. */
+/** Formats a value as the server sends it to clients. */
 export function formatValue(
   value: SqlScalar,
   { kind, name, size, scale }: SqlType,

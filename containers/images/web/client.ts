@@ -6,7 +6,7 @@ import { type HttpRequest, type HttpResponse, sendRequest } from "../../shell/sy
 /** The longest response that is read. */
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
-/** The whole body of a response. Throws SystemError EFBIG. */
+/** Reads a response body. Throws SystemError EFBIG if it is too large. */
 export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;

@@ -36,7 +36,7 @@ export interface WebResponse {
 /** Closes the connection without a response. */
 export const CLOSE_CONNECTION: WebResponse = {};
 
-/** Runs in its own process, so that a slow response does not delay others. */
+/** Handles an HTTP request. Each call runs in a separate process, so that a slow response does not delay others. */
 export type WebHandler = (request: WebRequest, process: Process) => WebResponse | Promise<WebResponse>;
 
 /** The largest body of a request. */
@@ -103,7 +103,7 @@ function send(response: ServerResponse, { status = 200, headers = {}, body = "" 
 
 interface WebServerOptions {
   readonly identity?: TlsIdentity | undefined;
-  /** Requests without TLS are answered too. */
+  /** Also accept plaintext requests on a TLS port. */
   readonly isMixed?: boolean;
 }
 

@@ -38,7 +38,7 @@ async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptio
   for (const host of hosts)
     try {
       const client = await MongoClient.connect(process, ...splitHost(host));
-      // members that have just started choose a primary first
+      // Poll, because members that have just started may still be electing a primary.
       for (let i = 0; ; i++) {
         const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
         if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;

@@ -54,6 +54,6 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   return { text: `${open}${line}  ${texts.join(`,${line}  `)}${line}${close}`, levels };
 }
 
-/** Top-level strings are printed without quotes. */
+/** Formats a value for printing. A top-level string is not quoted. */
 export const inspectValue = (value: ScriptValue): string =>
   typeof value === "string" ? value : format(value, 0, 0).text;

@@ -4,7 +4,7 @@ import { splitHost } from "../config.js";
 export interface MongoshOptions {
   /** The servers to connect to, such as `mongo-0.mongo:27017`. */
   readonly hosts: readonly string[];
-  /** The shell looks for the primary. */
+  /** Whether the target is a replica set, in which case the shell connects to its primary. */
   readonly isSet: boolean;
   readonly db: string;
   readonly scripts: readonly string[];

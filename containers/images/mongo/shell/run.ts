@@ -42,7 +42,7 @@ export class ScriptRunner {
     this.globals = new Map(Object.entries(globals).map(([name, value]) => [name, { value }]));
   }
 
-  /** The value of the last expression. Throws ScriptError. */
+  /** Runs statements, and returns the value of the last expression. Throws ScriptError. */
   async run(statements: readonly ScriptStatement[]): Promise<ScriptValue> {
     let last: ScriptValue;
     const show = (value: ScriptValue): void => {
@@ -52,7 +52,7 @@ export class ScriptRunner {
     return last;
   }
 
-  /** Returns a value when a `return` was reached. */
+  /** Executes a statement. Returns a result only if a `return` was reached. */
   private async statement(
     statement: ScriptStatement,
     scope: Scope,
@@ -209,7 +209,7 @@ export class ScriptRunner {
   }
 }
 
-/** Names that the real shell has. */
+/** Globals of the real mongosh, which are reported as unsimulated rather than undefined. */
 const REAL_GLOBALS =
   /^(?:sh|help|it|cls|load|use|show|config|connect|process|require|version|passwordPrompt|parseInt|parseFloat|Mongo|Math|Array|Boolean|Map|Set|RegExp|Promise|UUID|BinData|Timestamp|NumberDecimal|Decimal128|Long|Int32|Double)$/;
 

@@ -6,7 +6,7 @@ export type MongoshFunction = (...args: readonly ScriptValue[]) => ScriptValue |
 /** An object whose properties are created on access, such as the collections of `db`. */
 export abstract class ScriptObject {
   abstract get(name: string): ScriptValue;
-  /** What is shown when it is the result of a script. */
+  /** Returns the value to print when this object is a script's result. */
   abstract value(): ScriptValue | Promise<ScriptValue>;
   /** Converts the object to a string. */
   text(): string {

@@ -20,7 +20,7 @@ function remove(db: RedisKeyspace, key: string, members: readonly string[]): num
   return gone.length;
 }
 
-/** `count` different members, chosen at random. */
+/** Picks `count` distinct members at random. */
 function randomMembers(set: ReadonlySet<string>, count: number): string[] {
   const members = [...set];
   const chosen: string[] = [];

@@ -17,7 +17,7 @@ const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 const UNITS = { EX: 1000, PX: 1, EXAT: 1000, PXAT: 1 } as const;
 type ExpiryUnit = keyof typeof UNITS;
 
-/** When a value expires, by its options; undefined when they set no time. */
+/** Computes the expiry time from a command's options, or returns undefined if they set none. */
 function expiryOf(
   db: RedisKeyspace,
   options: ReadonlyMap<string, readonly string[]>,

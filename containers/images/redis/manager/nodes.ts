@@ -15,7 +15,7 @@ export interface ManagedNode {
   readonly host: string;
   readonly port: number;
   readonly id: string;
-  /** As in `CLUSTER NODES`, without `myself`. */
+  /** The node's flags from `CLUSTER NODES`, excluding `myself`. */
   readonly flags: readonly string[];
   readonly slots: Set<number>;
   /** Migrating and importing slots, as `CLUSTER NODES` shows them. */
@@ -35,7 +35,7 @@ const numbersOf = ({ slots }: StoredNode): Set<number> =>
 
 export class ClusterManager {
   nodes: ManagedNode[] = [];
-  /** Problems that were found. */
+  /** The number of problems found. */
   errors = 0;
   private readonly clients: RedisClient[] = [];
 
@@ -142,7 +142,10 @@ export class ClusterManager {
     return this.masters.reduce((min, node) => (this.replicasOf(node.id) < this.replicasOf(min.id) ? node : min));
   }
 
-  /** Source: clusterManagerNodeInfo. `isPlanned`: it does not follow its master yet. */
+  /**
+   * Describes a node. `isPlanned` marks a replica that is not yet attached to its master. Source:
+   * clusterManagerNodeInfo.
+   */
   describe({ id, slots, flags, main, ...node }: ManagedNode, indent = "", isPlanned = false): string {
     if (isPlanned && main) return `${indent}S: ${id} ${hostPortOf(node)}\n${indent}   replicates ${main}\n`;
     const ranges =
@@ -170,7 +173,7 @@ export class ClusterManager {
 
   /** Source: clusterManagerWaitForClusterJoin. */
   async waitForJoin(): Promise<void> {
-    // at first the nodes agree trivially, because none knows any slot
+    // Wait before checking, because the nodes agree trivially while none of them knows any slot.
     await this.process.sleep(1000);
     await this.print("Waiting for the cluster to join\n");
     while (!(await this.isConsistent())) {
