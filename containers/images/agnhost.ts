@@ -37,10 +37,10 @@ import { FlagError } from "./go/flags.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { simulated } from "./simulated.js";
 import { layers } from "./system.js";
-import { finish } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 /** Prints the effective UID, to test whether no_new_privs has blocked the setuid bit. */
-const nonewprivs: Program = ({ files, stdout }) => finish(stdout, `Effective uid: ${files.user.uid}\n`);
+const nonewprivs: Program = ({ files, stdout }) => writeAndReturn(stdout, `Effective uid: ${files.user.uid}\n`);
 
 const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {
   connect,

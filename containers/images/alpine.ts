@@ -2,8 +2,8 @@ import { type FolderEntry, file, folder, link } from "../files/layer.js";
 import { ALPINE_APPLETS } from "./applets.js";
 import type { ImageCatalogue } from "./image.js";
 import { installer, packages } from "./packages.js";
-import { type Accounts, installed, layers, release, system } from "./system.js";
-import { versionOf } from "./versions.js";
+import { type Accounts, installed, layers, osReleaseFile, system } from "./system.js";
+import { resolveVersion } from "./versions.js";
 
 const RELEASES = [
   "3.23.0",
@@ -69,17 +69,17 @@ export function alpineSystem(
   shells: readonly string[] = ["sh", "ash"],
   preinstalled?: readonly string[],
 ): FolderEntry {
-  const version = versionOf(tag, RELEASES);
+  const version = resolveVersion(tag, RELEASES);
   const base = system({
     shells,
-    lacks: MISSING_COMMANDS,
+    missingCommands: MISSING_COMMANDS,
     folders: ["media", "mnt", "opt", "run", "sbin", "srv"],
     isSplit: true,
     users: [...USERS, ...users],
     groups: [...GROUPS, ...groups],
     etc: {
       "alpine-release": file(`${version}\n`),
-      "os-release": release({
+      "os-release": osReleaseFile({
         NAME: "Alpine Linux",
         ID: "alpine",
         VERSION_ID: version,

@@ -32,7 +32,7 @@ const busybox = (): Image => ({
   layer: layers(
     system({
       shells: ["sh", "ash"],
-      lacks: MISSING_COMMANDS,
+      missingCommands: MISSING_COMMANDS,
       folders: ["lib64"],
       isSplit: true,
       users: USERS,

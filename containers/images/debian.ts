@@ -3,7 +3,7 @@ import { file } from "../files/layer.js";
 import type { ImageCatalogue } from "./image.js";
 import { installer, packages } from "./packages.js";
 import { DEBIAN_SKEL } from "./skel.js";
-import { type Accounts, installed, layers, release, system } from "./system.js";
+import { type Accounts, installed, layers, osReleaseFile, system } from "./system.js";
 
 /** Debian releases, newest first. */
 const RELEASES = { trixie: "13.2", bookworm: "12.12", bullseye: "11.11", buster: "10.13" } as const;
@@ -49,13 +49,13 @@ export function debianSystem(
   const version = RELEASES[name].split(".")[0];
   const base = system({
     shells: ["bash", "sh", "dash"],
-    lacks: DEBIAN_LACKS,
+    missingCommands: DEBIAN_LACKS,
     folders: DEBIAN_FOLDERS,
     users: [...DEBIAN_USERS, ...users],
     groups: [...DEBIAN_GROUPS, ...groups],
     etc: {
       debian_version: file(`${RELEASES[name]}\n`),
-      "os-release": release({
+      "os-release": osReleaseFile({
         PRETTY_NAME: `Debian GNU/Linux ${version} (${name})`,
         NAME: "Debian GNU/Linux",
         VERSION_ID: version,

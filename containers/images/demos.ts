@@ -9,9 +9,9 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { logTime } from "./nginx/messages.js";
 import { BUILD_TOOLS } from "./packages.js";
 import { installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
+import { resolveVersion } from "./versions.js";
 import { serveUntilStopped, type WebHandler, type WebRequest } from "./web/http.js";
-import { finish } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 /** A line of Go's log: `2026/01/02 03:04:05 text`. */
 const logLine = (process: Process, text: string): Promise<void> =>
@@ -36,7 +36,7 @@ const httpEcho: Program = async (process) => {
     version: false,
     "status-code": 200,
   });
-  if (flags.text === "") return finish(process.stderr, "Missing -text option!\n", 127);
+  if (flags.text === "") return writeAndReturn(process.stderr, "Missing -text option!\n", 127);
   const port = Number(flags.listen.slice(flags.listen.lastIndexOf(":") + 1));
   await logLine(process, `[INFO] server is listening on ${flags.listen}`);
   return serveUntilStopped(process, port, async ({ method, target, version, from, headers }, child) => {
@@ -194,7 +194,7 @@ const serveHostname: Program = (process) =>
 export const DEMOS: ImageCatalogue = {
   echoserver: () => imageOnSystem(alpineSystem(), "echoserver", echoserver),
   "hashicorp/http-echo": () => singleProgramImage("http-echo", httpEcho),
-  "hello-app": (tag) => imageOnSystem(alpineSystem(), "hello-app", helloApp(versionOf(tag, ["2.0.0", "1.0.0"]))),
+  "hello-app": (tag) => imageOnSystem(alpineSystem(), "hello-app", helloApp(resolveVersion(tag, ["2.0.0", "1.0.0"]))),
   "hello-go-gke": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
   "hpa-example": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
   "kubernetes-bootcamp": (tag) =>

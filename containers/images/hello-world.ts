@@ -1,7 +1,7 @@
 import { executable, folder } from "../files/layer.js";
 import type { Program } from "../program.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { finish } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 const TEXT = `
 Hello from Docker!
@@ -27,7 +27,7 @@ For more examples and ideas, visit:
 
 `;
 
-const hello: Program = (process) => finish(process.stdout, TEXT);
+const hello: Program = (process) => writeAndReturn(process.stdout, TEXT);
 
 const image: Image = { command: ["/hello"], layer: folder({ hello: executable(hello) }), isComplete: true };
 

@@ -11,10 +11,10 @@ import type { Image, ImageCatalogue } from "./image.js";
 import { accessLine } from "./nginx/messages.js";
 import { waitForSignals } from "./signals.js";
 import { installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
+import { resolveVersion } from "./versions.js";
 import { serveHttp, type WebHandler, type WebResponse } from "./web/http.js";
-import { typeOf } from "./web/types.js";
-import { finish } from "./write.js";
+import { contentTypeFor } from "./web/types.js";
+import { writeAndReturn } from "./write.js";
 
 const RELEASES = ["2.4.66", "2.2.34"];
 const ROOT = "/usr/local/apache2";
@@ -67,7 +67,7 @@ function serveFile({ files }: Process, { root, identity }: Listener, path: strin
   }
   try {
     const { modified, size } = files.stat(found);
-    const type = typeOf(found);
+    const type = contentTypeFor(found);
     const headers = {
       "Last-Modified": new Date(modified).toUTCString(),
       ETag: `"${size.toString(16)}-${modified.toString(16)}"`,
@@ -108,7 +108,7 @@ const httpd =
   async (process) => {
     const server = `Apache/${version} (Unix)`;
     const { has, value } = readOptions(process.args, "C:c:D:d:e:f:k:tvVX");
-    if (has("v") || has("V")) return finish(process.stdout, `Server version: ${server}\n`);
+    if (has("v") || has("V")) return writeAndReturn(process.stdout, `Server version: ${server}\n`);
     const action = value("k") ?? value("D")?.match(/^DUMP_.*/)?.[0] ?? "start";
     if (action !== "start") throw new CommandError(notSimulatedMessage(action));
     const flags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
@@ -118,9 +118,9 @@ const httpd =
       listeners = readListeners(process.files);
     } catch (error) {
       if (!(error instanceof HttpdConfigError)) throw error;
-      return finish(process.stderr, error.message, 1);
+      return writeAndReturn(process.stderr, error.message, 1);
     }
-    if (has("t")) return finish(process.stderr, "Syntax OK\n");
+    if (has("t")) return writeAndReturn(process.stderr, "Syntax OK\n");
     const createHandler =
       (listener: Listener): WebHandler =>
       async (request, child) => {
@@ -155,7 +155,7 @@ const httpd =
     const closing: (() => void)[] = [];
     try {
       for (const listener of listeners)
-        if (!open(listener)) return await finish(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
+        if (!open(listener)) return await writeAndReturn(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
       const next = waitForSignals(process, "TERM", "INT", "WINCH");
       const pidFileErrors = writePidFile(process);
       if (pidFileErrors) {
@@ -180,7 +180,7 @@ const httpd =
 const foreground: Program = (process) => process.become(["httpd", "-DFOREGROUND", ...process.args.slice(1)]);
 
 function image(tag: string): Image {
-  const version = versionOf(tag, RELEASES);
+  const version = resolveVersion(tag, RELEASES);
   const isAlpine = tag.includes("alpine");
   const apache = folder({ conf: folder({}), htdocs: folder({ "index.html": file(WELCOME) }), logs: folder({}) });
   return {

@@ -27,7 +27,7 @@ import { TOOLS } from "./tools.js";
 import { UBUNTU } from "./ubuntu.js";
 import { XTRABACKUP } from "./xtrabackup.js";
 
-const ALL: ImageCatalogue = {
+const CATALOGUE: ImageCatalogue = {
   ...{ ...ALPINE, ...BUSYBOX, ...DEBIAN, ...UBUNTU },
   ...{ ...HTTPD, ...NGINX },
   ...{ ...MONGO, ...MYSQL, ...POSTGRES, ...REDIS },
@@ -48,14 +48,14 @@ const ALL: ImageCatalogue = {
  * An unknown image named after one of these tools runs that tool. Ambiguous names are omitted: `example.com/echo` is
  * probably a server.
  */
-const TOOLS_OF_SYSTEM = /^(?:curl|dig|jq|nc|nslookup|telnet|wget)$/;
+const SYSTEM_TOOLS = /^(?:curl|dig|jq|nc|nslookup|telnet|wget)$/;
 const CLIENTS: Readonly<Record<string, string>> = {
   mongosh: "library/mongo",
   psql: "library/postgres",
   "redis-cli": "library/redis",
 };
 
-const systemOf = memoize((kind): FolderEntry => {
+const baseSystem = memoize((kind): FolderEntry => {
   if (kind === "alpine") return alpineSystem("", {}, ["sh", "ash", "bash"], ALL_PACKAGES);
   const debian = debianSystem("", {}, ALL_PACKAGES);
   // the real `sh` may be dash, ash or bash; ash is the most compatible with all three
@@ -66,10 +66,10 @@ const systemOf = memoize((kind): FolderEntry => {
 function unknownImage(name: string): Image {
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
-  const system = systemOf(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
+  const system = baseSystem(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
   const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
-  if (TOOLS_OF_SYSTEM.test(program)) return { ...image, layer: system };
-  if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: ALL[CLIENTS[program]]("latest").layer };
+  if (SYSTEM_TOOLS.test(program)) return { ...image, layer: system };
+  if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: CATALOGUE[CLIENTS[program]]("latest").layer };
   return {
     ...image,
     layer: layers(system, installed({ [program]: simulatedImage })),
@@ -81,10 +81,10 @@ function unknownImage(name: string): Image {
  * Finds an image by its full name, such as `docker.io/library/nginx:1.27`, or by a suffix of it. Undefined if it is
  * unknown.
  */
-function lookUp(full: string): Image | undefined {
-  const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(full) ?? [];
-  const name = nameSuffixes(path).find((end) => Object.hasOwn(ALL, end));
-  if (name !== undefined) return withUnsimulatedPrograms(ALL[name](tag), name);
+function lookUp(fullName: string): Image | undefined {
+  const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
+  const name = nameSuffixes(path).find((suffix) => Object.hasOwn(CATALOGUE, suffix));
+  if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag), name);
   return path.includes("/distroless/") ? DISTROLESS : undefined;
 }
 

@@ -3,12 +3,12 @@ import type { Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { printedBy } from "./one-liners.js";
+import { evaluateOneLiner } from "./one-liners.js";
 import { BUILD_TOOLS } from "./packages.js";
 import { simulated } from "./simulated.js";
 import { installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
-import { finish } from "./write.js";
+import { resolveVersion } from "./versions.js";
+import { writeAndReturn } from "./write.js";
 
 interface LanguageImage {
   readonly releases: readonly string[];
@@ -88,13 +88,13 @@ const SHELLS = new Set(["golang", "openjdk", "rust"]);
 const runner =
   ({ flag, versionText }: LanguageImage, version: string, name: string): Program =>
   (process) => {
-    const text = flag.test(process.args[1] ?? "") ? `${versionText(version, name)}\n` : printedBy(process.args);
-    return text === undefined ? simulated(process) : finish(process.stdout, text);
+    const text = flag.test(process.args[1] ?? "") ? `${versionText(version, name)}\n` : evaluateOneLiner(process.args);
+    return text === undefined ? simulated(process) : writeAndReturn(process.stdout, text);
   };
 
 function imageOf(name: string, tag: string): Image {
   const language = LANGUAGES[name];
-  const version = versionOf(tag, language.releases);
+  const version = resolveVersion(tag, language.releases);
   const programs = Object.fromEntries(
     language.programs.map((program) => [program, runner(language, version, program)]),
   );
@@ -102,7 +102,7 @@ function imageOf(name: string, tag: string): Image {
     command: SHELLS.has(name) ? ["bash"] : [language.programs[0]],
     env: language.variable ? { [language.variable]: version } : {},
     unsimulatedPrograms: new Set(language.programs),
-    canRun: (command) => language.flag.test(command[1] ?? "") || printedBy(command) !== undefined,
+    canRun: (command) => language.flag.test(command[1] ?? "") || evaluateOneLiner(command) !== undefined,
     layer: layers(
       tag.includes("alpine")
         ? alpineSystem("", {}, ["sh", "ash", "bash"])

@@ -39,21 +39,21 @@ export async function listenWhile<T>(
 interface SoleListener<T> {
   accept(connection: Duplex): void;
   /** Called if the port is already in use in the pod. */
-  isTaken(): Promise<T>;
+  onPortInUse(): Promise<T>;
 }
 
 /** Listens until the work has ended, and lets the server report a port conflict in its own way. */
 export async function listenOrReport<T>(
   process: Process,
   port: number,
-  { accept, isTaken }: SoleListener<T>,
+  { accept, onPortInUse }: SoleListener<T>,
   work: () => Promise<T>,
 ): Promise<T> {
   let close: () => void;
   try {
     close = acceptConnections(process, port, accept);
   } catch (error) {
-    if (error instanceof SystemError && error.code === "EADDRINUSE") return isTaken();
+    if (error instanceof SystemError && error.code === "EADDRINUSE") return onPortInUse();
     throw error;
   }
   return work().finally(close);
@@ -69,7 +69,7 @@ async function connectToServer(process: Process, port: number, host = "localhost
   }
 }
 
-export async function isOpen(process: Process, port: number, host?: string): Promise<boolean> {
+export async function isPortOpen(process: Process, port: number, host?: string): Promise<boolean> {
   const connection = await connectToServer(process, port, host);
   connection?.destroy();
   return connection !== undefined;

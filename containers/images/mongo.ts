@@ -9,17 +9,17 @@ import { lockFile } from "./lock.js";
 import { DEFAULT_PORT } from "./mongo/config.js";
 import { MongoServer } from "./mongo/server.js";
 import { mongosh } from "./mongo/shell/index.js";
-import { optionOf } from "./option.js";
+import { findOptionValue } from "./option.js";
 import { trapStopSignals } from "./signals.js";
-import { entrypointOf, installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
-import { filesIn, finish } from "./write.js";
+import { createEntrypoint, installed, layers } from "./system.js";
+import { resolveVersion } from "./versions.js";
+import { listFiles, writeAndReturn } from "./write.js";
 
 const RELEASES = ["8.2.2", "8.0.16", "7.0.26", "6.0.26", "5.0.31", "4.4.29", "4.2.24", "4.0.28", "3.6.23", "3.4.24"];
 
 /** Returns a lookup for the configuration file's settings, such as `replSetName: rs0`. Throws SystemError. */
 function readConfigFile({ args, files }: Process): (name: string) => string | undefined {
-  const path = optionOf(args, "f", "config");
+  const path = findOptionValue(args, "f", "config");
   const text = path === undefined ? "" : Buffer.from(files.read(path)).toString();
   return (name) => new RegExp(`^\\s*${name}:\\s*["']?([^\\s"']+)`, "m").exec(text)?.[1];
 }
@@ -30,10 +30,10 @@ interface MongodOptions {
   readonly folder: string;
 }
 
-function optionsOf(process: Process): MongodOptions {
+function readMongodOptions(process: Process): MongodOptions {
   const setting = readConfigFile(process);
   const option = (name: string, inFile: string): string | undefined =>
-    optionOf(process.args, `-${name}`, name) ?? setting(inFile);
+    findOptionValue(process.args, `-${name}`, name) ?? setting(inFile);
   return {
     port: Number(option("port", "port") ?? DEFAULT_PORT),
     set: option("replSet", "replSetName"),
@@ -49,13 +49,13 @@ const ignoredSettings = (process: Process): string[] => [
   ...process.args.map((word) => word.split("=")[0]).filter((name) => name.startsWith("--") && !ACCEPTED.test(name)),
   ...["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter(readConfigFile(process)),
   ...[...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_")),
-  ...filesIn(process.files, "/docker-entrypoint-initdb.d"),
+  ...listFiles(process.files, "/docker-entrypoint-initdb.d"),
 ];
 
 type MongoLog = (c: string, id: number, ctx: string, msg: string, attr?: object) => void;
 
 /** Creates a logger in mongod's padded JSON format. Writes are not awaited, but stay in order. */
-function logOf(process: Process): MongoLog {
+function createLogger(process: Process): MongoLog {
   const sink = process.descriptors.get(1)?.sink;
   return (c, id, ctx, msg, attr) => {
     const at = new Date(process.now()).toISOString().replace("Z", "+00:00");
@@ -70,51 +70,51 @@ function logOf(process: Process): MongoLog {
 /** How long a primary waits for its successor. Source: shutdownTimeoutMillisForSignaledShutdown. */
 const STEP_DOWN_TIMEOUT_MS = 15_000;
 
-async function serve(process: Process, server: MongoServer, say: MongoLog): Promise<number> {
+async function serve(process: Process, server: MongoServer, writeLog: MongoLog): Promise<number> {
   const { port, version, set } = server;
   const stopped = trapStopSignals(process);
   const host = process.machine.hostname;
-  say(
+  writeLog(
     "CONTROL",
     23285,
     "main",
     "Automatically disabling TLS 1.0, to force-enable TLS 1.0 specify --sslDisabledProtocols 'none'",
   );
-  say("CONTROL", 4615611, "initandlisten", "MongoDB starting", {
+  writeLog("CONTROL", 4615611, "initandlisten", "MongoDB starting", {
     pid: process.pid,
     port,
     dbPath: server.folder,
     architecture: "64-bit",
     host,
   });
-  say("CONTROL", 23403, "initandlisten", "Build Info", { buildInfo: { version } });
+  writeLog("CONTROL", 23403, "initandlisten", "Build Info", { buildInfo: { version } });
   const replication = set === undefined ? {} : { replication: { replSet: set } };
-  say("CONTROL", 21951, "initandlisten", "Options set by command line", {
+  writeLog("CONTROL", 21951, "initandlisten", "Options set by command line", {
     options: { net: { bindIp: "*" }, ...replication },
   });
   if (set !== undefined && !server.view.config)
-    say("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
+    writeLog("REPL", 21311, "initandlisten", "Did not find local initialized voted for document at startup");
   for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
-    say("NETWORK", 23015, "listener", "Listening on", { address });
-  say("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
+    writeLog("NETWORK", 23015, "listener", "Listening on", { address });
+  writeLog("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
   server.onChange();
   await stopped();
-  say("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
+  writeLog("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
   await server.handOver(STEP_DOWN_TIMEOUT_MS);
-  say("CONTROL", 23138, "SignalHandler", "Shutting down", { exitCode: 0 });
+  writeLog("CONTROL", 23138, "SignalHandler", "Shutting down", { exitCode: 0 });
   return 0;
 }
 
 const mongod =
   (version: string): Program =>
   async (process) => {
-    if (process.args.includes("--version")) return finish(process.stdout, `db version v${version}\n`);
+    if (process.args.includes("--version")) return writeAndReturn(process.stdout, `db version v${version}\n`);
     let options: MongodOptions;
     try {
-      options = optionsOf(process);
+      options = readMongodOptions(process);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      return finish(
+      return writeAndReturn(
         process.stderr,
         `Error opening config file: ${error.message}\ntry 'mongod --help' for more information\n`,
         2,
@@ -122,16 +122,16 @@ const mongod =
     }
     const { port } = options;
     await warnOfIgnored(process, ignoredSettings(process));
-    const say = logOf(process);
+    const writeLog = createLogger(process);
     const lock = `${options.folder}/mongod.lock`;
     if (process.files.may(options.folder, "write") && !lockFile(process, lock)) {
       const error = `DBPathInUse: Unable to lock the lock file: ${lock} (Resource temporarily unavailable). Another mongod instance is already running on the ${options.folder} directory`;
-      say("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
+      writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
       return 100;
     }
     const log = (text: string): void => {
       const [oldState, newState] = text.split(" to ");
-      say("REPL", 21358, "ReplCoord", "Replica set state transition", { newState, oldState });
+      writeLog("REPL", 21358, "ReplCoord", "Replica set state transition", { newState, oldState });
     };
     const server = new MongoServer(process, { ...options, version, log });
     try {
@@ -139,7 +139,7 @@ const mongod =
         process,
         port,
         (connection) => void server.links.accept(connection),
-        () => serve(process, server, say),
+        () => serve(process, server, writeLog),
       );
     } finally {
       server.close();
@@ -148,14 +148,14 @@ const mongod =
 
 export const MONGO: ImageCatalogue = {
   "library/mongo": (tag) => {
-    const version = versionOf(tag, RELEASES);
+    const version = resolveVersion(tag, RELEASES);
     const major = Number.parseInt(version, 10);
     // version 5.0 brought the new shell, and 6.0 removed the old one
     const shells = {
       ...(major < 6 ? { mongo: mongosh(version) } : {}),
       ...(major >= 5 ? { mongosh: mongosh(version) } : {}),
     };
-    const programs = { "docker-entrypoint.sh": entrypointOf("mongod"), mongod: mongod(version), ...shells };
+    const programs = { "docker-entrypoint.sh": createEntrypoint("mongod"), mongod: mongod(version), ...shells };
     const layer = folder({ data: folder({ configdb: folder({}), db: folder({}) }) });
     const system = debianSystem("", { users: ["mongodb:x:999:999::/data/db:/bin/sh"], groups: ["mongodb:x:999:"] });
     return {

@@ -3,7 +3,7 @@ import { file, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { isOpen } from "./listener.js";
+import { isPortOpen } from "./listener.js";
 import { mysqladmin, mysqlClient } from "./mysql/client.js";
 import { logFormatOf } from "./mysql/messages.js";
 import { imageSetting, initialize, mysqld, runServer } from "./mysql/server.js";
@@ -11,8 +11,8 @@ import { parsePort, readServerSettings } from "./mysql/settings.js";
 import { listScripts, runScripts } from "./sql/entrypoint.js";
 import { isAtLeast, type SqlDialect } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
-import { finish } from "./write.js";
+import { resolveVersion } from "./versions.js";
+import { writeAndReturn } from "./write.js";
 
 const RELEASES = {
   MySQL: ["9.5.0", "9.4.0", "8.4.7", "8.0.44", "5.7.44", "5.6.51", "5.5.62"],
@@ -46,7 +46,7 @@ const entrypoint =
     const command = words[0]?.startsWith("-") ? [server, ...words] : words;
     const isServer = command[0] === "mysqld" || command[0] === "mariadbd";
     if (!isServer || command.some((word) => /^(?:-V|--version|--help|-\?)$/.test(word))) return process.become(command);
-    const say = (text: string, level = "Note"): Promise<void> =>
+    const logLine = (text: string, level = "Note"): Promise<void> =>
       process.stdout.write(
         `${new Date(process.now()).toISOString().slice(0, 19).replace("T", " ")}+00:00 [${level}] [Entrypoint]: ${text}\n`,
       );
@@ -54,10 +54,10 @@ const entrypoint =
     const { product, version } = dialect;
     const logFormat = logFormatOf(dialect);
     const opening = `Entrypoint script for ${product} Server ${logFormat.packageOf(version)} started.`;
-    await say(opening);
+    await logLine(opening);
     if (files.user.uid === 0) {
-      await say("Switching to dedicated user 'mysql'");
-      await say(opening);
+      await logLine("Switching to dedicated user 'mysql'");
+      await logLine(opening);
     }
     const settings = readServerSettings(process, command);
     const data = settings.get("datadir") as string;
@@ -70,27 +70,32 @@ const entrypoint =
     ];
     if (![...choices, "ALLOW_EMPTY_PASSWORD", "ROOT_PASSWORD_HASH"].some(setting)) {
       const wanted = choices.map((name) => `\n    - ${product.toUpperCase()}_${name}`).join("");
-      await say("Database is uninitialized and password option is not specified", "ERROR");
-      return finish(stdout, `    You need to specify one of the following as an environment variable:${wanted}\n`, 1);
+      await logLine("Database is uninitialized and password option is not specified", "ERROR");
+      return writeAndReturn(
+        stdout,
+        `    You need to specify one of the following as an environment variable:${wanted}\n`,
+        1,
+      );
     }
-    await say("Initializing database files");
+    await logLine("Initializing database files");
     const run = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
-    const refusal = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
-    if (hasFiles(process, dialect, settings)) return finish(stderr, logFormat.errors(run.ms, refusal), 1);
+    const notEmptyErrors = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
+    if (hasFiles(process, dialect, settings))
+      return writeAndReturn(stderr, logFormat.errors(run.ms, notEmptyErrors), 1);
     const isRandom = setting("RANDOM_ROOT_PASSWORD");
     const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
 
     initialize(process, dialect, data, password);
     await stderr.write(logFormat.initialized(run));
-    await say("Database files initialized");
-    await say("Starting temporary server");
+    await logLine("Database files initialized");
+    await logLine("Starting temporary server");
     await stderr.write(logFormat.started(run));
-    await say("Temporary server started.");
-    if (isRandom) await say(`GENERATED ROOT PASSWORD: ${password}`);
+    await logLine("Temporary server started.");
+    if (isRandom) await logLine(`GENERATED ROOT PASSWORD: ${password}`);
     const [database, user] = [setting("DATABASE"), setting("PASSWORD") && setting("USER")];
-    if (database) await say(`Creating database ${database}`);
-    if (user) await say(`Creating user ${user}`);
-    if (user && database) await say(`Giving user ${user} access to schema ${database}`);
+    if (database) await logLine(`Creating database ${database}`);
+    if (user) await logLine(`Creating user ${user}`);
+    if (user && database) await logLine(`Giving user ${user} access to schema ${database}`);
     await stdout.write("\n");
     if (listScripts(process).length > 0) {
       const client = ["mysql", "-uroot", "-hlocalhost", ...(database ? [database] : [])];
@@ -99,30 +104,35 @@ const entrypoint =
         process,
         dialect,
         [...command, "--read-only=0", "--super-read-only=0"],
-        (temporaryServer) => runScripts(temporaryServer, client, env, say),
+        (temporaryServer) => runScripts(temporaryServer, client, env, logLine),
       );
       if (code !== 0) return code;
     }
-    await say("Stopping temporary server");
+    await logLine("Stopping temporary server");
     await stderr.write(logFormat.stopped(run));
-    await say("Temporary server stopped");
+    await logLine("Temporary server stopped");
     await stdout.write("\n");
-    await say(`${product} init process done. Ready for start up.`);
+    await logLine(`${product} init process done. Ready for start up.`);
     await stdout.write("\n");
     return process.become(command);
   };
 
 /** The image's own health check, for probes of MariaDB. */
 const healthcheck: Program = async (process) =>
-  (await isOpen(process, parsePort(readServerSettings(process).get("port")))) ? 0 : 1;
+  (await isPortOpen(process, parsePort(readServerSettings(process).get("port")))) ? 0 : 1;
 
 function image(product: "MySQL" | "MariaDB", tag: string): Image {
-  const dialect = { product, isPostgres: false, version: versionOf(tag, RELEASES[product]) };
+  const dialect = { product, isPostgres: false, version: resolveVersion(tag, RELEASES[product]) };
   const isMariadb = product === "MariaDB";
-  const own = { mysql: mysqlClient(dialect), mysqladmin: mysqladmin(dialect), mysqld: mysqld(dialect) };
+  const mysqlPrograms = { mysql: mysqlClient(dialect), mysqladmin: mysqladmin(dialect), mysqld: mysqld(dialect) };
   const programs = isMariadb
-    ? { ...own, mariadb: own.mysql, "mariadb-admin": own.mysqladmin, mariadbd: own.mysqld }
-    : own;
+    ? {
+        ...mysqlPrograms,
+        mariadb: mysqlPrograms.mysql,
+        "mariadb-admin": mysqlPrograms.mysqladmin,
+        mariadbd: mysqlPrograms.mysqld,
+      }
+    : mysqlPrograms;
   const writable = folder({}, { mode: 0o1777, uid: 999, gid: 999 });
   const layer = folder({
     "docker-entrypoint-initdb.d": folder({}),

@@ -16,7 +16,14 @@ import { NginxConfigError, type NginxDirective, readConfig } from "./nginx/confi
 import { ignoredDirectives } from "./nginx/ignored.js";
 import { accessLine, CONFIG, ERROR_PAGE, logTime, SITE, WELCOME } from "./nginx/messages.js";
 import { finalResponse, handleLocation, type NginxRequest } from "./nginx/response.js";
-import { addressesOf, locationFor, type NginxSite, settingOf, siteFor, sitesOf } from "./nginx/sites.js";
+import {
+  effectiveDirectives,
+  listenAddresses,
+  type NginxSite,
+  parseSites,
+  selectLocation,
+  selectSite,
+} from "./nginx/sites.js";
 import {
   AddressesTaken,
   logStartupError,
@@ -26,12 +33,12 @@ import {
   pidFile,
   writePid,
 } from "./nginx/start.js";
-import { identitiesOf } from "./nginx/tls.js";
-import { proxyRequest, type Upstreams, upstreamsOf } from "./nginx/upstream.js";
+import { loadPortIdentities } from "./nginx/tls.js";
+import { proxyRequest, resolveUpstreams, type Upstreams } from "./nginx/upstream.js";
 import { waitForSignals } from "./signals.js";
-import { versionOf } from "./versions.js";
+import { resolveVersion } from "./versions.js";
 import { serveHttp, type WebHandler } from "./web/http.js";
-import { append, filesIn, finish } from "./write.js";
+import { append, listFiles, writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "1.29.4",
@@ -78,9 +85,14 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
       "warn",
     );
   if (!config.some(({ name }) => name === "events")) throw new NginxConfigError('no "events" section in configuration');
-  const sites = sitesOf(config);
+  const sites = parseSites(config);
   const http = config.filter(({ name }) => name === "http");
-  return { config, sites, identities: identitiesOf(files, sites), upstreams: await upstreamsOf(process, http) };
+  return {
+    config,
+    sites,
+    identities: loadPortIdentities(files, sites),
+    upstreams: await resolveUpstreams(process, http),
+  };
 }
 
 const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: number, server: string): WebHandler => {
@@ -89,22 +101,22 @@ const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: numbe
   let connections = 0;
   return async (request, process) => {
     connections++;
-    const site = siteFor(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
-    const asked: NginxRequest = { site, port, isSecure: identities.has(port), request, process, server };
-    const own = handleLocation(asked);
-    const found = own.pass ? await proxyRequest(asked, own.pass, own.location, upstreams) : own;
-    const { fault, headers, status, body = "" } = finalResponse(asked, found);
+    const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
+    const context: NginxRequest = { site, port, isSecure: identities.has(port), request, process, server };
+    const own = handleLocation(context);
+    const result = own.pass ? await proxyRequest(context, own.pass, own.location, upstreams) : own;
+    const { fault, headers, status, body = "" } = finalResponse(context, result);
     if (fault)
       await append(
         process,
         ERROR_LOG,
-        `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connections} ${fault}, client: ${request.client}, server: ${site.names[0] ?? ""}, request: "${request.method} ${request.target} HTTP/${request.version}",${found.upstream ? ` upstream: "${found.upstream}",` : ""} host: "${request.headers.host ?? ""}"\n`,
+        `${logTime(process.now())} [error] ${process.pid}#${process.pid}: *${connections} ${fault}, client: ${request.client}, server: ${site.names[0] ?? ""}, request: "${request.method} ${request.target} HTTP/${request.version}",${result.upstream ? ` upstream: "${result.upstream}",` : ""} host: "${request.headers.host ?? ""}"\n`,
       );
-    const [log] = settingOf(site, locationFor(site, request.path), "access_log");
+    const [log] = effectiveDirectives(site, selectLocation(site, request.path), "access_log");
     const size = Buffer.byteLength(body);
-    const dash = (name: string): string => String(request.headers[name] ?? "-");
+    const headerOrDash = (name: string): string => String(request.headers[name] ?? "-");
     // the `main` log format of the default configuration
-    const clientFields = `${dash("referer")}" "${dash("user-agent")}" "${dash("x-forwarded-for")}`;
+    const clientFields = `${headerOrDash("referer")}" "${headerOrDash("user-agent")}" "${headerOrDash("x-forwarded-for")}`;
     const entry = `${accessLine(request, process.now(), status, request.method === "HEAD" ? 0 : size)} "${clientFields}"\n`;
     if (log?.args[0] !== "off") await append(process, log?.args[0] ?? "/var/log/nginx/access.log", entry);
     const { "Content-Type": type, ...others } = headers ?? {};
@@ -134,7 +146,7 @@ function listen(process: Process, setup: NginxSetup, server: string): () => void
       );
     } catch (error) {
       close();
-      throw error instanceof SystemError ? new AddressesTaken(addressesOf(setup.sites, port)) : error;
+      throw error instanceof SystemError ? new AddressesTaken(listenAddresses(setup.sites, port)) : error;
     }
   return close;
 }
@@ -201,10 +213,10 @@ const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as
 
 /** Signals the master process, as in `nginx -s reload`. */
 async function sendSignal(process: Process, what: string, path: string): Promise<number> {
-  if (!Object.hasOwn(SIGNALS, what)) return finish(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
+  if (!Object.hasOwn(SIGNALS, what)) return writeAndReturn(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
   const file = pidFile(readConfig(process.files, path));
   if (process.files.kind(file) !== "file")
-    return finish(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
+    return writeAndReturn(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
   await notice(process, "signal process started");
   const pid = Number(Buffer.from(process.files.read(file)).toString());
   return process.machine.signal(pid, SIGNALS[what as keyof typeof SIGNALS]) ? 0 : 1;
@@ -227,7 +239,7 @@ const nginx =
     const path = value("c") ?? CONFIG_FILE;
     if (has("v") || has("V")) {
       const more = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
-      return finish(process.stderr, `nginx version: nginx/${build.version}\n${more}`);
+      return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${more}`);
     }
     const signal = value("s");
     try {
@@ -239,7 +251,7 @@ const nginx =
       }
       await readSetup(process, path);
       if (has("q")) return 0;
-      return await finish(
+      return await writeAndReturn(
         process.stderr,
         `nginx: the configuration file ${path} syntax is ok\nnginx: configuration file ${path} test is successful\n`,
       );
@@ -277,21 +289,21 @@ const entrypoint =
   async (process) => {
     const [, ...words] = process.args;
     if (words[0] === "nginx" || words[0] === "nginx-debug") {
-      const say = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
-      await say("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
-      await say("Looking for shell scripts in /docker-entrypoint.d/");
+      const printLine = (text: string): Promise<void> => process.stdout.write(`/docker-entrypoint.sh: ${text}\n`);
+      await printLine("/docker-entrypoint.d/ is not empty, will attempt to perform configuration");
+      await printLine("Looking for shell scripts in /docker-entrypoint.d/");
       for (const script of SCRIPTS) {
         const isSourced = script.endsWith(".envsh");
         if (isSourced && minorOf(version) < 25) continue;
-        await say(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
+        await printLine(`${isSourced ? "Sourcing" : "Launching"} /docker-entrypoint.d/${script}`);
         const notes = script === SCRIPTS[0] ? siteNotes(process) : [];
         for (const note of notes) await process.stdout.write(`${script}: info: ${note}\n`);
       }
       await warnOfIgnored(
         process,
-        ["/docker-entrypoint.d", "/etc/nginx/templates"].flatMap((path) => filesIn(process.files, path)),
+        ["/docker-entrypoint.d", "/etc/nginx/templates"].flatMap((path) => listFiles(process.files, path)),
       );
-      await say("Configuration complete; ready for start up");
+      await printLine("Configuration complete; ready for start up");
     }
     return process.become(words);
   };
@@ -322,7 +334,7 @@ interface Variant {
 }
 
 function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
-  const version = versionOf(tag, RELEASES);
+  const version = resolveVersion(tag, RELEASES);
   const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
   const own = isUnprivileged ? OPEN : { file: undefined, folder: undefined };
   const conf = folder({ "default.conf": file(site, own.file) }, own.folder);

@@ -27,7 +27,7 @@ const PRINTS =
   /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
 /** The output of a recognized one-liner, or undefined if it needs a real interpreter. */
-export function printedBy(command: readonly string[]): string | undefined {
+export function evaluateOneLiner(command: readonly string[]): string | undefined {
   const at = command.findIndex((word) => FLAG.test(word));
   const [, verb, double, end = "", single, number, digits] = PRINTS.exec(at < 1 ? "" : (command[at + 1] ?? "")) ?? [];
   if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;

@@ -1,5 +1,5 @@
 /** Returns an option's value, given as `-c VALUE` or `--command=VALUE`. */
-export function optionOf(args: readonly string[], short: string, long: string): string | undefined {
+export function findOptionValue(args: readonly string[], short: string, long: string): string | undefined {
   for (const [i, arg] of args.entries()) {
     if (i === 0) continue;
     if (arg === `-${short}` || arg === `--${long}`) return args[i + 1];

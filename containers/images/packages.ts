@@ -10,8 +10,8 @@ import type { Process, Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 import { bindNslookup } from "../shell/system/dig.js";
 import { openNetcat } from "../shell/system/netcat.js";
-import { lineOf, skipped } from "./simulated.js";
-import { finish } from "./write.js";
+import { formatCommandLine, skipped } from "./simulated.js";
+import { writeAndReturn } from "./write.js";
 
 const names = (text: string): readonly string[] => text.split(" ");
 
@@ -111,7 +111,7 @@ export const installer: Program = async (process) => {
     } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return finish(process.stderr, ...permissionError(process.args[0].endsWith("apk"), error));
+    return writeAndReturn(process.stderr, ...permissionError(process.args[0].endsWith("apk"), error));
   }
-  return finish(process.stderr, `mockube simulates this command: ${lineOf(process)}\n`);
+  return writeAndReturn(process.stderr, `mockube simulates this command: ${formatCommandLine(process)}\n`);
 };

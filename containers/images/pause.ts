@@ -2,12 +2,15 @@ import { executable, folder } from "../files/layer.js";
 import type { Program } from "../program.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { trapStopSignals } from "./signals.js";
-import { finish } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 /** Source: build/pause/linux/pause.c. */
 const pause: Program = async (process) => {
   const signal = await trapStopSignals(process)();
-  return finish(process.stderr, `Shutting down, got signal: ${signal === "INT" ? "Interrupt" : "Terminated"}\n`);
+  return writeAndReturn(
+    process.stderr,
+    `Shutting down, got signal: ${signal === "INT" ? "Interrupt" : "Terminated"}\n`,
+  );
 };
 
 const image: Image = {

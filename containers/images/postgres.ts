@@ -16,11 +16,11 @@ import {
   TRUST,
 } from "./postgres/messages.js";
 import { dataFolderOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
-import { listScripts, runScripts, settingOf } from "./sql/entrypoint.js";
+import { listScripts, readEnvSetting, runScripts } from "./sql/entrypoint.js";
 import { isAtLeast } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
-import { finish } from "./write.js";
+import { resolveVersion } from "./versions.js";
+import { writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "18.1",
@@ -67,15 +67,15 @@ async function setUp(
 ): Promise<number> {
   const { files, stdout, stderr } = process;
   const oldData = findOldData(process, build, data);
-  if (oldData.length > 0) return finish(stderr, oldLayout(oldData), 1);
+  if (oldData.length > 0) return writeAndReturn(stderr, oldLayout(oldData), 1);
   if (
     !allowsNoPassword(build.version) &&
-    !settingOf(process, "POSTGRES_PASSWORD") &&
+    !readEnvSetting(process, "POSTGRES_PASSWORD") &&
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
   )
-    return finish(stderr, NO_PASSWORD, 1);
+    return writeAndReturn(stderr, NO_PASSWORD, 1);
   const names = files.kind(data) === "directory" ? files.names(data) : [];
-  if (names.length > 0) return finish(stderr, notEmpty(data, names), 1);
+  if (names.length > 0) return writeAndReturn(stderr, notEmpty(data, names), 1);
   initialize(process, build, data);
   const at = process.now();
   await stdout.write(initdbOutput(data, build));
@@ -84,8 +84,8 @@ async function setUp(
   await stderr.write(
     startupLog(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
   );
-  const user = settingOf(process, "POSTGRES_USER") ?? "postgres";
-  const database = settingOf(process, "POSTGRES_DB") ?? user;
+  const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
+  const database = readEnvSetting(process, "POSTGRES_DB") ?? user;
   await stdout.write(` done\nserver started\n${database === "postgres" ? "" : "CREATE DATABASE\n\n"}\n`);
   const printLine = (text: string): Promise<void> => stdout.write(`${text}\n`);
   if (listScripts(process).length === 0)
@@ -102,7 +102,7 @@ async function setUp(
   }
   await stdout.write("waiting for server to shut down....");
   await stderr.write(shutdownLog(at, TEMPORARY_SERVER_PID, true));
-  return finish(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
+  return writeAndReturn(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
 }
 
 /** Docker's entry point of the image. Source: github.com/docker-library/postgres. */
@@ -114,7 +114,7 @@ const entrypoint =
     if (command[0] !== "postgres" || /^(?:-V|--version|--help)$/.test(command[1] ?? "")) return process.become(command);
     const data = dataFolderOf(process, command);
     const code = await (process.files.kind(`${data}/PG_VERSION`)
-      ? finish(process.stdout, FOUND)
+      ? writeAndReturn(process.stdout, FOUND)
       : setUp(process, build, command, data));
     return code || process.become(command);
   };
@@ -124,9 +124,9 @@ const postgres =
   (process) => {
     const [, first] = process.args;
     if (first === "-V" || first === "--version")
-      return finish(process.stdout, `postgres (PostgreSQL) ${build.version}\n`);
+      return writeAndReturn(process.stdout, `postgres (PostgreSQL) ${build.version}\n`);
     if (/^(?:--help|--single|--describe-config|-C)$/.test(first))
-      return finish(process.stderr, `postgres: ${first} is not simulated by mockube\n`, 1);
+      return writeAndReturn(process.stderr, `postgres: ${first} is not simulated by mockube\n`, 1);
     return runServer(process, build, process.args);
   };
 
@@ -134,7 +134,7 @@ const USER = { users: ["postgres:x:999:999::/var/lib/postgresql:/bin/bash"], gro
 
 export const POSTGRES: ImageCatalogue = {
   "library/postgres": (tag) => {
-    const version = versionOf(tag, RELEASES);
+    const version = resolveVersion(tag, RELEASES);
     const major = version.split(".")[0];
     const build = { version, isAlpine: tag.includes("alpine") };
     const programs = {

@@ -12,11 +12,11 @@ import { redisCli } from "./redis/cli.js";
 import { ClusterBus } from "./redis/cluster/bus.js";
 import { type RedisConfig, readConfig } from "./redis/config.js";
 import { frontend, hostOf } from "./redis/guestbook.js";
-import { logOf, type RedisLogLevel } from "./redis/log.js";
+import { createLogger, type RedisLogLevel } from "./redis/log.js";
 import { RedisServer } from "./redis/server.js";
-import { entrypointOf, installed, layers } from "./system.js";
-import { versionOf } from "./versions.js";
-import { finish } from "./write.js";
+import { createEntrypoint, installed, layers } from "./system.js";
+import { resolveVersion } from "./versions.js";
+import { writeAndReturn } from "./write.js";
 
 const RELEASES = [
   "8.4.0",
@@ -87,7 +87,7 @@ async function serve(server: RedisServer, level: RedisLogLevel): Promise<number>
     log("#", `Failed listening on port ${port} (tcp), aborting.`);
     return 1;
   } finally {
-    server.isOver = true;
+    server.hasStopped = true;
   }
 }
 
@@ -96,9 +96,12 @@ const redisServer =
   async (process) => {
     const args = process.args.slice(1);
     if (args.some((arg) => arg === "-v" || arg === "--version"))
-      return finish(process.stdout, `Redis server v=${version} sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=0\n`);
+      return writeAndReturn(
+        process.stdout,
+        `Redis server v=${version} sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=0\n`,
+      );
     let config: RedisConfig;
-    const log = logOf(process, () => "C");
+    const log = createLogger(process, () => "C");
     try {
       config = readConfig(process.files, args);
       process.files.enter(config.get("dir"));
@@ -119,7 +122,7 @@ const redisServer =
     return serve(server, level);
   };
 
-const entrypoint = entrypointOf("redis-server", (word) => word.startsWith("-") || word.endsWith(".conf"));
+const entrypoint = createEntrypoint("redis-server", (word) => word.startsWith("-") || word.endsWith(".conf"));
 
 /**
  * Whether the arguments or a configuration file may make the server contact others, so that it is active without
@@ -129,7 +132,7 @@ const mayContactPeers = (words: readonly string[]): boolean =>
   words.some((word) => /^--(?:(?:replica|slave)of|include|cluster-enabled)$|\.conf$/.test(word));
 
 function image(tag: string): Image {
-  const version = versionOf(tag, RELEASES);
+  const version = resolveVersion(tag, RELEASES);
   const programs = {
     "docker-entrypoint.sh": entrypoint,
     "redis-cli": redisCli(version),

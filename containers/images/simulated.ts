@@ -4,25 +4,26 @@ import { NULL } from "../kernel/descriptor.js";
 import { markPlaceholder } from "../kernel/network.js";
 import { notSimulatedMessage, skipSupervised, UNSIMULATED_CODE } from "../kernel/unsimulated.js";
 import type { NetworkStack, Process, Program } from "../program.js";
-import { finish } from "./write.js";
+import { writeAndReturn } from "./write.js";
 
 /** Longer command lines are truncated in the output. */
 const MAX_COMMAND_LENGTH = 200;
 /** The limit on a request's headers. */
 const MAX_REQUEST_LENGTH = 65_536;
 
-export const lineOf = ({ args }: Pick<Process, "args">): string =>
+export const formatCommandLine = ({ args }: Pick<Process, "args">): string =>
   args.join(" ").replace(/\s+/g, " ").slice(0, MAX_COMMAND_LENGTH);
-const greetingOf = (args: readonly string[]): string => `mockube simulates this container: ${lineOf({ args })}\n`;
+const greetingOf = (args: readonly string[]): string =>
+  `mockube simulates this container: ${formatCommandLine({ args })}\n`;
 
 /** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
-export const skipped = (process: Process, what = lineOf(process)): Promise<number> =>
+export const skipped = (process: Process, what = formatCommandLine(process)): Promise<number> =>
   process.skip(process.args[0])
-    ? finish(process.stderr, `${notSimulatedMessage(what)}, and was skipped\n`)
-    : finish(process.stderr, `${notSimulatedMessage(what)}\n`, UNSIMULATED_CODE);
+    ? writeAndReturn(process.stderr, `${notSimulatedMessage(what)}, and was skipped\n`)
+    : writeAndReturn(process.stderr, `${notSimulatedMessage(what)}\n`, UNSIMULATED_CODE);
 
 /** Answers an HTTP request, and closes other connections. */
-function answer(connection: Duplex, text: string): void {
+function respondAsPlaceholder(connection: Duplex, text: string): void {
   markPlaceholder(connection);
   connection.on("error", () => connection.destroy());
   let request = "";
@@ -54,7 +55,7 @@ async function waitForDetach(process: Process): Promise<number> {
  */
 export function answerOtherPorts(network: NetworkStack, args: readonly string[]): () => void {
   try {
-    return network.listen("others", (connection) => answer(connection, greetingOf(args)));
+    return network.listen("others", (connection) => respondAsPlaceholder(connection, greetingOf(args)));
   } catch (error) {
     // Another placeholder in the pod already listens on these ports.
     if (error instanceof SystemError) return () => {};
@@ -77,7 +78,11 @@ export const createPlaceholder =
   ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {
     if (isStrict)
-      return finish(process.stderr, `${notSimulatedMessage(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
+      return writeAndReturn(
+        process.stderr,
+        `${notSimulatedMessage(formatCommandLine(process))} (strict mode)\n`,
+        UNSIMULATED_CODE,
+      );
     if (!ends) answerOtherPorts(process.machine.network, process.args);
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);

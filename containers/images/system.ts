@@ -24,7 +24,7 @@ interface SystemOptions extends Accounts {
   /** The system's shells; the first one is root's. */
   readonly shells: readonly string[];
   /** Commands of mockube that the system does not have, separated by spaces. */
-  readonly lacks: string;
+  readonly missingCommands: string;
   /** Additional empty folders. */
   readonly folders: readonly string[];
   /** `/bin` is a real folder, not a symlink to `/usr/bin`. */
@@ -38,7 +38,7 @@ const empty = (...names: readonly string[]): Record<string, LayerEntry> =>
   Object.fromEntries(names.map((name) => [name, folder({})]));
 
 /** The text of `/etc/os-release`, with quotes where they are needed. */
-export const release = (values: Readonly<Record<string, string>>): LayerEntry =>
+export const osReleaseFile = (values: Readonly<Record<string, string>>): LayerEntry =>
   file(
     lines(
       Object.entries(values).map(
@@ -62,7 +62,7 @@ export const installed = (
   );
 
 /** The usual entry point script: if the first argument is a flag, it prepends the server's name. */
-export const entrypointOf =
+export const createEntrypoint =
   (server: string, isArgument = (word: string): boolean => word.startsWith("-")): Program =>
   (process) => {
     const [, ...words] = process.args;
@@ -75,11 +75,11 @@ export function system({
   users = [],
   groups = [],
   shells,
-  lacks,
+  missingCommands,
   folders,
   isSplit = false,
 }: SystemOptions): FolderEntry {
-  const missing = new Set([...SHELLS.filter((name) => !shells.includes(name)), ...lacks.split(" ")]);
+  const missing = new Set([...SHELLS.filter((name) => !shells.includes(name)), ...missingCommands.split(" ")]);
   const sh = COMMANDS[SHELLS.find((name) => shells.includes(name)) ?? "bash"];
   const programs = Object.entries<Program>({ ...COMMANDS, sh }).filter(([name]) => !missing.has(name));
   const bin = folder(Object.fromEntries(programs.map(([name, program]) => [name, executable(program)])));

@@ -3,7 +3,7 @@ import { APT, DEBIAN_FOLDERS, DEBIAN_GROUPS, DEBIAN_LACKS, DEBIAN_USERS } from "
 import type { ImageCatalogue } from "./image.js";
 import { packages } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
-import { layers, release, system } from "./system.js";
+import { layers, osReleaseFile, system } from "./system.js";
 
 /** Ubuntu releases, newest first, each with its base Debian release. The tag `latest` means the newest LTS release. */
 const RELEASES = [
@@ -37,11 +37,11 @@ export const UBUNTU: ImageCatalogue = {
       UBUNTU_CODENAME: codename(name),
     };
     const users = [...DEBIAN_USERS, "ubuntu:x:1000:1000:Ubuntu:/home/ubuntu:/bin/bash"];
-    const etc = { debian_version: file(`${debian}/sid\n`), "os-release": release(values) };
+    const etc = { debian_version: file(`${debian}/sid\n`), "os-release": osReleaseFile(values) };
     const groups = [...DEBIAN_GROUPS, "ubuntu:x:1000:"];
     const own = system({
       shells: ["bash", "sh", "dash"],
-      lacks: DEBIAN_LACKS,
+      missingCommands: DEBIAN_LACKS,
       folders: DEBIAN_FOLDERS,
       users,
       groups,

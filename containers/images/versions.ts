@@ -2,11 +2,11 @@
  * Expands a tag to a full version. A partial tag gets the newest listed release of its series, or else `.0`. `latest`
  * and other words get the first listed release.
  */
-export function versionOf(tag: string, releases: readonly string[]): string {
-  const [asked] = /^v?\d+(?:\.\d+)*/.exec(tag) ?? [];
+export function resolveVersion(tag: string, releases: readonly string[]): string {
+  const [requested] = /^v?\d+(?:\.\d+)*/.exec(tag) ?? [];
   const [newest = "1.0.0"] = releases;
-  if (asked === undefined) return newest;
-  const wanted = asked.replace(/^v/, "");
+  if (requested === undefined) return newest;
+  const wanted = requested.replace(/^v/, "");
   const found = releases.find((release) => release === wanted || release.startsWith(`${wanted}.`));
   if (found) return found;
   const length = newest.split(".").length;

@@ -3,7 +3,7 @@ import { open } from "../kernel/open.js";
 import type { Process, ProgramOutput } from "../program.js";
 
 /** Writes a program's final output, and returns the given exit code. */
-export async function finish(output: ProgramOutput, text: string | Uint8Array, code = 0): Promise<number> {
+export async function writeAndReturn(output: ProgramOutput, text: string | Uint8Array, code = 0): Promise<number> {
   await output.write(text);
   return code;
 }
@@ -20,7 +20,7 @@ export async function append(process: Process, path: string, text: string): Prom
 }
 
 /** Lists the paths of a folder's non-hidden entries. Returns an empty list if the folder cannot be read. */
-export const filesIn = (files: ProcessFiles, folder: string): string[] =>
+export const listFiles = (files: ProcessFiles, folder: string): string[] =>
   files.kind(folder) === "directory" && files.may(folder, "read")
     ? files.names(folder).flatMap((name) => (name.startsWith(".") ? [] : `${folder}/${name}`))
     : [];

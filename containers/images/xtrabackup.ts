@@ -9,7 +9,7 @@ import { CONNECTION_OPTIONS, connectMysql, mysqlClient } from "./mysql/client.js
 import { readClientOptions, readServerSettings } from "./mysql/settings.js";
 import { DATA_FILE, SEED_FILE } from "./sql/store.js";
 import { installed, layers } from "./system.js";
-import { finish, makeFolders } from "./write.js";
+import { makeFolders, writeAndReturn } from "./write.js";
 
 /** This file is written last, so that only a complete backup looks like a data directory. */
 const MARKER = "mysql/xtrabackup_checkpoints";
@@ -26,7 +26,7 @@ const xtrabackup: Program = async (process) => {
   const target = options.value("target-dir") ?? "xtrabackup_backupfiles";
   if (options.has("prepare") && !files.kind(`${target}/${MARKER}`))
     throw new CommandError(`cannot open ${target}/xtrabackup_checkpoints`);
-  if (options.has("prepare")) return finish(stderr, "completed OK!\n");
+  if (options.has("prepare")) return writeAndReturn(stderr, "completed OK!\n");
   if (!options.has("backup")) throw new CommandError("only --backup and --prepare are simulated by mockube");
   const { channel, error } = await connectMysql(process, options);
   if (!channel) throw new CommandError(`Failed to connect to MySQL server: ${error?.message}`);
@@ -45,7 +45,7 @@ const xtrabackup: Program = async (process) => {
     if (options.has("stream")) await stdout.write(Buffer.concat([Buffer.from(`${name} ${bytes.length}\n`), bytes]));
     else extract(process, `${target}/${name}`, bytes);
   }
-  return finish(stderr, "completed OK!\n");
+  return writeAndReturn(stderr, "completed OK!\n");
 };
 
 /** Extracts a backup stream, in which each file follows a header line with its name and size. */

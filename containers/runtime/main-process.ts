@@ -3,7 +3,7 @@ import type { ContainerConfig } from "../container.js";
 import { SystemError } from "../errors.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { answerOtherPorts, createPlaceholder, simulated } from "../images/simulated.js";
-import { finish } from "../images/write.js";
+import { writeAndReturn } from "../images/write.js";
 import { findExecutable } from "../kernel/find.js";
 import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { Signal } from "../kernel/signals.js";
@@ -17,7 +17,7 @@ import { type Gap, Supervisor } from "../supervision/supervisor.js";
  * reported success when `execve` fails. Source: runc's libcontainer/standard_init_linux.go.
  */
 const noInterpreter: Program = ({ args, stderr }) =>
-  finish(stderr, `exec ${args[0]}: no such file or directory\n`, 255);
+  writeAndReturn(stderr, `exec ${args[0]}: no such file or directory\n`, 255);
 
 export class MainProcess {
   readonly supervisor: Supervisor;

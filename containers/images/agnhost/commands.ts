@@ -7,7 +7,7 @@ import { FlagError, readFlags } from "../go/flags.js";
 import { readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
 import { waitForSignals } from "../signals.js";
-import { finish } from "../write.js";
+import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 import { exchangeByUdp } from "./udp.js";
 
@@ -26,7 +26,8 @@ export const pause: AgnhostCommand = async (process) => {
 };
 
 /** Prints the command line, including argv[0]. */
-export const entrypointTester: AgnhostCommand = (process) => finish(process.stdout, `[${process.args.join(" ")}]\n`);
+export const entrypointTester: AgnhostCommand = (process) =>
+  writeAndReturn(process.stdout, `[${process.args.join(" ")}]\n`);
 
 const METHODS = ["GET", "POST", "PUT"];
 const NAMESPACES = ["kube-system", "default", "ns"];
@@ -78,14 +79,15 @@ const resolverLine =
     const line = readTextFile(process, "/etc/resolv.conf")
       .split("\n")
       .find((candidate) => candidate.startsWith(key));
-    if (line === undefined) return finish(process.stderr, "panic: Could not find DNS search list!\n", 2);
-    return finish(process.stdout, `${line.split(" ").slice(1).join(",")}\n`);
+    if (line === undefined) return writeAndReturn(process.stderr, "panic: Could not find DNS search list!\n", 2);
+    return writeAndReturn(process.stdout, `${line.split(" ").slice(1).join(",")}\n`);
   };
 
 export const dnsSuffix = resolverLine("search");
 export const dnsServerList = resolverLine("nameserver");
 
-export const etcHosts: AgnhostCommand = (process) => finish(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
+export const etcHosts: AgnhostCommand = (process) =>
+  writeAndReturn(process.stdout, `${readTextFile(process, "/etc/hosts")}\n`);
 
 export const connect: AgnhostCommand = async (process, words) => {
   const { flags, rest } = readFlags(words, {
@@ -94,7 +96,7 @@ export const connect: AgnhostCommand = async (process, words) => {
     "udp-data": "hostname",
     "sctp-data": "hostname",
   });
-  const fail = (text: string): Promise<number> => finish(process.stderr, `${text}\n`, 1);
+  const fail = (text: string): Promise<number> => writeAndReturn(process.stderr, `${text}\n`, 1);
   if (rest.length !== 1) return fail(`Error: accepts 1 arg(s), received ${rest.length}`);
   const [target] = rest;
   const [, host, port] = /^(?:\[(?=.*\]))?(.*?)\]?:(\d+)$/.exec(target) ?? [];

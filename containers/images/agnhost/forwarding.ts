@@ -4,11 +4,11 @@ import { quote } from "../../../api/machinery/field.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
 import { trapStopSignals } from "../signals.js";
-import { finish } from "../write.js";
+import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 
 export const portForwardTester: AgnhostCommand = async (process) => {
-  const printLine = (text: string, code = 0): Promise<number> => finish(process.stdout, `${text}\n`, code);
+  const printLine = (text: string, code = 0): Promise<number> => writeAndReturn(process.stdout, `${text}\n`, code);
   const port = Number(process.env.get("BIND_PORT"));
   let close = (): void => {};
   const accepted = new Promise<Duplex>((resolve) => {

@@ -8,7 +8,7 @@ import { log } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
 import { trapStopSignals } from "../signals.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
-import { typeOf } from "../web/types.js";
+import { contentTypeFor } from "../web/types.js";
 import { selfSigned } from "./self-signed.js";
 import { serve } from "./serving.js";
 
@@ -44,7 +44,7 @@ function fileReply({ files }: Process, path: string): WebResponse {
   if (path.endsWith("/index.html")) return { status: 301, headers: { Location: "./" } };
   if (kind === "file")
     return {
-      headers: { "Content-Type": typeOf(path) ?? "text/plain; charset=utf-8", "Accept-Ranges": "bytes" },
+      headers: { "Content-Type": contentTypeFor(path) ?? "text/plain; charset=utf-8", "Accept-Ranges": "bytes" },
       body: files.read(path),
     };
   if (!path.endsWith("/")) return { status: 301, headers: { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` } };

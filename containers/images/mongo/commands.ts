@@ -15,24 +15,26 @@ export interface MongoCall {
 }
 export type MongoHandler = (call: MongoCall) => MongoDocument | Promise<MongoDocument>;
 
-const documentsOf = (value: MongoValue): readonly MongoDocument[] =>
+const asDocuments = (value: MongoValue): readonly MongoDocument[] =>
   Array.isArray(value) ? value.filter(isDocument) : [];
-const documentOf = (value: MongoValue): MongoDocument => (isDocument(value) ? value : {});
-const nameOf = ({ db, target }: MongoCall): string => `${db}.${String(target)}`;
+const asDocument = (value: MongoValue): MongoDocument => (isDocument(value) ? value : {});
+const collectionNamespace = ({ db, target }: MongoCall): string => `${db}.${String(target)}`;
 
 const find = (call: MongoCall, filter: MongoValue): readonly MongoDocument[] =>
-  [...call.server.store.documentsIn(nameOf(call)).values()].filter((document) => matches(document, documentOf(filter)));
+  [...call.server.store.documentsIn(collectionNamespace(call)).values()].filter((document) =>
+    matches(document, asDocument(filter)),
+  );
 
 function insert(call: MongoCall): MongoDocument {
   const { server, command } = call;
-  const collection = nameOf(call);
-  const known = server.store.documentsIn(collection);
+  const collection = collectionNamespace(call);
+  const existing = server.store.documentsIn(collection);
   const added = new Map<string, MongoDocument>();
   const errors: MongoDocument[] = [];
-  for (const [index, given] of documentsOf(command.documents).entries()) {
+  for (const [index, given] of asDocuments(command.documents).entries()) {
     const document = given._id === undefined ? { _id: objectId(server.process.now()), ...given } : given;
     const key = keyOf(document);
-    if (known.has(key) || added.has(key)) {
+    if (existing.has(key) || added.has(key)) {
       const errmsg = `E11000 duplicate key error collection: ${collection} index: _id_ dup key: { _id: ${key} }`;
       errors.push({ index, code: 11_000, errmsg });
       break;
@@ -45,22 +47,22 @@ function insert(call: MongoCall): MongoDocument {
 
 function update(call: MongoCall): MongoDocument {
   const { server, command } = call;
-  const collection = nameOf(call);
+  const collection = collectionNamespace(call);
   let [n, nModified] = [0, 0];
   const upserted: MongoDocument[] = [];
-  for (const [index, { q, u, multi, upsert }] of documentsOf(command.updates).entries()) {
+  for (const [index, { q, u, multi, upsert }] of asDocuments(command.updates).entries()) {
     const found = find(call, q).slice(0, multi ? undefined : 1);
     const changes = found.flatMap((old) => {
-      const document = applyUpdate(old, documentOf(u));
+      const document = applyUpdate(old, asDocument(u));
       return JSON.stringify(document) === JSON.stringify(old) ? [] : [{ collection, key: keyOf(old), document }];
     });
     n += found.length;
     nModified += changes.length;
     if (found.length === 0 && upsert) {
       const base = Object.fromEntries(
-        Object.entries(documentOf(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
+        Object.entries(asDocument(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
       );
-      const { _id = objectId(server.process.now()), ...rest } = applyUpdate(base, documentOf(u));
+      const { _id = objectId(server.process.now()), ...rest } = applyUpdate(base, asDocument(u));
       changes.push({ collection, key: keyOf({ _id }), document: { _id, ...rest } });
       upserted.push({ index, _id });
       n++;
@@ -72,15 +74,15 @@ function update(call: MongoCall): MongoDocument {
 
 function remove(call: MongoCall): MongoDocument {
   let n = 0;
-  for (const { q, limit } of documentsOf(call.command.deletes)) {
+  for (const { q, limit } of asDocuments(call.command.deletes)) {
     const found = find(call, q).slice(0, Number(limit) || undefined);
-    call.server.write(found.map((document) => ({ collection: nameOf(call), key: keyOf(document) })));
+    call.server.write(found.map((document) => ({ collection: collectionNamespace(call), key: keyOf(document) })));
     n += found.length;
   }
   return { n, ok: 1 };
 }
 
-const namesIn = ({ server, db }: MongoCall): readonly string[] =>
+const listCollectionNames = ({ server, db }: MongoCall): readonly string[] =>
   [...server.store.collections.keys()]
     .filter((name) => name.startsWith(`${db}.`))
     .map((name) => name.slice(db.length + 1));
@@ -89,23 +91,28 @@ const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection }
 
 export const READS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),
-  dbStats: (call) => ({ db: call.db, collections: namesIn(call).length, note: notSimulatedMessage("the rest"), ok: 1 }),
+  dbStats: (call) => ({
+    db: call.db,
+    collections: listCollectionNames(call).length,
+    note: notSimulatedMessage("the rest"),
+    ok: 1,
+  }),
   find(call) {
     const { filter, sort, skip = 0, limit = 0, projection } = call.command;
-    if (Object.keys(documentOf(projection)).length > 0)
+    if (Object.keys(asDocument(projection)).length > 0)
       throw new MongoError("BadValue", notSimulatedMessage("a projection"));
-    const found = sortDocuments(find(call, filter), documentOf(sort));
+    const found = sortDocuments(find(call, filter), asDocument(sort));
     return {
       cursor: {
         firstBatch: found.slice(Number(skip), Number(limit) ? Number(skip) + Number(limit) : undefined),
         id: 0,
-        ns: nameOf(call),
+        ns: collectionNamespace(call),
       },
       ok: 1,
     };
   },
   listCollections: (call) => ({
-    cursor: { firstBatch: namesIn(call).map((name) => ({ name, type: "collection" })), id: 0 },
+    cursor: { firstBatch: listCollectionNames(call).map((name) => ({ name, type: "collection" })), id: 0 },
     ok: 1,
   }),
   listDatabases({ server }) {
@@ -121,19 +128,20 @@ export const READS: Readonly<Record<string, MongoHandler>> = {
 
 export const WRITES: Readonly<Record<string, MongoHandler>> = {
   create(call) {
-    if (call.server.store.collections.has(nameOf(call)))
-      throw new MongoError("BadValue", `Collection ${nameOf(call)} already exists.`);
+    if (call.server.store.collections.has(collectionNamespace(call)))
+      throw new MongoError("BadValue", `Collection ${collectionNamespace(call)} already exists.`);
     // Create the collection by logging the deletion of a nonexistent document.
-    call.server.write([{ collection: nameOf(call), key: "" }]);
+    call.server.write([{ collection: collectionNamespace(call), key: "" }]);
     return { ok: 1 };
   },
   delete: remove,
   drop(call) {
-    if (call.server.store.collections.has(nameOf(call))) call.server.write([dropped(nameOf(call))]);
-    return { ns: nameOf(call), ok: 1 };
+    if (call.server.store.collections.has(collectionNamespace(call)))
+      call.server.write([dropped(collectionNamespace(call))]);
+    return { ns: collectionNamespace(call), ok: 1 };
   },
   dropDatabase(call) {
-    call.server.write(namesIn(call).map((name) => dropped(`${call.db}.${name}`)));
+    call.server.write(listCollectionNames(call).map((name) => dropped(`${call.db}.${name}`)));
     return { dropped: call.db, ok: 1 };
   },
   insert,

@@ -22,7 +22,7 @@ export interface MongoSetConfig extends MongoDocument {
   readonly settings: MongoDocument & { readonly electionTimeoutMillis: number };
 }
 
-const missing = (name: string): MongoError =>
+const missingFieldError = (name: string): MongoError =>
   new MongoError("FailedToParse", `BSON field '${name}' is missing but a required field`);
 
 export const splitHost = (host: string): [name: string, port: number] => {
@@ -31,8 +31,8 @@ export const splitHost = (host: string): [name: string, port: number] => {
 };
 
 function readMember(value: unknown): MongoMember {
-  if (!isDocument(value) || typeof value._id !== "number") throw missing("MemberConfig._id");
-  if (typeof value.host !== "string" || value.host === "") throw missing("MemberConfig.host");
+  if (!isDocument(value) || typeof value._id !== "number") throw missingFieldError("MemberConfig._id");
+  if (typeof value.host !== "string" || value.host === "") throw missingFieldError("MemberConfig.host");
   const {
     _id,
     host,
@@ -56,13 +56,13 @@ function readMember(value: unknown): MongoMember {
 
 /** Validates a client's configuration and applies defaults. Throws MongoError. */
 export function readConfig(value: unknown, set: string, now: number): MongoSetConfig {
-  if (!isDocument(value) || typeof value._id !== "string") throw missing("ReplSetConfig._id");
+  if (!isDocument(value) || typeof value._id !== "string") throw missingFieldError("ReplSetConfig._id");
   if (value._id !== set)
     throw new MongoError(
       "InvalidReplicaSetConfig",
       `Attempting to initiate a replica set with name ${value._id}, but command line reports ${set}; rejecting`,
     );
-  if (!Array.isArray(value.members)) throw missing("ReplSetConfig.members");
+  if (!Array.isArray(value.members)) throw missingFieldError("ReplSetConfig.members");
   const members = value.members.map(readMember);
   for (const [i, { _id, host }] of members.entries())
     for (const [name, field] of [
@@ -82,7 +82,7 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
     electionTimeoutMillis: 10_000,
     catchUpTimeoutMillis: -1,
   };
-  const own = isDocument(settings) ? settings : {};
+  const userSettings = isDocument(settings) ? settings : {};
   return {
     _id: set,
     version: Number(version),
@@ -93,8 +93,8 @@ export function readConfig(value: unknown, set: string, now: number): MongoSetCo
     settings: {
       ...defaults,
       replicaSetId: objectId(now),
-      ...own,
-      electionTimeoutMillis: Number(own.electionTimeoutMillis ?? defaults.electionTimeoutMillis),
+      ...userSettings,
+      electionTimeoutMillis: Number(userSettings.electionTimeoutMillis ?? defaults.electionTimeoutMillis),
     },
   };
 }

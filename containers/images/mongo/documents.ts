@@ -12,45 +12,45 @@ function valuesAt(value: MongoValue, [name, ...rest]: readonly string[]): readon
 
 const ordered =
   (isRight: (order: number) => boolean) =>
-  (found: readonly MongoValue[], wanted: MongoValue): boolean =>
+  (found: readonly MongoValue[], expected: MongoValue): boolean =>
     found.some((item) => {
-      const order = compare(item, wanted);
+      const order = compare(item, expected);
       return order !== undefined && isRight(order);
     });
-const equal = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
-  (wanted === null && found.length === 0) || found.some((item) => isSame(item, wanted));
-const isIn = (found: readonly MongoValue[], wanted: MongoValue): boolean =>
-  Array.isArray(wanted) && wanted.some((item: MongoValue) => equal(found, item));
+const equal = (found: readonly MongoValue[], expected: MongoValue): boolean =>
+  (expected === null && found.length === 0) || found.some((item) => isSame(item, expected));
+const isIn = (found: readonly MongoValue[], expected: MongoValue): boolean =>
+  Array.isArray(expected) && expected.some((item: MongoValue) => equal(found, item));
 
-const TESTS: Readonly<Record<string, (found: readonly MongoValue[], wanted: MongoValue) => boolean>> = {
+const QUERY_OPERATORS: Readonly<Record<string, (found: readonly MongoValue[], expected: MongoValue) => boolean>> = {
   $eq: equal,
-  $ne: (found, wanted) => !equal(found, wanted),
+  $ne: (found, expected) => !equal(found, expected),
   $gt: ordered((order) => order > 0),
   $gte: ordered((order) => order >= 0),
   $lt: ordered((order) => order < 0),
   $lte: ordered((order) => order <= 0),
   $in: isIn,
-  $nin: (found, wanted) => !isIn(found, wanted),
-  $exists: (found, wanted) => found.length > 0 === Boolean(wanted),
+  $nin: (found, expected) => !isIn(found, expected),
+  $exists: (found, expected) => found.length > 0 === Boolean(expected),
 };
 
 /** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
 export function matches(document: MongoDocument, filter: MongoDocument): boolean {
-  return Object.entries(filter).every(([name, wanted]) => {
+  return Object.entries(filter).every(([name, expected]) => {
     if (name === "$and" || name === "$or") {
-      const parts = (Array.isArray(wanted) ? wanted : []).filter(isDocument);
+      const parts = (Array.isArray(expected) ? expected : []).filter(isDocument);
       return name === "$and"
         ? parts.every((part) => matches(document, part))
         : parts.some((part) => matches(document, part));
     }
     if (name.startsWith("$")) throw new MongoError("BadValue", notSimulatedMessage(`the operator ${name}`));
     const found = valuesAt(document, name.split("."));
-    if (!isDocument(wanted) || specialType(wanted) || !Object.keys(wanted).some((key) => key.startsWith("$")))
-      return equal(found, wanted);
-    return Object.entries(wanted).every(([operator, value]) => {
-      if (!Object.hasOwn(TESTS, operator))
+    if (!isDocument(expected) || specialType(expected) || !Object.keys(expected).some((key) => key.startsWith("$")))
+      return equal(found, expected);
+    return Object.entries(expected).every(([operator, value]) => {
+      if (!Object.hasOwn(QUERY_OPERATORS, operator))
         throw new MongoError("BadValue", notSimulatedMessage(`the operator ${operator}`));
-      return TESTS[operator](found, value);
+      return QUERY_OPERATORS[operator](found, value);
     });
   });
 }
@@ -71,7 +71,7 @@ function withValue(
   return Object.fromEntries(all.filter(([, fieldValue]) => fieldValue !== undefined));
 }
 
-const CHANGES: Readonly<Record<string, (old: MongoValue, value: MongoValue) => MongoValue>> = {
+const UPDATE_OPERATORS: Readonly<Record<string, (old: MongoValue, value: MongoValue) => MongoValue>> = {
   $set: (_, value) => value,
   $unset: () => undefined,
   $inc: (old, value) => Number(old ?? 0) + Number(value),
@@ -86,10 +86,10 @@ export function applyUpdate(document: MongoDocument, change: MongoDocument): Mon
   if (!Object.keys(change).some((key) => key.startsWith("$"))) return { _id: document._id, ...change };
   let result = document;
   for (const [operator, fields] of Object.entries(change)) {
-    if (!Object.hasOwn(CHANGES, operator))
+    if (!Object.hasOwn(UPDATE_OPERATORS, operator))
       throw new MongoError("FailedToParse", notSimulatedMessage(`the operator ${operator}`));
     for (const [path, value] of Object.entries(isDocument(fields) ? fields : {}))
-      result = withValue(result, path.split("."), (old) => CHANGES[operator](old, value));
+      result = withValue(result, path.split("."), (old) => UPDATE_OPERATORS[operator](old, value));
   }
   return result;
 }

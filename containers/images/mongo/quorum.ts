@@ -39,7 +39,7 @@ export async function checkQuorum(
   parent: Process,
   config: MongoSetConfig,
   id: string,
-  isFirst: boolean,
+  isInitial: boolean,
 ): Promise<string> {
   let answers: readonly QuorumAnswer[] = [];
   // Probe from a child process, so that the container counts as busy. The server's process is blocked, and counts as
@@ -52,7 +52,7 @@ export async function checkQuorum(
     },
   });
   await child.exited;
-  const command = isFirst ? "replSetInitiate" : "replSetReconfig";
+  const command = isInitial ? "replSetInitiate" : "replSetReconfig";
   const me = answers.find((answer) => answer.id === id);
   if (!me) {
     const where = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
@@ -61,17 +61,17 @@ export async function checkQuorum(
       `No host described in new configuration with ${where} maps to this node`,
     );
   }
-  const ill = answers.filter(({ problem }) => problem);
-  const list = ill.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
-  if (isFirst && ill.length > 0)
+  const failed = answers.filter(({ problem }) => problem);
+  const list = failed.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
+  if (isInitial && failed.length > 0)
     throw new MongoError(
       "NodeNotFound",
       `${command} quorum check failed because not all proposed set members responded affirmatively: ${list}`,
     );
-  if (2 * ill.length >= answers.length)
+  if (2 * failed.length >= answers.length)
     throw new MongoError(
       "NodeNotFound",
-      `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(answers.length / 2) + 1} but only the following ${answers.length - ill.length} voting nodes responded: ${answers
+      `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(answers.length / 2) + 1} but only the following ${answers.length - failed.length} voting nodes responded: ${answers
         .filter(({ problem }) => !problem)
         .map(({ host }) => host)
         .join(", ")}; the following nodes did not respond affirmatively: ${list}`,

@@ -20,7 +20,7 @@ export interface MongoHeartbeat {
 }
 
 interface KnownMember {
-  readonly news: MongoHeartbeat;
+  readonly heartbeat: MongoHeartbeat;
   readonly since: number;
 }
 
@@ -68,8 +68,8 @@ export class ReplicaSetView {
   get primary(): string | undefined {
     if (this.role === "PRIMARY") return this.host;
     return [...this.connected.values()].find(
-      ({ news: heartbeat }) => heartbeat.role === "PRIMARY" && heartbeat.term === this.term,
-    )?.news.host;
+      ({ heartbeat }) => heartbeat.role === "PRIMARY" && heartbeat.term === this.term,
+    )?.heartbeat.host;
   }
 
   heartbeat(position: number): MongoHeartbeat | undefined {
@@ -99,7 +99,7 @@ export class ReplicaSetView {
     if (isNewer(heartbeat.config, this.config)) this.installConfig(heartbeat.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;
     const before = this.connected.get(heartbeat.host);
-    this.connected.set(heartbeat.host, { news: heartbeat, since: before?.since ?? now });
+    this.connected.set(heartbeat.host, { heartbeat: heartbeat, since: before?.since ?? now });
     if (heartbeat.term <= this.term) return;
     this.term = heartbeat.term;
     if (this.role === "PRIMARY") this.setRole("SECONDARY");
@@ -137,7 +137,7 @@ export class ReplicaSetView {
 
   /** Votes once per term, for a candidate that is up to date. */
   private castVote({ votes, host }: MongoMember, position: number): void {
-    for (const { news: heartbeat } of this.connected.values()) {
+    for (const { heartbeat } of this.connected.values()) {
       const { candidacy = 0 } = heartbeat;
       if (
         votes === 0 ||
@@ -160,10 +160,11 @@ export class ReplicaSetView {
       this.vote = { term: this.term, host: me.host };
     }
     const { candidacy } = this;
-    const isOurs = (vote: MongoHeartbeat["vote"]): boolean => vote?.host === me.host && vote.term === candidacy.term;
+    const isVoteForMe = (vote: MongoHeartbeat["vote"]): boolean =>
+      vote?.host === me.host && vote.term === candidacy.term;
     const votes = this.members.filter(
       ({ host, votes: count }) =>
-        count > 0 && isOurs(host === me.host ? this.vote : this.connected.get(host)?.news.vote),
+        count > 0 && isVoteForMe(host === me.host ? this.vote : this.connected.get(host)?.heartbeat.vote),
     );
     if (votes.length >= this.majority) {
       this.setRole("PRIMARY");

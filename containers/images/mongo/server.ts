@@ -55,10 +55,10 @@ export class MongoServer implements PeerHandler {
   readonly view: ReplicaSetView;
   readonly links: PeerLinks;
   private lastBroadcast = "";
-  private saved = "";
+  private lastSaved = "";
   private readonly decisionTimer: NextDecision;
   private isClosed = false;
-  private left: () => void = () => {};
+  private onHandedOver: () => void = () => {};
 
   constructor(
     readonly process: Process,
@@ -114,17 +114,17 @@ export class MongoServer implements PeerHandler {
   serve(message: unknown, send: SendValue): boolean {
     const { db, command } = (message ?? {}) as Partial<MongoRequest>;
     if (typeof db !== "string" || !isDocument(command)) return false;
-    const refuse = (error: unknown): MongoDocument => {
+    const toErrorReply = (error: unknown): MongoDocument => {
       if (error instanceof SystemError) return { ok: 0, errmsg: error.message, code: 8, codeName: "UnknownError" };
       if (!(error instanceof MongoError)) throw error;
       return { ok: 0, errmsg: error.message, code: error.code, codeName: error.codeName };
     };
     try {
       const reply = this.run(db, command);
-      if (reply instanceof Promise) this.process.background(reply.catch(refuse).then(send));
+      if (reply instanceof Promise) this.process.background(reply.catch(toErrorReply).then(send));
       else send(reply);
     } catch (error) {
-      send(refuse(error));
+      send(toErrorReply(error));
     }
     return true;
   }
@@ -148,7 +148,7 @@ export class MongoServer implements PeerHandler {
   stateFor(to = ""): MemberMessage {
     const { view, store } = this;
     const heartbeat = view.heartbeat(store.length);
-    return { host: view.host, to, last: store.last, ...(heartbeat ? { news: heartbeat } : {}) };
+    return { host: view.host, to, last: store.lastId, ...(heartbeat ? { news: heartbeat } : {}) };
   }
 
   onMessage(message: unknown): string | undefined {
@@ -164,7 +164,7 @@ export class MongoServer implements PeerHandler {
     if (!heartbeat || heartbeat.config._id !== this.set || (view.config && view.host !== to && view.me))
       return undefined;
     view.onHeartbeat(heartbeat, to, this.process.now());
-    if (heartbeat.position === store.length && last === store.last) return host;
+    if (heartbeat.position === store.length && last === store.lastId) return host;
     if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
       links.send(host, {
         host: view.host,
@@ -193,15 +193,15 @@ export class MongoServer implements PeerHandler {
       links.broadcast();
     }
     this.save();
-    if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.left();
+    if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.onHandedOver();
     this.decisionTimer.schedule(view.nextDeadline(process.now()));
   }
 
   private save(): void {
     const { config, host, term, vote } = this.view;
     const text = JSON.stringify({ config, host, term, vote });
-    if (text === this.saved) return;
-    this.saved = text;
+    if (text === this.lastSaved) return;
+    this.lastSaved = text;
     replaceFile(this.process, this.file, text);
   }
 
@@ -210,12 +210,12 @@ export class MongoServer implements PeerHandler {
     const { view, process } = this;
     if (view.role === "PRIMARY" && view.connected.size > 0) {
       view.stepDown(process.now(), ms / 1000);
-      const left = new Promise<void>((resolve) => {
-        this.left = resolve;
+      const handedOver = new Promise<void>((resolve) => {
+        this.onHandedOver = resolve;
         process.after(ms, resolve);
       });
       this.onChange();
-      await process.until(left);
+      await process.until(handedOver);
     }
     this.close();
   }

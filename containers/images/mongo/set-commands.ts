@@ -15,7 +15,7 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
   return ({ server }) => {
     const { view, set, process } = server;
     const { config, role, host } = view;
-    const facts = {
+    const commonFields = {
       maxBsonObjectSize: 16_777_216,
       maxMessageSizeBytes: 48_000_000,
       maxWriteBatchSize: 100_000,
@@ -26,30 +26,30 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
       readOnly: false,
       ok: 1,
     };
-    if (set === undefined) return { [word]: true, ...facts };
+    if (set === undefined) return { [word]: true, ...commonFields };
     if (!config)
       return {
         [word]: false,
         secondary: false,
         info: "Does not have a valid replica set config",
         isreplicaset: true,
-        ...facts,
+        ...commonFields,
       };
     const { primary } = view;
     const hosts = config.members.filter(({ arbiterOnly }) => !arbiterOnly).map((member) => member.host);
-    const place = {
+    const setFields = {
       hosts,
       setName: set,
       setVersion: config.version,
       [word]: role === "PRIMARY",
       secondary: role === "SECONDARY",
     };
-    return { ...place, ...(primary === undefined ? {} : { primary }), me: host, ...facts };
+    return { ...setFields, ...(primary === undefined ? {} : { primary }), me: host, ...commonFields };
   };
 }
 
 /** Returns the replica set's configuration. Throws MongoError if there is none. */
-function configOf({ view, set }: MongoServer): MongoSetConfig {
+function requireConfig({ view, set }: MongoServer): MongoSetConfig {
   if (set === undefined) throw new MongoError("NoReplicationEnabled", "not running with --replSet");
   if (!view.config) throw new MongoError("NotYetInitialized", "no replset config has been received");
   return view.config;
@@ -57,14 +57,14 @@ function configOf({ view, set }: MongoServer): MongoSetConfig {
 
 function status({ server }: MongoCall): MongoDocument {
   const { view, process, store, startedAt } = server;
-  const config = configOf(server);
+  const config = requireConfig(server);
   const now = process.now();
   const primary = view.primary ?? "";
   const members = config.members.map(({ _id, host }) => {
     const isMe = host === view.host;
-    const known = view.connected.get(host);
-    const role = isMe ? view.role : (known?.news.role ?? "DOWN");
-    const isUp = isMe || known !== undefined;
+    const peer = view.connected.get(host);
+    const role = isMe ? view.role : (peer?.heartbeat.role ?? "DOWN");
+    const isUp = isMe || peer !== undefined;
     const optime = { ts: timestamp(isUp ? server.writtenAt : 0), t: long(isUp ? view.term : -1) };
     return {
       _id,
@@ -72,7 +72,7 @@ function status({ server }: MongoCall): MongoDocument {
       health: Number(isUp),
       state: STATES[role],
       stateStr: isUp ? role : "(not reachable/healthy)",
-      uptime: isUp ? Math.floor((now - (isMe ? startedAt : known!.since)) / 1000) : 0,
+      uptime: isUp ? Math.floor((now - (isMe ? startedAt : peer!.since)) / 1000) : 0,
       ...(role === "ARBITER" ? {} : { optime, optimeDate: date(isUp ? server.writtenAt : 0) }),
       syncSourceHost: role === "SECONDARY" ? primary : "",
       syncSourceId: role === "SECONDARY" ? (config.members.find((member) => member.host === primary)?._id ?? -1) : -1,
@@ -122,7 +122,7 @@ async function initiate({ server, target }: MongoCall): Promise<MongoDocument> {
 
 async function reconfigure({ server, target, command }: MongoCall): Promise<MongoDocument> {
   const { view, process } = server;
-  const old = configOf(server);
+  const old = requireConfig(server);
   const isForced = command.force === true;
   if (view.role !== "PRIMARY" && !isForced) {
     const reason = `replSetReconfig should only be run on a writable PRIMARY. Current state ${view.role};`;
@@ -140,7 +140,7 @@ async function reconfigure({ server, target, command }: MongoCall): Promise<Mong
 }
 
 function stepDown({ server, target }: MongoCall): MongoDocument {
-  configOf(server);
+  requireConfig(server);
   if (server.view.role !== "PRIMARY") throw new MongoError("NotWritablePrimary", "not primary so can't step down");
   server.view.stepDown(server.process.now(), Number(target) || 60);
   server.onChange();
@@ -152,7 +152,7 @@ export const SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
   hello: hello("isWritablePrimary"),
   isMaster: hello("ismaster"),
   ping: () => ({ ok: 1 }),
-  replSetGetConfig: ({ server }) => ({ config: configOf(server), ok: 1 }),
+  replSetGetConfig: ({ server }) => ({ config: requireConfig(server), ok: 1 }),
   replSetGetStatus: status,
   replSetInitiate: initiate,
   replSetReconfig: reconfigure,

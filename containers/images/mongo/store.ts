@@ -40,7 +40,7 @@ export class MongoStore {
   get length(): number {
     return this.log.length;
   }
-  get last(): string {
+  get lastId(): string {
     return this.log.at(-1)?.id ?? "";
   }
 
@@ -82,8 +82,11 @@ export class MongoStore {
    * Returns the entries that another member lacks, given the length and last ID of its log. `from` is 0 if the logs
    * have diverged.
    */
-  entriesSince(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
-    const from = length > 0 && this.log[length - 1]?.id === last ? length : 0;
+  entriesSince(
+    length: number,
+    lastEntryId: string,
+  ): { readonly from: number; readonly changes: readonly MongoChange[] } {
+    const from = length > 0 && this.log[length - 1]?.id === lastEntryId ? length : 0;
     return { from, changes: this.log.slice(from) };
   }
 

@@ -6,9 +6,9 @@ import { textWidth } from "../../shell/terminal/width.js";
 import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { readText } from "../sql/entrypoint.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
-import { pad, widthsOf, writeAll } from "../sql/output.js";
+import { columnWidths, pad, writeAll } from "../sql/output.js";
 import type { SqlDialect } from "../sql/tokens.js";
-import { finish } from "../write.js";
+import { writeAndReturn } from "../write.js";
 import { versionLine } from "./messages.js";
 import { MYSQL_SOCKET, parsePort, readClientOptions } from "./settings.js";
 
@@ -69,7 +69,7 @@ function* formatRows(
     for (const row of hasNames ? [names, ...rows] : rows)
       yield `${row.map((cell) => escaped(cell ?? "NULL")).join("\t")}\n`;
   } else {
-    const widths = widthsOf(hasNames ? [names, ...rows] : rows, "NULL").map((width, i) =>
+    const widths = columnWidths(hasNames ? [names, ...rows] : rows, "NULL").map((width, i) =>
       Math.min(1024, Math.max(width, columns[i].isRequired ? 0 : "NULL".length)),
     );
     const line = (cells: readonly (string | null)[]): string =>
@@ -99,12 +99,12 @@ export const mysqlClient =
     const { stdout, stderr } = process;
     const isMariadb = dialect.product === "MariaDB";
     const options = readClientOptions(process, "mysql", CLIENT_OPTIONS);
-    if (options.has("V")) return finish(stdout, versionLine("mysql", dialect));
+    if (options.has("V")) return writeAndReturn(stdout, versionLine("mysql", dialect));
     if (!isMariadb && process.args.some((arg) => /^(?:-p|--password=)./.test(arg)))
       await stderr.write("mysql: [Warning] Using a password on the command line interface can be insecure.\n");
     const wanted = options.rest[0] ?? options.value("D");
     let { channel, error, server, database } = await connectMysql(process, options, wanted);
-    if (!channel) return finish(stderr, `ERROR ${error?.code}: ${error?.message}\n`, 1);
+    if (!channel) return writeAndReturn(stderr, `ERROR ${error?.code}: ${error?.message}\n`, 1);
     const isTerminal = isInteractive(process) && !options.has("B");
     const isTyped = isTerminal && !options.has("e");
     const style = options.has("t") || (isTerminal && !options.has("s")) ? "table" : "tabs";
@@ -148,7 +148,7 @@ export const mysqlClient =
         `Welcome to the ${dialect.product} monitor.  Commands end with ; or \\g.\nServer version: ${server?.version}, simulated by mockube\n\n`,
       );
       await run(readTerminal(process, false, prompt));
-      return await finish(stdout, "Bye\n");
+      return await writeAndReturn(stdout, "Bye\n");
     } finally {
       channel.close();
     }
@@ -159,10 +159,10 @@ export const mysqladmin =
   async (process) => {
     const name = process.args[0].replace(/.*\//, "");
     const options = readClientOptions(process, "mysqladmin", `${CONNECTION_OPTIONS} s,silent`);
-    if (options.has("V")) return finish(process.stdout, versionLine(name, dialect));
+    if (options.has("V")) return writeAndReturn(process.stdout, versionLine(name, dialect));
     const [command = "--help"] = options.rest;
     if (command !== "ping" && command !== "status")
-      return finish(process.stderr, `${name}: ${command} is not simulated by mockube\n`, 1);
+      return writeAndReturn(process.stderr, `${name}: ${command} is not simulated by mockube\n`, 1);
     const { channel, error, server } = await connectMysql(process, options);
     channel?.close();
     if (!error) {
@@ -170,7 +170,7 @@ export const mysqladmin =
       if (command === "status")
         await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
       const other = options.rest.find((word) => word !== command);
-      return other ? finish(process.stderr, `${name}: ${other} is not simulated by mockube\n`, 1) : 0;
+      return other ? writeAndReturn(process.stderr, `${name}: ${other} is not simulated by mockube\n`, 1) : 0;
     }
     await process.stderr.write(
       `${name}: connect to server at '${options.value("h") ?? "localhost"}' failed\nerror: '${error.message}'\n`,

@@ -5,13 +5,13 @@ import { lockFile } from "../lock.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
-import { readText, settingOf } from "../sql/entrypoint.js";
+import { readEnvSetting, readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { type SqlFlavor, SqlServer } from "../sql/server.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isLike } from "../sql/types.js";
-import { finish, makeFolders } from "../write.js";
+import { makeFolders, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica, sendBinlog } from "./replication.js";
 import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
@@ -21,7 +21,7 @@ const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql
 
 /** Reads an environment variable of the image, such as `MYSQL_USER`. MariaDB tries `MARIADB_USER` first. */
 export const imageSetting = (process: Process, { product }: SqlDialect, name: string): string | undefined =>
-  settingOf(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
+  readEnvSetting(process, ...(product === "MariaDB" ? [`MARIADB_${name}`] : []), `MYSQL_${name}`);
 
 /** The built-in system accounts. No password matches their hash. */
 function lockedAccounts({ product, version }: SqlDialect): SqlUser[] {
@@ -85,7 +85,7 @@ function checkRelease(release: string, { product, version }: SqlDialect): string
   );
 }
 
-function flavorOf(replica: () => MysqlReplica): SqlFlavor {
+function createFlavor(replica: () => MysqlReplica): SqlFlavor {
   return {
     async greet({ connection }) {
       // Send real clients an error packet (code 1040) instead of a handshake, so that they print its message.
@@ -178,7 +178,7 @@ export async function runServer(
   const logFormat = logFormatOf(dialect);
   const run = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
   const abort = (text: string): Promise<number> =>
-    finish(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
+    writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
   makeFolders(files, folder, 0o750);
   // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
   const isMariadb = dialect.product === "MariaDB";
@@ -192,19 +192,19 @@ export async function runServer(
   }
   // data directories from earlier mockube releases have no seed
   const seed = readSeed(process, folder) ?? initialize(process, dialect, folder);
-  const refusal = checkRelease(seed.release, dialect);
-  if (refusal) return abort(refusal);
+  const versionError = checkRelease(seed.release, dialect);
+  if (versionError) return abort(versionError);
   const release = `${dialect.product} ${dialect.version}`;
   if (seed.release !== release) writeSeed(process, folder, { ...seed, release });
-  const flavor = flavorOf(() => replica);
+  const flavor = createFlavor(() => replica);
   const server = new SqlServer(process, dialect, flavor, folder, seed);
   const note = (text: string) => stderr.write(logFormat.errors(process.now(), [text], "Note"));
   const replica: MysqlReplica = new MysqlReplica(server, note);
   setVariables(server, settings);
   // there are no Unix sockets, so this file tells local clients the port
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
-  const isTaken = (): Promise<number> => finish(stderr, logFormat.portTaken(run()), 1);
-  return server.listen(port, isTaken, async () => {
+  const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(run()), 1);
+  return server.listen(port, onPortInUse, async () => {
     if (initializing) return initializing(server);
     const stopped = trapStopSignals(process);
     replica.setRunning(
@@ -212,7 +212,7 @@ export async function runServer(
     );
     await stderr.write(logFormat.started(run()));
     await stopped();
-    return finish(stderr, logFormat.stopped(run()));
+    return writeAndReturn(stderr, logFormat.stopped(run()));
   });
 }
 
@@ -221,9 +221,9 @@ export const mysqld =
   async (process) => {
     const { args, stdout, stderr } = process;
     const path = `/usr/sbin/${args[0].replace(/.*\//, "")}`;
-    if (args.includes("-V") || args.includes("--version")) return finish(stdout, versionLine(path, dialect));
+    if (args.includes("-V") || args.includes("--version")) return writeAndReturn(stdout, versionLine(path, dialect));
     const mode = args.find((arg) => /^(?:-\?|--help|--initialize|--validate-config)/.test(arg));
-    if (mode) return finish(stderr, `mysqld: ${mode} is not simulated by mockube\n`, 1);
+    if (mode) return writeAndReturn(stderr, `mysqld: ${mode} is not simulated by mockube\n`, 1);
     for (const arg of args.filter((option) => /^--(?:init[-_]file|skip-grant-tables)/.test(option)))
       await stderr.write(`mysqld: ${arg} is not simulated by mockube, and is ignored\n`);
     return runServer(process, dialect, args);

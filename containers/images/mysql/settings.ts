@@ -2,7 +2,7 @@
 import type { Process } from "../../program.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../shell/options.js";
 import { readText } from "../sql/entrypoint.js";
-import { filesIn } from "../write.js";
+import { listFiles } from "../write.js";
 
 export const MYSQL_PORT = 3306;
 export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
@@ -11,7 +11,9 @@ export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
 function withOptionFiles(process: Process, groups: readonly string[], args = process.args): string[] {
   const { files, env } = process;
   const [, kind, named] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
-  const included = ["mariadb.conf.d", "conf.d", "mysql.conf.d"].flatMap((name) => filesIn(files, `/etc/mysql/${name}`));
+  const included = ["mariadb.conf.d", "conf.d", "mysql.conf.d"].flatMap((name) =>
+    listFiles(files, `/etc/mysql/${name}`),
+  );
   const fallback = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included.filter((path) => path.endsWith(".cnf"))];
   const paths = kind && kind !== "defaults-extra-file" ? [named] : [...fallback, named, `${env.get("HOME")}/.my.cnf`];
   const options: string[] = [];

@@ -5,35 +5,35 @@ import { DIRECTIVES } from "./directives.js";
 interface DirectiveRule {
   readonly blocks: ReadonlySet<string>;
   /** The argument syntax, as a key in DIRECTIVES. */
-  readonly form: string;
+  readonly syntax: string;
 }
 
 const rules = new Map<string, DirectiveRule[]>();
 for (const [blocks, forms] of Object.entries(DIRECTIVES))
-  for (const [form, names] of Object.entries(forms))
+  for (const [syntax, names] of Object.entries(forms))
     for (const name of names.split(" "))
-      rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), form }]);
+      rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), syntax }]);
 
 /** Blocks whose contents are not validated. */
 const UNCHECKED_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
 
 /** Source: ngx_conf_file.c ngx_conf_handler, ngx_conf_set_flag_slot. */
 function validateDirective({ name, args, block }: NginxDirective, context: string): string | undefined {
-  const known = rules.get(name);
-  if (!known) return `unknown directive "${name}"`;
-  const rule = known.find(({ blocks }) => blocks.has(context));
+  const candidates = rules.get(name);
+  if (!candidates) return `unknown directive "${name}"`;
+  const rule = candidates.find(({ blocks }) => blocks.has(context));
   if (!rule) return `"${name}" directive is not allowed here`;
-  const form = rule.form.replace("{", "");
-  if (form === rule.form && block) return `directive "${name}" is not terminated by ";"`;
-  if (form !== rule.form && !block) return `directive "${name}" has no opening "{"`;
-  const fits =
-    form === "flag"
+  const syntax = rule.syntax.replace("{", "");
+  if (syntax === rule.syntax && block) return `directive "${name}" is not terminated by ";"`;
+  if (syntax !== rule.syntax && !block) return `directive "${name}" has no opening "{"`;
+  const hasValidArgCount =
+    syntax === "flag"
       ? args.length === 1
-      : form.endsWith("+")
-        ? args.length >= Number.parseInt(form, 10)
-        : form.includes(String(args.length));
-  if (!fits) return `invalid number of arguments in "${name}" directive`;
-  return form !== "flag" || /^(?:on|off)$/i.test(args[0])
+      : syntax.endsWith("+")
+        ? args.length >= Number.parseInt(syntax, 10)
+        : syntax.includes(String(args.length));
+  if (!hasValidArgCount) return `invalid number of arguments in "${name}" directive`;
+  return syntax !== "flag" || /^(?:on|off)$/i.test(args[0])
     ? undefined
     : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
 }
@@ -44,8 +44,8 @@ export function checkDirectives(directives: readonly NginxDirective[], context =
   if (directives.some(({ name }) => name === "load_module")) return;
   for (const directive of directives) {
     const { name, block, at } = directive;
-    const fault = validateDirective(directive, context);
-    if (fault) throw new NginxConfigError(`${fault} in ${at}`);
+    const error = validateDirective(directive, context);
+    if (error) throw new NginxConfigError(`${error} in ${at}`);
     if (block && !UNCHECKED_BLOCKS.has(name)) checkDirectives(block, name === "if" ? `if-in-${context}` : name);
   }
 }

@@ -25,7 +25,7 @@ const TOKEN = new RegExp(
   "gy",
 );
 
-function* tokensOf(text: string): Generator<NginxToken> {
+function* tokenize(text: string): Generator<NginxToken> {
   let line = 1;
   for (const [matched, double, single, sign, word] of text.matchAll(TOKEN)) {
     const quoted = double ?? single;
@@ -67,11 +67,11 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
     if (!(error instanceof SystemError)) throw error;
     throw new NginxConfigError(`open() "${path}" failed (${error.code === "ENOENT" ? "2" : "13"}: ${error.message})`);
   }
-  const tokens = [...tokensOf(text)];
+  const tokens = [...tokenize(text)];
   const last = text.split("\n").length;
   let next = 0;
   const block = (level: number): readonly NginxDirective[] => {
-    const found: NginxDirective[] = [];
+    const directives: NginxDirective[] = [];
     let words: NginxToken[] = [];
     for (;;) {
       const token = tokens[next++];
@@ -80,7 +80,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
           throw new NginxConfigError(
             `unexpected end of file, expecting ${words.length > 0 ? '";" or "}"' : '"}"'} in ${path}:${last}`,
           );
-        return found;
+        return directives;
       }
       const sign = token.isQuoted || !/^[{};]$/.test(token.text) ? undefined : token.text;
       if (sign === undefined) {
@@ -89,7 +89,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       }
       if (sign === "}") {
         if (words.length > 0 || level === 0) throw new NginxConfigError(`unexpected "}" in ${path}:${token.line}`);
-        return found;
+        return directives;
       }
       if (words.length === 0) throw new NginxConfigError(`unexpected "${sign}" in ${path}:${token.line}`);
       const [{ text: name, line }, ...args] = words;
@@ -97,12 +97,12 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
       if (sign === "{") {
         if (level > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
-        found.push({ ...directive, block: block(level + 1) });
+        directives.push({ ...directive, block: block(level + 1) });
       } else if (name === "include" && directive.args.length === 1) {
         if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
         const wanted = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
-        for (const file of expandGlob(files, wanted)) found.push(...readConfig(files, file, depth + 1));
-      } else found.push(directive);
+        for (const file of expandGlob(files, wanted)) directives.push(...readConfig(files, file, depth + 1));
+      } else directives.push(directive);
     }
   };
   return block(0);

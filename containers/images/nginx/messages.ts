@@ -27,14 +27,14 @@ const REASONS: Readonly<Record<number, string>> = { 497: "The plain HTTP request
 /** Returns nginx's built-in page for a status, or an empty string if it has none. */
 export function pageOf(status: number, server: string): string {
   const reason = REASONS[status];
-  const seen = reason ? 400 : status;
-  const title = TITLES[seen];
+  const clientStatus = reason ? 400 : status;
+  const title = TITLES[clientStatus];
   if (title === undefined) return "";
   const lines = [
     "<html>",
-    `<head><title>${seen} ${reason ?? title}</title></head>`,
+    `<head><title>${clientStatus} ${reason ?? title}</title></head>`,
     "<body>",
-    `<center><h1>${seen} ${title}</h1></center>`,
+    `<center><h1>${clientStatus} ${title}</h1></center>`,
   ];
   if (reason) lines.push(`<center>${reason}</center>`);
   return [...lines, `<hr><center>${server}</center>`, "</body>", "</html>", ""].join("\r\n");

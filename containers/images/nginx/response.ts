@@ -1,10 +1,10 @@
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
-import { typeOf } from "../web/types.js";
+import { contentTypeFor } from "../web/types.js";
 import type { NginxDirective } from "./config.js";
 import { pageOf } from "./messages.js";
-import { locationFor, type NginxLocation, type NginxSite, settingOf } from "./sites.js";
+import { effectiveDirectives, type NginxLocation, type NginxSite, selectLocation } from "./sites.js";
 
 export interface NginxRequest {
   readonly site: NginxSite;
@@ -69,8 +69,8 @@ export function expand(text: string, context: NginxRequest, more: Readonly<Recor
     if (name.startsWith("arg_")) return context.request.query.get(name.slice(4)) ?? "";
     if (name.startsWith("http_")) return String(context.request.headers[name.slice(5).replaceAll("_", "-")] ?? "");
     const { site, request } = context;
-    const places = [locationFor(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
-    const set = places.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
+    const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
+    const set = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
     // Expand the variable as empty within its own value, to stop infinite recursion.
     return set ? expand(set.args[1] ?? "", context, { ...more, [name]: "" }) : "";
   });
@@ -78,10 +78,10 @@ export function expand(text: string, context: NginxRequest, more: Readonly<Recor
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
 function redirectUrl(context: NginxRequest, location: NginxLocation | undefined, to: string): string {
-  const isOff = (name: string): boolean => settingOf(context.site, location, name)[0]?.args[0] === "off";
+  const isOff = (name: string): boolean => effectiveDirectives(context.site, location, name)[0]?.args[0] === "off";
   if (!to.startsWith("/") || isOff("absolute_redirect")) return to;
-  const isUsual = context.port === (context.isSecure ? 443 : 80);
-  return `${context.isSecure ? "https" : "http"}://${hostOf(context)}${isUsual || isOff("port_in_redirect") ? "" : `:${context.port}`}${to}`;
+  const isDefaultPort = context.port === (context.isSecure ? 443 : 80);
+  return `${context.isSecure ? "https" : "http"}://${hostOf(context)}${isDefaultPort || isOff("port_in_redirect") ? "" : `:${context.port}`}${to}`;
 }
 
 /** Handles the `return` directive: `return 200 "text"`, `return 301 URL` or `return URL`. */
@@ -99,7 +99,7 @@ function fileReply(process: Process, path: string, type: string): NginxResponse 
   const { modified, size } = process.files.stat(path);
   const tag = `"${Math.floor(modified / ETAG_UNIT).toString(16)}-${size.toString(16)}"`;
   const headers = {
-    "Content-Type": typeOf(path) ?? type,
+    "Content-Type": contentTypeFor(path) ?? type,
     "Last-Modified": new Date(modified).toUTCString(),
     ETag: tag,
     "Accept-Ranges": "bytes",
@@ -118,20 +118,20 @@ function serveStatic(
   type: string,
 ): NginxResponse {
   const { site, process } = context;
-  const [alias] = settingOf({ ...site, outerDirectives: [] }, location, "alias");
-  const [root] = settingOf(site, location, "root");
+  const [alias] = effectiveDirectives({ ...site, outerDirectives: [] }, location, "alias");
+  const [root] = effectiveDirectives(site, location, "root");
   const base = expand(alias?.args[0] ?? root?.args[0] ?? "/etc/nginx/html", context);
   const path = alias && location ? base + uri.slice(location.path.length) : base + uri;
   const { files } = process;
   try {
     if (files.kind(path) !== "directory") return fileReply(process, path, type);
     if (!uri.endsWith("/")) return { status: 301, headers: { Location: `${uri}/` } };
-    const names = settingOf(site, location, "index")[0]?.args ?? ["index.html"];
+    const names = effectiveDirectives(site, location, "index")[0]?.args ?? ["index.html"];
     const index = names
       .map((name) => (name.startsWith("/") ? base + name : path + name))
       .find((candidate) => files.kind(candidate) === "file");
     if (index) return fileReply(process, index, type);
-    if (settingOf(site, location, "autoindex")[0]?.args[0] === "on") return listing(process, path, uri);
+    if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on") return listing(process, path, uri);
     return { status: 403, fault: `directory index of "${path}" is forbidden` };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
@@ -156,7 +156,7 @@ function tryFiles(
   { args }: NginxDirective,
   type: string,
 ): NginxResponse {
-  const [root] = settingOf(context.site, location, "root");
+  const [root] = effectiveDirectives(context.site, location, "root");
   const base = root?.args[0] ?? "/etc/nginx/html";
   const candidates = args.slice(0, -1).map((arg) => expand(arg, context));
   const found = candidates.find(
@@ -175,8 +175,8 @@ const HTTP_TO_HTTPS = 497;
 export function handleLocation(context: NginxRequest): LocationResult {
   const { site, request } = context;
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
-  const location = locationFor(site, request.path);
-  const type = settingOf(site, location, "default_type")[0]?.args[0] ?? "text/plain";
+  const location = selectLocation(site, request.path);
+  const type = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
   const own =
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
@@ -184,7 +184,7 @@ export function handleLocation(context: NginxRequest): LocationResult {
   const pass = location?.directives.find(({ name }) => name === "proxy_pass");
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
-  const [tries] = settingOf(site, location, "try_files");
+  const [tries] = effectiveDirectives(site, location, "try_files");
   return {
     ...(tries ? tryFiles(context, location, tries, type) : serveStatic(context, location, request.path, type)),
     location,
@@ -200,34 +200,34 @@ function errorPage(
   location: NginxLocation | undefined,
   status: number,
 ): NginxResponse | undefined {
-  const page = settingOf(context.site, location, "error_page").find(({ args }) =>
+  const page = effectiveDirectives(context.site, location, "error_page").find(({ args }) =>
     args.slice(0, -1).includes(String(status)),
   );
   const to = page?.args.at(-1) ?? "";
   if (/^https?:/.test(to))
     return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, context) } };
-  const own = page && serveStatic(context, locationFor(context.site, to), to, "text/html");
+  const own = page && serveStatic(context, selectLocation(context.site, to), to, "text/html");
   return own?.status === 200 && own.body !== undefined ? { status, body: own.body } : undefined;
 }
 
 /** Builds the final response, applying error pages. */
 export function finalResponse(context: NginxRequest, { location, isProxied, ...found }: LocationResult): NginxResponse {
   const { site, server } = context;
-  const answered = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
-  const { status } = answered;
-  const added = settingOf(site, location, "add_header").map(
+  const response = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
+  const { status } = response;
+  const added = effectiveDirectives(site, location, "add_header").map(
     ({ args: [name = "", value = ""] }) => [name, expand(value, context)] as const,
   );
   const headers: Record<string, string | string[]> = {
     "Content-Type": "text/html",
-    ...answered.headers,
+    ...response.headers,
     ...(status < 400 ? Object.fromEntries(added) : {}),
   };
   if (typeof headers.Location === "string") headers.Location = redirectUrl(context, location, headers.Location);
   return {
-    ...answered,
+    ...response,
     status: status === HTTP_TO_HTTPS ? 400 : status,
     headers,
-    body: answered.body ?? pageOf(status, server),
+    body: response.body ?? pageOf(status, server),
   };
 }

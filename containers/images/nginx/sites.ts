@@ -24,13 +24,13 @@ export interface NginxSite {
 
 const DEFAULT_PORT = 80;
 
-function portOf(address: string): number | undefined {
+function parseListenPort(address: string): number | undefined {
   if (address.startsWith("unix:")) return undefined;
   const [, port] = /(?:^|:)(\d+)$/.exec(address) ?? [];
   return port === undefined ? DEFAULT_PORT : Number(port);
 }
 
-function locationOf({ args, block = [], at }: NginxDirective): NginxLocation {
+function parseLocation({ args, block = [], at }: NginxDirective): NginxLocation {
   const [first = "", path = first] = args;
   if (first === "~" || first === "~*") {
     try {
@@ -47,10 +47,10 @@ function locationOf({ args, block = [], at }: NginxDirective): NginxLocation {
   };
 }
 
-function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at }: NginxDirective): NginxSite {
+function parseSite(around: readonly (readonly NginxDirective[])[], { block = [], at }: NginxDirective): NginxSite {
   const listens = block.filter(({ name }) => name === "listen");
   const portsOf = (some: readonly NginxDirective[]): readonly number[] => [
-    ...new Set(some.flatMap(({ args }) => portOf(args[0] ?? "") ?? [])),
+    ...new Set(some.flatMap(({ args }) => parseListenPort(args[0] ?? "") ?? [])),
   ];
   return {
     at,
@@ -59,23 +59,23 @@ function siteOf(around: readonly (readonly NginxDirective[])[], { block = [], at
     isDefault: listens.some(({ args }) => args.includes("default_server")),
     names: block.filter(({ name }) => name === "server_name").flatMap(({ args }) => args),
     outerDirectives: [...around, block],
-    locations: block.filter(({ name }) => name === "location").map(locationOf),
+    locations: block.filter(({ name }) => name === "location").map(parseLocation),
   };
 }
 
-export function sitesOf(config: readonly NginxDirective[]): readonly NginxSite[] {
+export function parseSites(config: readonly NginxDirective[]): readonly NginxSite[] {
   return config
     .filter(({ name }) => name === "http")
     .flatMap(({ block = [] }) =>
-      block.filter(({ name }) => name === "server").map((server) => siteOf([config, block], server)),
+      block.filter(({ name }) => name === "server").map((server) => parseSite([config, block], server)),
     );
 }
 
 /** The addresses of a port as nginx prints them: `0.0.0.0:80`, `[::]:80`. */
-export function addressesOf(sites: readonly NginxSite[], port: number): readonly string[] {
+export function listenAddresses(sites: readonly NginxSite[], port: number): readonly string[] {
   const listens = sites
     .flatMap(({ outerDirectives }) => outerDirectives.at(-1) ?? [])
-    .filter(({ name, args }) => name === "listen" && portOf(args[0] ?? "") === port);
+    .filter(({ name, args }) => name === "listen" && parseListenPort(args[0] ?? "") === port);
   const hosts = listens.map(({ args: [address = ""] }) =>
     (/^\d+$/.test(address) ? "*" : address.replace(/:\d+$/, "")).replace("*", "0.0.0.0"),
   );
@@ -97,15 +97,15 @@ export const namedSite = (sites: readonly NginxSite[], port: number, host: strin
   at(sites, port).find((site) => isNamed(site, host));
 
 export function defaultSite(sites: readonly NginxSite[], port: number): NginxSite | undefined {
-  const there = at(sites, port);
-  return there.find(({ isDefault }) => isDefault) ?? there[0];
+  const candidates = at(sites, port);
+  return candidates.find(({ isDefault }) => isDefault) ?? candidates[0];
 }
 
-export const siteFor = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
+export const selectSite = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
   namedSite(sites, port, host) ?? defaultSite(sites, port);
 
 /** Returns the directives with this name from the innermost block that has any. */
-export function settingOf(
+export function effectiveDirectives(
   { outerDirectives }: NginxSite,
   location: NginxLocation | undefined,
   name: string,
@@ -121,7 +121,7 @@ export function settingOf(
  * Finds an exact location, else the longest prefix, unless a regular expression matches. Source:
  * ngx_http_core_find_location.
  */
-export function locationFor({ locations }: NginxSite, path: string): NginxLocation | undefined {
+export function selectLocation({ locations }: NginxSite, path: string): NginxLocation | undefined {
   const exact = locations.find((location) => location.kind === "exact" && location.path === path);
   if (exact) return exact;
   const prefixes = locations.filter((location) => location.kind === "prefix" && path.startsWith(location.path));

@@ -6,7 +6,7 @@ import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
 import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { NginxConfigError } from "./config.js";
-import { defaultSite, type NginxSite, namedSite, settingOf } from "./sites.js";
+import { defaultSite, effectiveDirectives, type NginxSite, namedSite } from "./sites.js";
 
 /** OpenSSL 3's error for a file that cannot be opened, by errno. */
 const NOT_OPENED: Readonly<Record<string, readonly [number: string, fault: string]>> = {
@@ -24,18 +24,18 @@ const READING = { cert: "PEM_read_bio_X509_AUX", key: "PEM_read_bio_PrivateKey" 
 const NAMES = { cert: "certificate", key: "certificate key" } as const;
 
 /** Checks that OpenSSL accepts a certificate or key. `operation` names the failed step in nginx's error message. */
-function check(identity: Partial<TlsIdentity>, what: string): void {
+function check(identity: Partial<TlsIdentity>, operation: string): void {
   try {
     createTlsContext(identity);
   } catch (error) {
     if (!(error instanceof TlsError)) throw error;
     const { message } = error;
-    throw new NginxConfigError(`${what} failed (SSL: ${message}${EXPECTED[message.replace(/^.*::/, "")] ?? ""})`);
+    throw new NginxConfigError(`${operation} failed (SSL: ${message}${EXPECTED[message.replace(/^.*::/, "")] ?? ""})`);
   }
 }
 
 function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Array {
-  const what = `cannot load ${NAMES[part]} "${path}": `;
+  const operation = `cannot load ${NAMES[part]} "${path}": `;
   let text: Uint8Array;
   try {
     // a folder can be opened, but has no text
@@ -44,10 +44,10 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
     if (!(error instanceof SystemError)) throw error;
     const [number, fault] = NOT_OPENED[error.code] ?? (NOT_OPENED.EACCES as readonly [string, string]);
     throw new NginxConfigError(
-      `${what}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
+      `${operation}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
     );
   }
-  check({ [part]: text }, `${what}${READING[part]}()`);
+  check({ [part]: text }, `${operation}${READING[part]}()`);
   return text;
 }
 
@@ -55,9 +55,9 @@ function load(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Arr
 const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/etc/nginx/${path}`);
 
 /** Loads all certificates of a server to validate them, and returns the first. */
-function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
+function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
   const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) =>
-    settingOf(site, undefined, name).map(({ args }) => resolvePath(args[0] ?? "")),
+    effectiveDirectives(site, undefined, name).map(({ args }) => resolvePath(args[0] ?? "")),
   );
   if (keys.length < certs.length)
     throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
@@ -70,17 +70,17 @@ function identityOf(files: ProcessFiles, site: NginxSite): TlsIdentity | undefin
 }
 
 /** The certificate of each TLS port. Throws NginxConfigError. */
-export function identitiesOf(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
-  const known = new Map(sites.map((site) => [site, identityOf(files, site)] as const));
+export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
+  const identityBySite = new Map(sites.map((site) => [site, loadSiteIdentity(files, site)] as const));
   const ports = new Set(sites.flatMap((site) => site.securePorts));
   return new Map(
     [...ports].map((port) => {
       const site = defaultSite(sites, port) as NginxSite;
-      const own = known.get(site);
-      if (!own)
+      const defaultIdentity = identityBySite.get(site);
+      if (!defaultIdentity)
         throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
-      const named = (name: string): TlsIdentity | undefined => known.get(namedSite(sites, port, name) ?? site);
-      return [port, { ...own, named }];
+      const named = (name: string): TlsIdentity | undefined => identityBySite.get(namedSite(sites, port, name) ?? site);
+      return [port, { ...defaultIdentity, named }];
     }),
   );
 }

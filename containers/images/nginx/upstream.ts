@@ -8,10 +8,10 @@ import type { Process } from "../../program.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../../shell/system/connection.js";
 import { isAddress, resolveAddresses } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
-import { bodyOf } from "../web/client.js";
+import { readResponseBody } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
 import { expand, type LocationResult, type NginxRequest } from "./response.js";
-import { type NginxLocation, settingOf } from "./sites.js";
+import { effectiveDirectives, type NginxLocation } from "./sites.js";
 
 /** Servers that are selected round-robin. */
 interface UpstreamGroup {
@@ -31,12 +31,12 @@ interface ProxyPass {
 }
 
 /** Parses a `proxy_pass` URL. Returns undefined if it is invalid. */
-function targetOf(url: string): ProxyPass | undefined {
+function parseProxyUrl(url: string): ProxyPass | undefined {
   const [, scheme, host, uri = ""] = /^(https?):\/\/([^/?]+)(.*)$/s.exec(url) ?? [];
   return scheme === undefined || host === undefined ? undefined : { scheme, host, uri };
 }
 
-function resolveServers(host: string, scheme: string): { readonly name: string; readonly port: number } {
+function splitHostPort(host: string, scheme: string): { readonly name: string; readonly port: number } {
   const [, name = host, port] = /^(.*?|\[.*\])(?::(\d+))?$/.exec(host) ?? [];
   return { name, port: Number(port ?? (scheme === "https" ? 443 : 80)) };
 }
@@ -45,15 +45,15 @@ const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDir
   config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
 /** Resolves the upstream servers. Throws NginxConfigError if a host name does not resolve. */
-export async function upstreamsOf(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
+export async function resolveUpstreams(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
   const groups = new Map<string, UpstreamGroup>();
-  const places = async (
+  const resolveHost = async (
     host: string,
     scheme: string,
     shown: string,
     at: string,
   ): Promise<readonly NetworkAddress[]> => {
-    const { name, port } = resolveServers(host, scheme);
+    const { name, port } = splitHostPort(host, scheme);
     const addresses = await resolveAddresses(process, name);
     if (addresses.length === 0) throw new NginxConfigError(`host not found in upstream "${shown}" in ${at}`);
     return addresses.map((address) => ({ address, port }));
@@ -69,17 +69,20 @@ export async function upstreamsOf(process: Process, config: readonly NginxDirect
       args: [host = ""],
       at,
     } of servers)
-      found.push(...(await places(host, "http", host, at)));
+      found.push(...(await resolveHost(host, "http", host, at)));
     groups.set(args[0] ?? "", { servers: found, nextIndex: 0 });
   }
   for (const { args, at } of directives.filter(
     ({ name, args: [url = ""] }) => name === "proxy_pass" && !url.includes("$") && !url.includes("://unix:"),
   )) {
-    const target = targetOf(args[0] ?? "");
+    const target = parseProxyUrl(args[0] ?? "");
     if (!target) throw new NginxConfigError(`invalid URL prefix in ${at}`);
     const { host, scheme } = target;
     if (!groups.has(host))
-      groups.set(host, { servers: await places(host, scheme, resolveServers(host, scheme).name, at), nextIndex: 0 });
+      groups.set(host, {
+        servers: await resolveHost(host, scheme, splitHostPort(host, scheme).name, at),
+        nextIndex: 0,
+      });
   }
   return groups;
 }
@@ -93,9 +96,9 @@ async function resolveUpstream(
   location: NginxLocation | undefined,
   { host, scheme }: ProxyPass,
 ): Promise<UpstreamGroup | string> {
-  const { name, port } = resolveServers(host, scheme);
+  const { name, port } = splitHostPort(host, scheme);
   if (isAddress(name)) return { servers: [{ address: name, port }], nextIndex: 0 };
-  if (settingOf(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
+  if (effectiveDirectives(site, location, "resolver").length === 0) return `no resolver defined to resolve ${name}`;
   const addresses = await resolveAddresses(process, `${name}.`);
   return addresses.length > 0
     ? { servers: addresses.map((address) => ({ address, port })), nextIndex: 0 }
@@ -135,7 +138,7 @@ function headersFor(
     proxy_host: host,
     proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.client].filter(Boolean).join(", "),
   };
-  const configured = settingOf(site, location, "proxy_set_header").map(
+  const configured = effectiveDirectives(site, location, "proxy_set_header").map(
     ({ args: [name = "", value = ""] }) => [name, expand(value, context, more)] as const,
   );
   const names = new Set(configured.map(([name]) => name.toLowerCase()));
@@ -143,7 +146,7 @@ function headersFor(
     ([name]) => !names.has(name.toLowerCase()),
   );
   const size = request.body.length > 0 ? [["Content-Length", String(request.body.length)] as const] : [];
-  const given = request.fields.filter(
+  const clientHeaders = request.fields.filter(
     ([name]) => !REPLACED_HEADERS.has(name.toLowerCase()) && !names.has(name.toLowerCase()),
   );
   // Drop the Upgrade header, so that the upstream connection stays plain HTTP.
@@ -151,7 +154,7 @@ function headersFor(
     ...fallback,
     ...configured.filter(([name, value]) => value !== "" && name.toLowerCase() !== "upgrade"),
     ...size,
-    ...given,
+    ...clientHeaders,
   ];
 }
 
@@ -182,7 +185,7 @@ export async function proxyRequest(
   const [written = ""] = args;
   const isFixed = !written.includes("$");
   const expanded = expand(written, context);
-  const target = targetOf(expanded);
+  const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
   const group = upstreams.get(target.host) ?? (await resolveUpstream(context, location, target));
   if (typeof group === "string") return { status: 502, location, fault: group };
@@ -190,13 +193,13 @@ export async function proxyRequest(
   const rest = request.target.startsWith(from) ? request.target.slice(from.length) : request.target;
   const uri = target.uri === "" ? request.target : isFixed ? target.uri + rest : target.uri;
   const headers = headersFor(context, location, target.host);
-  const version = settingOf(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
+  const version = effectiveDirectives(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
   let failure: LocationResult | undefined;
   for (const _ of group.servers) {
     const { address, port } = group.servers[group.nextIndex++ % group.servers.length] as NetworkAddress;
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);
     try {
-      const asking = sendRequest(process, {
+      const pendingReply = sendRequest(process, {
         method: request.method,
         url,
         version,
@@ -204,8 +207,8 @@ export async function proxyRequest(
         body: request.body,
         trust: { isOpen: true },
       });
-      const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, asking);
-      return toProxiedResponse(context, location, target, reply, await bodyOf(reply));
+      const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, pendingReply);
+      return toProxiedResponse(context, location, target, reply, await readResponseBody(reply));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       failure = { ...classifyUpstreamError(error), location, upstream: url.href };
@@ -223,16 +226,19 @@ function toProxiedResponse(
 ): LocationResult {
   const headers: Record<string, string | string[]> = {};
   // rewrites upstream redirects to this location, as `proxy_redirect default` does
-  const there = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
-  const isRewritten = location !== undefined && settingOf(site, location, "proxy_redirect")[0]?.args[0] !== "off";
+  const upstreamPrefix = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;
+  const isRewritten =
+    location !== undefined && effectiveDirectives(site, location, "proxy_redirect")[0]?.args[0] !== "off";
   for (const [name, value] of reply.headers) {
-    const known = name.toLowerCase();
-    if (HIDDEN_HEADERS.has(known) || known.startsWith("x-accel-")) continue;
-    const own = known === "content-type" ? "Content-Type" : known === "location" ? "Location" : name;
+    const lowerName = name.toLowerCase();
+    if (HIDDEN_HEADERS.has(lowerName) || lowerName.startsWith("x-accel-")) continue;
+    const headerName = lowerName === "content-type" ? "Content-Type" : lowerName === "location" ? "Location" : name;
     const rewritten =
-      own === "Location" && isRewritten && value.startsWith(there) ? location.path + value.slice(there.length) : value;
-    const before = headers[own];
-    headers[own] = before === undefined ? rewritten : [before, rewritten].flat();
+      headerName === "Location" && isRewritten && value.startsWith(upstreamPrefix)
+        ? location.path + value.slice(upstreamPrefix.length)
+        : value;
+    const before = headers[headerName];
+    headers[headerName] = before === undefined ? rewritten : [before, rewritten].flat();
   }
   const length = reply.header("content-length");
   if (request.method === "HEAD" && length !== undefined) headers["Content-Length"] = length;

@@ -6,8 +6,8 @@ import { textWidth } from "../../shell/terminal/width.js";
 import { readUsers } from "../../shell/users.js";
 import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
-import { pad, widthsOf, writeAll } from "../sql/output.js";
-import { finish } from "../write.js";
+import { columnWidths, pad, writeAll } from "../sql/output.js";
+import { writeAndReturn } from "../write.js";
 import { POSTGRES_PORT, POSTGRES_SOCKETS } from "./server.js";
 
 const CONNECTION_OPTIONS = "h,host: p,port: U,username: d,dbname: q,quiet V,version";
@@ -119,7 +119,7 @@ class Psql {
         yield `${row.join(this.options.value("F") ?? "|")}\n`;
       return yield ending;
     }
-    const widths = widthsOf([names, ...rows], "");
+    const widths = columnWidths([names, ...rows], "");
     const rule = widths.map((width) => "-".repeat(width + 2)).join("+");
     if (title && !isTuplesOnly) yield `${centered(title, rule.length)}\n`;
     if (!isTuplesOnly)
@@ -133,7 +133,8 @@ class Psql {
   async query(sql: string, prefix = "", isSilent = false): Promise<number> {
     const { stdout, stderr } = this.process;
     const reply = await this.session.channel.query(sql, true);
-    if (!reply) return finish(stderr, "server closed the connection unexpectedly\nconnection to server was lost\n", 2);
+    if (!reply)
+      return writeAndReturn(stderr, "server closed the connection unexpectedly\nconnection to server was lost\n", 2);
     const { error, notice, tag, count, columns } = reply;
     const isCommand = sql[0] === "\\";
     this.transaction = reply.transaction;
@@ -142,7 +143,7 @@ class Psql {
       const text = isCommand
         ? error.message
         : `ERROR:  ${error.message.replace(/$/m, () => formatErrorPosition(sql, error.at))}`;
-      return finish(stderr, `${prefix}${text}\n`, 1);
+      return writeAndReturn(stderr, `${prefix}${text}\n`, 1);
     }
     if (columns) await writeAll(stdout, this.format(reply));
     if (tag && tag !== "SELECT" && !isSilent && !this.options.has("q"))
@@ -153,15 +154,15 @@ class Psql {
   private async command(line: string, prefix: string, depth: number): Promise<number> {
     const { process, target } = this;
     const [word, ...args] = line.replace(/;$/, "").split(/\s+/);
-    const say = (text: string) => finish(process.stdout, this.options.has("q") ? "" : `${text}\n`);
+    const say = (text: string) => writeAndReturn(process.stdout, this.options.has("q") ? "" : `${text}\n`);
     if (word === "\\c" || word === "\\connect") {
       const [database = target.database, user = target.user] = args.map((arg) => arg.replaceAll('"', ""));
       const problem = await this.login({ ...target, database, user });
       return problem
-        ? finish(process.stderr, `${prefix}\\connect: ${problem}`, isInteractive(process) ? 1 : 2)
+        ? writeAndReturn(process.stderr, `${prefix}\\connect: ${problem}`, isInteractive(process) ? 1 : 2)
         : say(`You are now connected to database "${database}" as user "${user}".`);
     }
-    if (word === "\\echo") return finish(process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
+    if (word === "\\echo") return writeAndReturn(process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
     if (word === "\\i" && depth < 20)
       return this.run(readScript(process, openInput(process, args[0]), true), args[0], depth + 1);
     if (word !== "\\set" || args[0] !== "ON_ERROR_STOP")
@@ -213,16 +214,16 @@ export const psql =
   (version: string): Program =>
   async (process) => {
     const options = readOptions(process.args, PSQL_OPTIONS);
-    if (options.has("V")) return finish(process.stdout, `psql (PostgreSQL) ${version}\n`);
+    if (options.has("V")) return writeAndReturn(process.stdout, `psql (PostgreSQL) ${version}\n`);
     const client = new Psql(process, options, resolveTarget(process, options));
     const problem = await client.login(client.target, options.has("W"));
-    if (problem) return finish(process.stderr, `psql: error: ${problem}`, 2);
+    if (problem) return writeAndReturn(process.stderr, `psql: error: ${problem}`, 2);
     try {
       let code = 0;
       for (const text of options.has("l") ? ["\\l"] : options.values("c")) code = (await client.runText(text)) || code;
       for (const file of options.values("f")) {
         if (file !== "-" && !process.files.kind(file))
-          return await finish(process.stderr, `psql: error: ${file}: No such file or directory\n`, 1);
+          return await writeAndReturn(process.stderr, `psql: error: ${file}: No such file or directory\n`, 1);
         code ||= await client.run(readScript(process, openInput(process, file), true), file === "-" ? "<stdin>" : file);
       }
       if (["c", "f", "l"].some(options.has)) return code;
@@ -241,11 +242,11 @@ export const isReady =
   (version: string): Program =>
   async (process) => {
     const options = readOptions(process.args, `${CONNECTION_OPTIONS} t,timeout:`);
-    if (options.has("V")) return finish(process.stdout, `pg_isready (PostgreSQL) ${version}\n`);
+    if (options.has("V")) return writeAndReturn(process.stdout, `pg_isready (PostgreSQL) ${version}\n`);
     const target = resolveTarget(process, options);
     const channel = await dial(process, { ...target, timeout: Number(options.value("t") ?? 3) });
     const isReachable = channel instanceof SqlChannel;
     if (isReachable) channel.close();
     const text = `${target.host}:${target.port} - ${isReachable ? "accepting connections" : "no response"}\n`;
-    return finish(process.stdout, options.has("q") ? "" : text, isReachable ? 0 : 2);
+    return writeAndReturn(process.stdout, options.has("q") ? "" : text, isReachable ? 0 : 2);
   };

@@ -2,7 +2,7 @@
 import { isLoopback } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { lockFile } from "../lock.js";
-import { optionOf } from "../option.js";
+import { findOptionValue } from "../option.js";
 import { trapStopSignals } from "../signals.js";
 import {
   createUser,
@@ -14,14 +14,14 @@ import {
   userKey,
 } from "../sql/accounts.js";
 import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
-import { readText, settingOf } from "../sql/entrypoint.js";
+import { readEnvSetting, readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import type { SqlContext } from "../sql/expressions.js";
 import { type SqlFlavor, SqlServer } from "../sql/server.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import { formatType } from "../sql/types.js";
-import { finish, makeFolders } from "../write.js";
+import { makeFolders, writeAndReturn } from "../write.js";
 import { fatal, fullVersion, type PostgresBuild, portTaken, shutdownLog, startupLog } from "./messages.js";
 
 export const POSTGRES_PORT = 5432;
@@ -31,14 +31,14 @@ export const POSTGRES_SOCKETS = "/var/run/postgresql";
 const formatOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
 
 export const dataFolderOf = ({ env }: Process, args: readonly string[]): string =>
-  optionOf(args, "D", "data-directory") ?? env.get("PGDATA") ?? "/var/lib/postgresql/data";
+  findOptionValue(args, "D", "data-directory") ?? env.get("PGDATA") ?? "/var/lib/postgresql/data";
 
 /** Creates the superuser and the database that the environment asks for. */
 export function initialize(process: Process, build: PostgresBuild, folder: string): SqlSeed {
   const { files, env } = process;
-  const password = settingOf(process, "POSTGRES_PASSWORD") ?? "";
-  const user = createUser(settingOf(process, "POSTGRES_USER") ?? "postgres", "%", password, SUPERUSER);
-  const databases = ["postgres", "template0", "template1", settingOf(process, "POSTGRES_DB") ?? user.name];
+  const password = readEnvSetting(process, "POSTGRES_PASSWORD") ?? "";
+  const user = createUser(readEnvSetting(process, "POSTGRES_USER") ?? "postgres", "%", password, SUPERUSER);
+  const databases = ["postgres", "template0", "template1", readEnvSetting(process, "POSTGRES_DB") ?? user.name];
   const catalog = Object.fromEntries([
     [userKey(user), user],
     ...databases.map((name) => [`database:${name}`, { name, owner: user.name }]),
@@ -158,10 +158,10 @@ export async function runServer(
     ),
   );
   const port = Number(
-    optionOf(args, "p", "port") ?? settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT,
+    findOptionValue(args, "p", "port") ?? settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT,
   );
   const abort = (text: string, level: string, more: string) =>
-    finish(stderr, fatal(process.now(), pid, text, level, more), 1);
+    writeAndReturn(stderr, fatal(process.now(), pid, text, level, more), 1);
   const format = files.kind(`${folder}/PG_VERSION`)
     ? readText(process, `${folder}/PG_VERSION`).trim()
     : formatOf(build);
@@ -187,7 +187,7 @@ export async function runServer(
   };
   for (const [name, value] of Object.entries(shown)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
-  const isTaken = (): Promise<number> => finish(stderr, portTaken(process.now(), pid, build, port), 1);
+  const isTaken = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
   return server.listen(port, isTaken, async () => {
     if (initializing) return initializing(server);
     const next = trapStopSignals(process);
@@ -196,6 +196,6 @@ export async function runServer(
       startupLog(process.now(), pid, build, [...places, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
     );
     const signal = await next();
-    return finish(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));
+    return writeAndReturn(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));
   });
 }

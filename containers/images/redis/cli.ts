@@ -3,12 +3,12 @@ import type { Descriptor, Terminal } from "../../kernel/descriptor.js";
 import type { Process, Program } from "../../program.js";
 import { Editor } from "../../shell/language/interactive/editor.js";
 import { openInput, readAll, readTextLines } from "../../shell/streams.js";
-import { finish } from "../write.js";
+import { writeAndReturn } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 import { formatRawReply, formatReply } from "./format.js";
 import { manage } from "./manager/index.js";
 import { type RedisOptions, readOptions } from "./options.js";
-import { RedisError, type RedisReply, wordsOf } from "./protocol.js";
+import { RedisError, type RedisReply, splitCommandLine } from "./protocol.js";
 import { isUnsimulated } from "./unsimulated.js";
 
 const toBinary = (text: string): string => Buffer.from(text).toString("latin1");
@@ -71,7 +71,7 @@ class RedisConsole {
 
   /** Runs an input line. Returns false if it ends the session. */
   async runLine(text: string): Promise<boolean> {
-    const words = wordsOf(toBinary(text));
+    const words = splitCommandLine(toBinary(text));
     if (!words) await this.process.stdout.write("Invalid argument(s)\n");
     else if (/^(?:quit|exit)$/i.test(words[0] ?? "")) return false;
     else if (/^clear$/i.test(words[0] ?? "")) await this.process.stdout.write("\x1b[H\x1b[2J");
@@ -121,10 +121,10 @@ export const redisCli =
     try {
       options = readOptions(process.args, process.env);
     } catch (error) {
-      return finish(process.stderr, `${(error as Error).message}\n`, 1);
+      return writeAndReturn(process.stderr, `${(error as Error).message}\n`, 1);
     }
     if (options.asks)
-      return finish(
+      return writeAndReturn(
         process.stdout,
         `redis-cli ${version}\n${options.asks === "help" ? "\nUsage: redis-cli [OPTIONS] [cmd [arg [arg ...]]]\n" : ""}`,
       );
@@ -153,7 +153,7 @@ export const redisCli =
       return redisConsole.code;
     } catch (error) {
       if (!(error instanceof RedisConnectionError)) throw error;
-      return finish(process.stderr, error.message, 1);
+      return writeAndReturn(process.stderr, error.message, 1);
     } finally {
       client.close();
     }

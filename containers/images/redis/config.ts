@@ -64,7 +64,7 @@ const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
 const CUMULATIVE_SETTINGS = new Set(["save"]);
 
 /** Normalizes a setting's name, including the older "slave" for "replica". */
-const nameOf = (word: string): string => word.toLowerCase().replace("slave", "replica");
+const normalizeName = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
 function normalizeValue(name: string, text: string): string {
@@ -79,16 +79,16 @@ export class RedisConfig {
   private readonly given = new Set<string>();
 
   get(name: string): string {
-    return this.values.get(nameOf(name)) ?? "";
+    return this.values.get(normalizeName(name)) ?? "";
   }
 
   set(word: string, text: string): void {
-    const name = nameOf(word);
+    const name = normalizeName(word);
     this.values.set(name, normalizeValue(name, text));
   }
 
   has(word: string): boolean {
-    return this.values.has(nameOf(word));
+    return this.values.has(normalizeName(word));
   }
 
   /** The settings that were given, and have no effect. */
@@ -109,7 +109,7 @@ export class RedisConfig {
 
   /** Applies a line of a file, or an option. */
   private put(word: string, words: readonly string[]): void {
-    const name = nameOf(word);
+    const name = normalizeName(word);
     const text = words.map(unquote).join(" ");
     const before = CUMULATIVE_SETTINGS.has(name) && this.given.has(name) && text !== "" ? `${this.get(name)} ` : "";
     this.given.add(name);

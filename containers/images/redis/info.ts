@@ -79,7 +79,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     maxclients: config.get("maxclients"),
     blocked_clients: waiting.size,
   }),
-  Memory: ({ memory, used, config }) => ({
+  Memory: ({ dataSize: memory, totalMemory: used, config }) => ({
     used_memory: used,
     used_memory_human: human(used),
     used_memory_dataset: memory,

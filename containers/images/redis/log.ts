@@ -8,7 +8,7 @@ export type RedisLog = (level: RedisLogLevel, text: string) => void;
  * Writes `1:M 02 Jan 2026 03:04:05.678 * text`. The role is C for a child, M for a master and S for a replica. Writes
  * are not awaited, but stay in order.
  */
-export function logOf(process: Process, role: () => "C" | "M" | "S"): RedisLog {
+export function createLogger(process: Process, role: () => "C" | "M" | "S"): RedisLog {
   const sink = process.descriptors.get(1)?.sink;
   return (level, text) => {
     const at = new Date(process.now());

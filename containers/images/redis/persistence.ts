@@ -2,9 +2,9 @@
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { AppendOnlyFile } from "./aof.js";
-import { logOf } from "./log.js";
+import { createLogger } from "./log.js";
 import { RedisError, RedisReader } from "./protocol.js";
-import { RdbError, read, write } from "./rdb.js";
+import { parseRdb, RdbError, write } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
@@ -43,7 +43,7 @@ export class RedisDisk {
       "redis-ver": version,
       "redis-bits": "64",
       ctime: String(Math.floor(process.now() / 1000)),
-      "used-mem": String(this.server.used),
+      "used-mem": String(this.server.totalMemory),
       ...(stream.hasBacklog || link.master ? position : {}),
       "aof-base": isBase ? "1" : "0",
     };
@@ -52,11 +52,11 @@ export class RedisDisk {
   }
 
   /** Replaces all data with a snapshot. Throws RdbError. */
-  loadSnapshot(snapshot: string): ReturnType<typeof read> {
+  loadSnapshot(snapshot: string): ReturnType<typeof parseRdb> {
     const { databases, log, process } = this.server;
     for (const db of databases) db.clear();
     let [loaded, expired] = [0, 0];
-    const found = read(snapshot, ({ db, key, data, until }) => {
+    const found = parseRdb(snapshot, ({ db, key, data, until }) => {
       if (until !== undefined && until <= process.now()) expired++;
       else {
         databases[db]?.put(key, data, until);
@@ -214,7 +214,7 @@ export class RedisDisk {
       "redis-rdb-bgsave",
       (child) => {
         this.lastSaveSucceeded = this.writeSnapshot(child, text);
-        if (this.lastSaveSucceeded) logOf(child, () => "C")("*", "DB saved on disk");
+        if (this.lastSaveSucceeded) createLogger(child, () => "C")("*", "DB saved on disk");
       },
       () => {
         this.isSaving = false;
@@ -236,13 +236,13 @@ export class RedisDisk {
       args: [name, `*:${config.get("port")}`],
       program(self) {
         work(self);
-        logOf(self, () => "C")("*", COPIED);
+        createLogger(self, () => "C")("*", COPIED);
         return 0;
       },
     });
     process.background(
       child.exited.then(() => {
-        if (!this.server.isOver) done();
+        if (!this.server.hasStopped) done();
       }),
     );
     return child.pid;

@@ -42,7 +42,7 @@ interface ReplyItem {
 }
 
 /** Parses the length in a header such as `$12`. A length of -1 means null. */
-function lengthOf(text: string, max: number, what: string): number {
+function parseLength(text: string, max: number, what: string): number {
   const length = /^(?:-1|\d{1,9})$/.test(text) ? Number(text) : Number.NaN;
   if (!(length <= max)) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
   return length;
@@ -56,7 +56,7 @@ const unescaped = (text: string): string =>
   );
 
 /** Splits a command line into words, honouring quotes. Returns undefined if a quote is not closed. */
-export function wordsOf(line: string): string[] | undefined {
+export function splitCommandLine(line: string): string[] | undefined {
   const text = line.trim();
   const word = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
   const words: string[] = [];
@@ -146,11 +146,11 @@ export class RedisReader {
       case ":":
         return { value: Number(rest), end };
       case "*": {
-        const count = lengthOf(rest, MAX_VALUES, "multibulk");
+        const count = parseLength(rest, MAX_VALUES, "multibulk");
         return { value: count < 0 ? null : [], end, ...(count > 0 ? { count } : {}) };
       }
       case "$": {
-        const length = lengthOf(rest, MAX_MESSAGE_LENGTH, "bulk");
+        const length = parseLength(rest, MAX_MESSAGE_LENGTH, "bulk");
         if (length < 0) return { value: null, end };
         this.neededLength = end + length + 2;
         return text.length < this.neededLength
@@ -158,7 +158,7 @@ export class RedisReader {
           : { value: text.slice(end, end + length), end: end + length + 2 };
       }
       default: {
-        const words = wordsOf(line);
+        const words = splitCommandLine(line);
         if (!words) throw new RedisError("ERR Protocol error: unbalanced quotes in request");
         return { value: words, end };
       }

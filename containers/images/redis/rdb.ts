@@ -113,7 +113,7 @@ class RdbReader {
  * Passes each record to `put`. Returns the auxiliary fields and the end offset, after which AOF commands can follow.
  * Throws RdbError.
  */
-export function read(
+export function parseRdb(
   contents: string,
   put: (found: RdbRecord) => void,
 ): { readonly auxFields: RdbHeader; readonly end: number } {

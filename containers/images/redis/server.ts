@@ -20,7 +20,7 @@ import { STRINGS } from "./commands/strings.js";
 import { TRANSACTIONS } from "./commands/transactions.js";
 import type { RedisConfig } from "./config.js";
 import { RedisKeyspace } from "./keyspace.js";
-import { logOf, type RedisLog } from "./log.js";
+import { createLogger, type RedisLog } from "./log.js";
 import { ReplicationLink } from "./master-link.js";
 import { RedisDisk } from "./persistence.js";
 import { RedisError, StatusReply } from "./protocol.js";
@@ -71,7 +71,7 @@ export class RedisServer {
   commands = 0;
   /** How many commands exist. */
   readonly commandCount = COMMANDS.size;
-  isOver = false;
+  hasStopped = false;
   /** Set when the server is a node of a Redis Cluster. */
   cluster: ClusterBus | undefined;
   /** Called when a client asks the server to end. */
@@ -83,7 +83,7 @@ export class RedisServer {
     readonly version: string,
   ) {
     this.startedAt = process.now();
-    this.log = logOf(process, () => (this.link.master ? "S" : "M"));
+    this.log = createLogger(process, () => (this.link.master ? "S" : "M"));
     this.databases = Array.from(
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
       () => new RedisKeyspace(() => process.now()),
@@ -105,13 +105,13 @@ export class RedisServer {
   }
 
   /** The size of the data in bytes. */
-  get memory(): number {
+  get dataSize(): number {
     return this.databases.reduce((sum, db) => sum + db.size, 0);
   }
 
   /** The data size plus the server's base memory. */
-  get used(): number {
-    return BASE_MEMORY_BYTES + this.memory;
+  get totalMemory(): number {
+    return BASE_MEMORY_BYTES + this.dataSize;
   }
 
   serve(connection: Duplex): void {
@@ -205,15 +205,15 @@ export class RedisServer {
   /** Removes keys for `maxmemory-policy`. Throws RedisError when there is still no room. */
   private evict(): void {
     const max = Math.min(Number(this.config.get("maxmemory")) || MAX_DATA_BYTES, MAX_DATA_BYTES);
-    if (this.memory <= max) return;
+    if (this.dataSize <= max) return;
     const policy = this.config.get("maxmemory-policy");
     for (const [number, db] of policy === "noeviction" ? [] : this.databases.entries())
       for (const [key, { until }] of db.entries()) {
-        if (this.memory <= max) return;
+        if (this.dataSize <= max) return;
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
         this.propagate(this.stream.encodeCommand(number, ["DEL", key]));
       }
-    if (this.memory > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
+    if (this.dataSize > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
   }
 }

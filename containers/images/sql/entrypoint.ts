@@ -3,13 +3,13 @@ import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
 import type { Process, ProcessStart } from "../../program.js";
 import { CommandError } from "../../shell/options.js";
 import { Supervisor } from "../../supervision/supervisor.js";
-import { filesIn } from "../write.js";
+import { listFiles } from "../write.js";
 import type { SqlServer } from "./server.js";
 
 export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 /** The value of the first variable that is set, directly or through a file named by `NAME_FILE`. */
-export function settingOf(process: Process, ...names: readonly string[]): string | undefined {
+export function readEnvSetting(process: Process, ...names: readonly string[]): string | undefined {
   for (const name of names) {
     const [value, path] = [process.env.get(name), process.env.get(`${name}_FILE`)];
     if (path && process.files.kind(path) !== "file") throw new CommandError(`${path}: No such file or directory`);
@@ -18,7 +18,7 @@ export function settingOf(process: Process, ...names: readonly string[]): string
   return undefined;
 }
 
-export const listScripts = ({ files }: Process): string[] => filesIn(files, "/docker-entrypoint-initdb.d");
+export const listScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
 
 /**
  * Runs a script under its own supervisor, so that an unsimulated command in it does not end the server. Returns
@@ -43,7 +43,7 @@ export async function runScripts(
   server: SqlServer,
   client: readonly string[],
   env: ReadonlyMap<string, string>,
-  say: (text: string) => Promise<void>,
+  log: (text: string) => Promise<void>,
 ): Promise<number> {
   const { process } = server;
   const state = { hasSkipped: false };
@@ -53,7 +53,7 @@ export async function runScripts(
   };
   for (const path of listScripts(process)) {
     const [, kind] = /\.(sh|sql|sql\.gz|sql\.(?:bz2|xz|zst))$/.exec(path) ?? [];
-    await say(`/usr/local/bin/docker-entrypoint.sh: ${kind ? "running" : "ignoring"} ${path}`);
+    await log(`/usr/local/bin/docker-entrypoint.sh: ${kind ? "running" : "ignoring"} ${path}`);
     if (!kind) continue;
     const reader = { sql: "cat", "sql.gz": "gunzip -c" }[kind];
     const args =

@@ -8,7 +8,7 @@ export function pad(text: string, width: number, isRight = false): string {
 }
 
 /** The width of each column's widest cell. */
-export const widthsOf = (rows: readonly (readonly (string | null)[])[], nullText: string): number[] =>
+export const columnWidths = (rows: readonly (readonly (string | null)[])[], nullText: string): number[] =>
   rows[0].map((_, i) => rows.reduce((max, row) => Math.max(max, textWidth(row[i] ?? nullText)), 0));
 
 /** Writes lines in chunks. With its padding, a table can be far larger than its data. */

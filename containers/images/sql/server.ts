@@ -61,7 +61,7 @@ export class SqlServer {
       }
     };
     try {
-      return await listenOrReport(this.process, port, { accept, isTaken: onPortInUse }, () =>
+      return await listenOrReport(this.process, port, { accept, onPortInUse: onPortInUse }, () =>
         this.store.load().then(work),
       );
     } finally {

@@ -7,7 +7,7 @@ import { type HttpRequest, type HttpResponse, sendRequest } from "../../shell/sy
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 
 /** Reads a response body. Throws SystemError EFBIG if it is too large. */
-export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
+export async function readResponseBody({ body }: HttpResponse): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const bytes of body) {
@@ -44,5 +44,5 @@ export async function fetchPage(
     trust: more.trust,
     headers: [...own, ...(more.headers ?? [])],
   });
-  return { status: reply.status, text: (await bodyOf(reply)).toString() };
+  return { status: reply.status, text: (await readResponseBody(reply)).toString() };
 }

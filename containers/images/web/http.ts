@@ -53,7 +53,7 @@ const decoded = (text: string): string => {
 const EMPTY_BODY = Buffer.alloc(0);
 
 /** Reads a request body. Returns undefined if it is too large. */
-function bodyOf(message: IncomingMessage): Promise<Buffer | undefined> | Buffer {
+function readRequestBody(message: IncomingMessage): Promise<Buffer | undefined> | Buffer {
   const { "content-length": length = "0", "transfer-encoding": encoding } = message.headers;
   if (encoding === undefined && length === "0") {
     message.resume();
@@ -114,14 +114,14 @@ interface WebServerOptions {
 export function serveHttp(
   process: Process,
   port: number | "others",
-  answer: WebHandler,
+  handler: WebHandler,
   { identity, isMixed }: WebServerOptions = {},
 ): () => void {
   const server = createServer((message, response) => {
     const work = async (child: Process): Promise<number> => {
-      const pendingBody = bodyOf(message);
+      const pendingBody = readRequestBody(message);
       const body = pendingBody instanceof Promise ? await child.until(pendingBody) : pendingBody;
-      const reply = body ? await answer(requestOf(message, body), child) : { status: 413 };
+      const reply = body ? await handler(requestOf(message, body), child) : { status: 413 };
       if (reply === CLOSE_CONNECTION) response.destroy();
       else send(response, reply, child.now());
       return 0;
@@ -142,8 +142,13 @@ export function serveHttp(
 }
 
 /** Serves until a signal stops the program. */
-export async function serveUntilStopped(process: Process, port: number, answer: WebHandler, code = 0): Promise<number> {
-  const close = serveHttp(process, port, answer);
+export async function serveUntilStopped(
+  process: Process,
+  port: number,
+  handler: WebHandler,
+  code = 0,
+): Promise<number> {
+  const close = serveHttp(process, port, handler);
   try {
     await trapStopSignals(process)();
     return code;

@@ -21,7 +21,7 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** Returns a file's content type, or undefined for an unknown extension. */
-export function typeOf(path: string): string | undefined {
+export function contentTypeFor(path: string): string | undefined {
   const end = path.slice(path.lastIndexOf(".") + 1).toLowerCase();
   return Object.hasOwn(TYPES, end) ? TYPES[end] : undefined;
 }

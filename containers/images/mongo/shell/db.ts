@@ -1,6 +1,6 @@
 /** `db` with its collections and cursors. */
 import { isDocument, type MongoDocument, type MongoValue, objectId } from "../values.js";
-import { documentOf, ShellObject, type ShellServer } from "./object.js";
+import { asDocument, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
 const batchOf = ({ cursor }: MongoDocument): readonly MongoDocument[] =>
@@ -29,7 +29,7 @@ class Cursor extends ShellObject {
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
     limit: (limit) => this.with({ limit: limit as number }),
     skip: (skip) => this.with({ skip: skip as number }),
-    sort: (sort) => this.with({ sort: documentOf(sort) }),
+    sort: (sort) => this.with({ sort: asDocument(sort) }),
     pretty: () => this,
     readPref: () => this,
     toArray: () => this.value(),
@@ -68,7 +68,7 @@ class Collection extends ShellObject {
   }
 
   private async insert(documents: readonly ScriptValue[]): Promise<readonly MongoValue[]> {
-    const all = documents.map((document) => ({ _id: objectId(this.server.now()), ...documentOf(document) }));
+    const all = documents.map((document) => ({ _id: objectId(this.server.now()), ...asDocument(document) }));
     const { writeErrors } = await this.server.runCommand(this.db, { insert: this.name, documents: all });
     const [error] = Array.isArray(writeErrors) ? writeErrors : [];
     if (isDocument(error)) throw new ScriptError("MongoServerError", String(error.errmsg), error);
@@ -76,10 +76,10 @@ class Collection extends ShellObject {
   }
 
   private async update(q: ScriptValue, u: ScriptValue, options: ScriptValue, multi: boolean): Promise<MongoDocument> {
-    const upsert = documentOf(options).upsert === true;
+    const upsert = asDocument(options).upsert === true;
     const { n, nModified, upserted } = await this.server.runCommand(this.db, {
       update: this.name,
-      updates: [{ q: documentOf(q), u: documentOf(u), multi, upsert }],
+      updates: [{ q: asDocument(q), u: asDocument(u), multi, upsert }],
     });
     const [made] = Array.isArray(upserted) ? upserted : [];
     const count = isDocument(made) ? 1 : 0;
@@ -93,18 +93,18 @@ class Collection extends ShellObject {
   }
 
   private async remove(q: ScriptValue, limit: number): Promise<MongoDocument> {
-    const { n } = await this.server.runCommand(this.db, { delete: this.name, deletes: [{ q: documentOf(q), limit }] });
+    const { n } = await this.server.runCommand(this.db, { delete: this.name, deletes: [{ q: asDocument(q), limit }] });
     return { acknowledged: true, deletedCount: n };
   }
 
   private find = (filter: ScriptValue, projection?: ScriptValue): Cursor =>
     new Cursor(this.server, this.db, {
       find: this.name,
-      filter: documentOf(filter),
-      projection: documentOf(projection),
+      filter: asDocument(filter),
+      projection: asDocument(projection),
     });
   private count = async (filter: ScriptValue): Promise<MongoValue> =>
-    (await this.server.runCommand(this.db, { count: this.name, query: documentOf(filter) })).n;
+    (await this.server.runCommand(this.db, { count: this.name, query: asDocument(filter) })).n;
   private insertAll = async (documents: ScriptValue): Promise<MongoDocument> => {
     const ids = await this.insert(Array.isArray(documents) ? documents : [documents]);
     return { acknowledged: true, insertedIds: Object.fromEntries(ids.map((id, i) => [String(i), id])) };
@@ -155,7 +155,7 @@ export class MongoshDatabase extends ShellObject {
   }
 
   private run = (command: ScriptValue, db = this.currentName): Promise<MongoDocument> =>
-    this.server.runCommand(db, typeof command === "string" ? { [command]: 1 } : documentOf(command));
+    this.server.runCommand(db, typeof command === "string" ? { [command]: 1 } : asDocument(command));
 
   protected readonly methods: Readonly<Record<string, MongoshFunction>> = {
     adminCommand: (command) => this.run(command, "admin"),

@@ -8,7 +8,7 @@ import { Editor } from "../../../shell/language/interactive/editor.js";
 import { readAll } from "../../../shell/streams.js";
 import { NameError, Unreachable } from "../../../shell/system/connection.js";
 import { searchRecords } from "../../../shell/system/dns/resolver.js";
-import { finish } from "../../write.js";
+import { writeAndReturn } from "../../write.js";
 import { MongoClient, MongoNetworkError } from "../client.js";
 import { splitHost } from "../config.js";
 import { date, type MongoDocument, objectId } from "../values.js";
@@ -162,7 +162,7 @@ class Mongosh implements ShellServer {
       try {
         if (text.trim() !== "") await this.run(text);
       } catch (error) {
-        if (error instanceof ScriptSyntaxError && error.isOpen) continue;
+        if (error instanceof ScriptSyntaxError && error.isIncomplete) continue;
         await this.printError(error);
       }
       text = "";
@@ -199,8 +199,8 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
   if (scripts.length > 0) return 0;
   if (input?.terminal) await shell.runInteractive(input as Descriptor & { readonly terminal: Terminal });
   else {
-    const runLines = (await readAll(process, process.stdin)).toString().split("\n");
-    await shell.runLines(async () => runLines.shift());
+    const lines = (await readAll(process, process.stdin)).toString().split("\n");
+    await shell.runLines(async () => lines.shift());
   }
   return 0;
 }
@@ -209,9 +209,12 @@ export const mongosh =
   (version: string): Program =>
   async (process) => {
     let options = readMongoshOptions(process.args);
-    if (options.asks === "version") return finish(process.stdout, `${version}\n`);
+    if (options.asks === "version") return writeAndReturn(process.stdout, `${version}\n`);
     if (options.asks)
-      return finish(process.stdout, "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n");
+      return writeAndReturn(
+        process.stdout,
+        "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n",
+      );
     await warnOfIgnored(process, options.ignored);
     let client: MongoClient | undefined;
     try {
@@ -219,7 +222,7 @@ export const mongosh =
         // Source: MongoDB's specification "Initial DNS Seedlist Discovery". The search list does not apply
         const name = `_mongodb._tcp.${splitHost(options.hosts[0])[0]}`;
         const { records = [] } = (await searchRecords(process, `${name}.`, "SRV")) ?? {};
-        if (records.length === 0) return await finish(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
+        if (records.length === 0) return await writeAndReturn(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
         options = { ...options, hosts: records.map(({ fields: [, , port, host] }) => `${host}:${port}`) };
       }
       client = await connectToPrimary(process, options);
@@ -227,17 +230,19 @@ export const mongosh =
     } catch (error) {
       if (error instanceof Quit) return error.exitCode;
       if (error instanceof NameError)
-        return finish(process.stderr, `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`, 1);
+        return writeAndReturn(process.stderr, `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`, 1);
       if (error instanceof Unreachable) {
         const code = error.cause instanceof SystemError ? error.cause.code : "";
-        return finish(
+        return writeAndReturn(
           process.stderr,
           `MongoNetworkError: connect ${code} ${error.address}:${splitHost(options.hosts[0])[1]}\n`,
           1,
         );
       }
-      if (error instanceof MongoNetworkError) return finish(process.stderr, `MongoNetworkError: ${error.message}\n`, 1);
-      if (error instanceof SystemError) return finish(process.stderr, `Error: ${error.code}: ${error.message}\n`, 1);
+      if (error instanceof MongoNetworkError)
+        return writeAndReturn(process.stderr, `MongoNetworkError: ${error.message}\n`, 1);
+      if (error instanceof SystemError)
+        return writeAndReturn(process.stderr, `Error: ${error.code}: ${error.message}\n`, 1);
       throw error;
     } finally {
       client?.close();

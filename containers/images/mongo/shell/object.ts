@@ -10,7 +10,7 @@ export interface ShellServer {
   runCommand(db: string, command: MongoDocument): Promise<MongoDocument>;
 }
 
-export const documentOf = (value: ScriptValue): MongoDocument => (isDocument(value) ? (value as MongoDocument) : {});
+export const asDocument = (value: ScriptValue): MongoDocument => (isDocument(value) ? (value as MongoDocument) : {});
 const notSimulated = (name: string): ScriptError =>
   new ScriptError("MongoshUnimplementedError", notSimulatedMessage(name));
 

@@ -1,6 +1,6 @@
 /** Parses the JavaScript subset that mongosh scripts use. Node never evaluates it. */
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
-import { type MongoshToken, ScriptSyntaxError, tokensOf, unescaped } from "./tokens.js";
+import { type MongoshToken, ScriptSyntaxError, tokenize, unescaped } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
 const LEVELS = [
@@ -19,83 +19,86 @@ const WORDS: Readonly<Record<string, boolean | null | undefined>> = {
   undefined: undefined,
 };
 /** Keywords of unsupported language features. */
-const UNKNOWN = /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
+const UNSUPPORTED_KEYWORDS =
+  /^(?:do|break|continue|switch|class|async|await|yield|import|export|delete|void|instanceof)$/;
 /** The maximum nesting depth of expressions. */
 const MAX_DEPTH = 100;
 
 class MongoshParser {
-  private at = 0;
+  private position = 0;
   private depth = 0;
 
   constructor(private readonly tokens: readonly MongoshToken[]) {}
 
   private get token(): MongoshToken {
-    return this.tokens[this.at] ?? { kind: "end", text: "end of the script", isFirst: true };
+    return this.tokens[this.position] ?? { kind: "end", text: "end of the script", isFirst: true };
   }
-  private is = (text: string): boolean =>
+  private isAt = (text: string): boolean =>
     this.token.text === text && (this.token.kind === "sign" || this.token.kind === "name");
-  private take(text: string): boolean {
-    if (!this.is(text)) return false;
-    this.at++;
+  private accept(text: string): boolean {
+    if (!this.isAt(text)) return false;
+    this.position++;
     return true;
   }
   private fail(): never {
     const { kind, text } = this.token;
     throw new ScriptSyntaxError(
-      UNKNOWN.test(text) || text === "/" ? notSimulatedMessage(`'${text}' in scripts`) : `Unexpected token: ${text}`,
+      UNSUPPORTED_KEYWORDS.test(text) || text === "/"
+        ? notSimulatedMessage(`'${text}' in scripts`)
+        : `Unexpected token: ${text}`,
       kind === "end",
     );
   }
   private expect(text: string): void {
-    if (!this.take(text)) this.fail();
+    if (!this.accept(text)) this.fail();
   }
   private name(): string {
     if (this.token.kind !== "name") this.fail();
-    return this.tokens[this.at++].text;
+    return this.tokens[this.position++].text;
   }
 
   script(): readonly ScriptStatement[] {
     const all: ScriptStatement[] = [];
-    while (this.token.kind !== "end") if (!this.take(";")) all.push(this.statement());
+    while (this.token.kind !== "end") if (!this.accept(";")) all.push(this.statement());
     return all;
   }
 
   private block(): ScriptStatement {
     const body: ScriptStatement[] = [];
     this.expect("{");
-    while (!this.take("}")) if (!this.take(";")) body.push(this.statement());
+    while (!this.accept("}")) if (!this.accept(";")) body.push(this.statement());
     return { kind: "block", body };
   }
 
   private statement(): ScriptStatement {
-    if (this.is("{")) return this.block();
-    if (this.take("if")) {
+    if (this.isAt("{")) return this.block();
+    if (this.accept("if")) {
       const test = this.inBrackets();
       const yes = this.statement();
-      this.take(";");
-      return { kind: "if", test, yes, ...(this.take("else") ? { no: this.statement() } : {}) };
+      this.accept(";");
+      return { kind: "if", test, yes, ...(this.accept("else") ? { no: this.statement() } : {}) };
     }
-    if (this.take("while")) return { kind: "while", test: this.inBrackets(), body: this.statement() };
-    if (this.take("for")) return this.loop();
-    if (this.take("try")) {
+    if (this.accept("while")) return { kind: "while", test: this.inBrackets(), body: this.statement() };
+    if (this.accept("for")) return this.loop();
+    if (this.accept("try")) {
       const body = this.block();
-      if (this.take("finally")) return { kind: "block", body: [{ kind: "try", body }, this.block()] };
+      if (this.accept("finally")) return { kind: "block", body: [{ kind: "try", body }, this.block()] };
       this.expect("catch");
-      const name = this.take("(") ? this.name() : undefined;
+      const name = this.accept("(") ? this.name() : undefined;
       if (name !== undefined) this.expect(")");
       return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.block() };
     }
     const statement = this.simple();
-    if (!this.take(";") && !this.is("}") && !this.token.isFirst) this.fail();
+    if (!this.accept(";") && !this.isAt("}") && !this.token.isFirst) this.fail();
     return statement;
   }
 
   /** Parses `for (const item of items)` or a C-style for loop. */
   private loop(): ScriptStatement {
     this.expect("(");
-    const [, name, word] = this.tokens.slice(this.at, this.at + 3);
+    const [, name, word] = this.tokens.slice(this.position, this.position + 3);
     if (word?.kind === "name" && word.text === "of") {
-      this.at += 3;
+      this.position += 3;
       const list = this.expression();
       this.expect(")");
       return { kind: "each", name: name.text, list, body: this.statement() };
@@ -110,19 +113,23 @@ class MongoshParser {
   }
 
   private simple(): ScriptStatement {
-    if (this.take("var") || this.take("let") || this.take("const")) {
+    if (this.accept("var") || this.accept("let") || this.accept("const")) {
       const name = this.name();
-      return { kind: "declare", name, value: this.take("=") ? this.expression() : { kind: "value", value: undefined } };
+      return {
+        kind: "declare",
+        name,
+        value: this.accept("=") ? this.expression() : { kind: "value", value: undefined },
+      };
     }
-    if (this.is("function") && this.tokens[this.at + 1]?.kind === "name") {
-      this.at++;
+    if (this.isAt("function") && this.tokens[this.position + 1]?.kind === "name") {
+      this.position++;
       return { kind: "declare", name: this.name(), value: this.plainFunction() };
     }
-    if (this.take("throw")) return { kind: "throw", value: this.expression() };
-    if (!this.take("return")) return { kind: "expression", value: this.expression() };
+    if (this.accept("throw")) return { kind: "throw", value: this.expression() };
+    if (!this.accept("return")) return { kind: "expression", value: this.expression() };
     return {
       kind: "return",
-      value: this.is(";") || this.is("}") ? { kind: "value", value: undefined } : this.expression(),
+      value: this.isAt(";") || this.isAt("}") ? { kind: "value", value: undefined } : this.expression(),
     };
   }
 
@@ -138,11 +145,11 @@ class MongoshParser {
     const left = this.arrow() ?? this.conditional();
     this.depth--;
     const isTarget = left.kind === "name" || left.kind === "member";
-    if (isTarget && this.take("=")) return { kind: "assign", target: left, value: this.expression() };
+    if (isTarget && this.accept("=")) return { kind: "assign", target: left, value: this.expression() };
     for (const sign of ["+", "-"]) {
-      if (isTarget && this.take(`${sign}=`))
+      if (isTarget && this.accept(`${sign}=`))
         return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.expression() } };
-      if (isTarget && this.take(sign + sign))
+      if (isTarget && this.accept(sign + sign))
         return {
           kind: "assign",
           target: left,
@@ -154,22 +161,22 @@ class MongoshParser {
 
   /** Parses an arrow function. */
   private arrow(): ScriptNode | undefined {
-    const end = this.is("(")
-      ? this.tokens.findIndex(({ kind, text }, i) => i >= this.at && kind === "sign" && text === ")")
-      : this.at;
+    const end = this.isAt("(")
+      ? this.tokens.findIndex(({ kind, text }, i) => i >= this.position && kind === "sign" && text === ")")
+      : this.position;
     const next = this.tokens[end + 1];
     if (end < 0 || next?.kind !== "sign" || next.text !== "=>") return undefined;
-    const names = this.is("(") ? this.names() : [this.name()];
+    const names = this.isAt("(") ? this.names() : [this.name()];
     this.expect("=>");
-    return this.lambda(names, this.is("{") ? this.block() : { kind: "return", value: this.expression() });
+    return this.lambda(names, this.isAt("{") ? this.block() : { kind: "return", value: this.expression() });
   }
 
   private names(): readonly string[] {
     this.expect("(");
     const names: string[] = [];
-    while (!this.take(")")) {
+    while (!this.accept(")")) {
       names.push(this.name());
-      if (!this.is(")")) this.expect(",");
+      if (!this.isAt(")")) this.expect(",");
     }
     return names;
   }
@@ -179,7 +186,7 @@ class MongoshParser {
 
   private conditional(): ScriptNode {
     const test = this.binary(0);
-    if (!this.take("?")) return test;
+    if (!this.accept("?")) return test;
     const yes = this.expression();
     this.expect(":");
     return { kind: "choice", test, yes, no: this.expression() };
@@ -191,83 +198,83 @@ class MongoshParser {
     for (;;) {
       const sign = this.token.text;
       if (this.token.kind !== "sign" || !LEVELS[level].includes(sign)) return left;
-      this.at++;
+      this.position++;
       left = { kind: "binary", sign, left, right: this.binary(level + 1) };
     }
   }
 
   private unary(): ScriptNode {
-    if (this.take("!")) return { kind: "not", of: this.unary() };
-    if (this.take("-")) return { kind: "minus", of: this.unary() };
-    if (this.take("typeof")) return { kind: "typeof", of: this.unary() };
-    this.take("new");
+    if (this.accept("!")) return { kind: "not", of: this.unary() };
+    if (this.accept("-")) return { kind: "minus", of: this.unary() };
+    if (this.accept("typeof")) return { kind: "typeof", of: this.unary() };
+    this.accept("new");
     let node = this.primary();
     for (;;) {
-      const isOptional = this.is("?.");
-      if (this.take(".") || this.take("?."))
+      const isOptional = this.isAt("?.");
+      if (this.accept(".") || this.accept("?."))
         node = {
           kind: "member",
           of: node,
           name: { kind: "value", value: this.name() },
           ...(isOptional ? { isOptional } : {}),
         };
-      else if (this.take("[")) {
+      else if (this.accept("[")) {
         node = { kind: "member", of: node, name: this.expression() };
         this.expect("]");
-      } else if (this.take("(")) node = { kind: "call", callee: node, args: this.items(")") };
+      } else if (this.accept("(")) node = { kind: "call", callee: node, args: this.items(")") };
       else return node;
     }
   }
 
   private items(end: string): readonly ScriptNode[] {
     const items: ScriptNode[] = [];
-    while (!this.take(end)) {
+    while (!this.accept(end)) {
       items.push(this.expression());
-      if (!this.is(end)) this.expect(",");
+      if (!this.isAt(end)) this.expect(",");
     }
     return items;
   }
 
   private primary(): ScriptNode {
     const { kind, text } = this.token;
-    if (this.is("(")) return this.inBrackets();
-    if (kind === "end" || UNKNOWN.test(text)) return this.fail();
-    this.at++;
+    if (this.isAt("(")) return this.inBrackets();
+    if (kind === "end" || UNSUPPORTED_KEYWORDS.test(text)) return this.fail();
+    this.position++;
     if (kind === "number") return { kind: "value", value: Number(text) };
     if (kind === "text") return { kind: "value", value: text };
-    if (kind === "template") return templateOf(text);
+    if (kind === "template") return parseTemplate(text);
     if (kind === "name" && text === "function") return this.plainFunction();
     if (kind === "name")
       return Object.hasOwn(WORDS, text) ? { kind: "value", value: WORDS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.items("]") };
     if (text === "{") return { kind: "object", entries: this.entries() };
-    this.at--;
+    this.position--;
     return this.fail();
   }
 
   private entries(): readonly (readonly [string, ScriptNode])[] {
     const entries: [string, ScriptNode][] = [];
-    while (!this.take("}")) {
+    while (!this.accept("}")) {
       const { kind, text } = this.token;
       if (kind === "sign" || kind === "end") this.fail();
-      this.at++;
-      entries.push([text, this.take(":") ? this.expression() : { kind: "name", name: text }]);
-      if (!this.is("}")) this.expect(",");
+      this.position++;
+      entries.push([text, this.accept(":") ? this.expression() : { kind: "name", name: text }]);
+      if (!this.isAt("}")) this.expect(",");
     }
     return entries;
   }
 }
 
 /** Parses a template literal. */
-function templateOf(text: string): ScriptNode {
+function parseTemplate(text: string): ScriptNode {
   const parts = text
     .split(/\$\{([^}]*)\}/)
     .map(
       (part, i): ScriptNode =>
-        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokensOf(part)).expression(),
+        i % 2 === 0 ? { kind: "value", value: unescaped(part) } : new MongoshParser(tokenize(part)).expression(),
     );
   return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
 }
 
 /** Parses a mongosh script. Throws ScriptSyntaxError. */
-export const parseScript = (text: string): readonly ScriptStatement[] => new MongoshParser(tokensOf(text)).script();
+export const parseScript = (text: string): readonly ScriptStatement[] => new MongoshParser(tokenize(text)).script();

@@ -1,5 +1,5 @@
 import { isDocument, type MongoDocument } from "../values.js";
-import { documentOf, ShellObject, type ShellServer } from "./object.js";
+import { asDocument, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
 /** The shell's `rs` object. Source: mongosh's replica-set.ts. */
@@ -13,12 +13,12 @@ export class ReplicaSetHelper extends ShellObject {
   value = (): string => "Replica Set class";
   private adminCommand = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
   private config = async (): Promise<MongoDocument> =>
-    documentOf((await this.adminCommand({ replSetGetConfig: 1 })).config);
+    asDocument((await this.adminCommand({ replSetGetConfig: 1 })).config);
   private reconfigure = async (config: ScriptValue, options?: ScriptValue): Promise<MongoDocument> => {
     const version = Number((await this.config()).version) + 1;
     return this.adminCommand({
-      replSetReconfig: { ...documentOf(config), version },
-      ...(documentOf(options).force === true ? { force: true } : {}),
+      replSetReconfig: { ...asDocument(config), version },
+      ...(asDocument(options).force === true ? { force: true } : {}),
     });
   };
 
@@ -28,7 +28,7 @@ export class ReplicaSetHelper extends ShellObject {
     const _id = Math.max(-1, ...members.map((existing) => Number(existing._id))) + 1;
     const added = {
       _id,
-      ...(typeof member === "string" ? { host: member } : documentOf(member)),
+      ...(typeof member === "string" ? { host: member } : asDocument(member)),
       ...(isArbiter ? { arbiterOnly: true } : {}),
     };
     return this.reconfigure({ ...config, members: [...members, added] });
@@ -52,7 +52,7 @@ export class ReplicaSetHelper extends ShellObject {
     conf: this.config,
     config: this.config,
     hello: () => this.adminCommand({ hello: 1 }),
-    initiate: (config) => this.adminCommand({ replSetInitiate: documentOf(config) }),
+    initiate: (config) => this.adminCommand({ replSetInitiate: asDocument(config) }),
     isMaster: () => this.adminCommand({ isMaster: 1 }),
     reconfig: this.reconfigure,
     remove: this.remove,

@@ -24,7 +24,7 @@ type Scope = Map<string, { value: ScriptValue }>;
 /** The maximum length of an array or string, and the maximum call depth. */
 const [MAX_LENGTH, MAX_DEPTH] = [1_000_000, 500];
 
-function bounded(value: ScriptValue): ScriptValue {
+function checkLength(value: ScriptValue): ScriptValue {
   if ((typeof value === "string" || Array.isArray(value)) && value.length > MAX_LENGTH)
     throw new ScriptError("RangeError", "Invalid length");
   return value;
@@ -115,7 +115,7 @@ export class ScriptRunner {
     }
   }
 
-  private all = async (nodes: readonly ScriptNode[], scope: Scope): Promise<ScriptValue[]> => {
+  private evaluateAll = async (nodes: readonly ScriptNode[], scope: Scope): Promise<ScriptValue[]> => {
     const values: ScriptValue[] = [];
     for (const node of nodes) values.push(await this.evaluate(node, scope));
     return values;
@@ -135,9 +135,9 @@ export class ScriptRunner {
         return found.value;
       }
       case "list":
-        return this.all(node.items, scope);
+        return this.evaluateAll(node.items, scope);
       case "object": {
-        const values = await this.all(
+        const values = await this.evaluateAll(
           node.entries.map(([, value]) => value),
           scope,
         );
@@ -150,7 +150,9 @@ export class ScriptRunner {
       }
       case "call": {
         const callee = await this.evaluate(node.callee, scope);
-        return bounded(await call(callee, nameOf(node.callee))(...(await this.all(node.args, scope))));
+        return checkLength(
+          await call(callee, describeCallee(node.callee))(...(await this.evaluateAll(node.args, scope))),
+        );
       }
       case "not":
         return !isTrue(await this.evaluate(node.of, scope));
@@ -185,7 +187,7 @@ export class ScriptRunner {
     if (sign === "&&") return isTrue(first) ? this.evaluate(right, scope) : first;
     if (sign === "||") return isTrue(first) ? first : this.evaluate(right, scope);
     if (sign === "??") return first ?? this.evaluate(right, scope);
-    return bounded(OPERATORS[sign](first, await this.evaluate(right, scope)));
+    return checkLength(OPERATORS[sign](first, await this.evaluate(right, scope)));
   }
 
   private async assign(target: ScriptNode, value: ScriptValue, scope: Scope): Promise<ScriptValue> {
@@ -201,8 +203,8 @@ export class ScriptRunner {
         configurable: true,
       });
     } else if (target.kind === "name") {
-      const known = scope.get(target.name) ?? this.globals.get(target.name);
-      if (known) known.value = value;
+      const variable = scope.get(target.name) ?? this.globals.get(target.name);
+      if (variable) variable.value = value;
       else this.globals.set(target.name, { value });
     }
     return value;
@@ -214,8 +216,9 @@ const REAL_GLOBALS =
   /^(?:sh|help|it|cls|load|use|show|config|connect|process|require|version|passwordPrompt|parseInt|parseFloat|Mongo|Math|Array|Boolean|Map|Set|RegExp|Promise|UUID|BinData|Timestamp|NumberDecimal|Decimal128|Long|Int32|Double)$/;
 
 /** Formats an expression such as `db.users.fnd` for an error message. */
-function nameOf(node: ScriptNode): string {
+function describeCallee(node: ScriptNode): string {
   if (node.kind === "name") return node.name;
-  if (node.kind === "member") return `${nameOf(node.of)}.${node.name.kind === "value" ? String(node.name.value) : "?"}`;
+  if (node.kind === "member")
+    return `${describeCallee(node.of)}.${node.name.kind === "value" ? String(node.name.value) : "?"}`;
   return "(intermediate value)";
 }

@@ -1,10 +1,10 @@
 /** The tokenizer for mongosh scripts. */
 
-/** A syntax error. `isOpen` means that the input ended early, and more lines can complete it. */
+/** A syntax error. `isIncomplete` means that the input ended early, and more lines can complete it. */
 export class ScriptSyntaxError extends Error {
   constructor(
     message: string,
-    readonly isOpen = false,
+    readonly isIncomplete = false,
   ) {
     super(message);
   }
@@ -24,7 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
 export const unescaped = (text: string): string =>
   text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
 
-export function tokensOf(text: string): readonly MongoshToken[] {
+export function tokenize(text: string): readonly MongoshToken[] {
   const tokens: MongoshToken[] = [];
   TOKEN.lastIndex = 0;
   while (

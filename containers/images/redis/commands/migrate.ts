@@ -3,7 +3,7 @@ import type { Process } from "../../../program.js";
 import { RedisClient, RedisConnectionError } from "../client.js";
 import { parseCommandOptions, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
-import { RdbError, type RdbRecord, read, write } from "../rdb.js";
+import { parseRdb, RdbError, type RdbRecord, write } from "../rdb.js";
 
 const NO_AUX_FIELDS: ReadonlyMap<string, string> = new Map();
 
@@ -99,7 +99,7 @@ export function restore({ db }: RedisCall, key: string, ttl: string, value: stri
   if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
   const found: RdbRecord[] = [];
   try {
-    read(value, (record) => found.push(record));
+    parseRdb(value, (record) => found.push(record));
   } catch (error) {
     if (!(error instanceof RdbError)) throw error;
   }

@@ -1,7 +1,7 @@
 /** `redis-cli --cluster`: makes, checks and changes a Redis Cluster. Source: clusterManagerCommands in redis-cli.c. */
 import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
-import { finish } from "../../write.js";
+import { writeAndReturn } from "../../write.js";
 import { RedisConnectionError } from "../client.js";
 import { formatRawReply } from "../format.js";
 import type { RedisOptions } from "../options.js";
@@ -61,17 +61,18 @@ export async function manage(
   options: RedisOptions,
   [name, ...words]: readonly string[],
 ): Promise<number> {
-  if (MISSING.has(name)) return finish(process.stderr, `redis-cli: ${notSimulatedMessage(`--cluster ${name}`)}\n`, 1);
+  if (MISSING.has(name))
+    return writeAndReturn(process.stderr, `redis-cli: ${notSimulatedMessage(`--cluster ${name}`)}\n`, 1);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
-  if (!command) return finish(process.stderr, "Unknown --cluster subcommand\n", 1);
+  if (!command) return writeAndReturn(process.stderr, "Unknown --cluster subcommand\n", 1);
   if (words.length < command.min || words.length > (command.max ?? Number.POSITIVE_INFINITY))
-    return finish(process.stderr, "[ERR] Wrong number of arguments for specified --cluster sub command\n", 1);
+    return writeAndReturn(process.stderr, "[ERR] Wrong number of arguments for specified --cluster sub command\n", 1);
   const manager = new ClusterManager(process, options);
   try {
     return (await command.run(manager, words)) ? 0 : 1;
   } catch (error) {
     if (!(error instanceof ManagerError || error instanceof RedisConnectionError)) throw error;
-    return finish(process.stderr, error.message, 1);
+    return writeAndReturn(process.stderr, error.message, 1);
   } finally {
     manager.close();
   }

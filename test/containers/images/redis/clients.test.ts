@@ -2,8 +2,13 @@ import { PassThrough } from "node:stream";
 import { describe, expect, it } from "vitest";
 import type { RedisData } from "../../../../containers/images/redis/keyspace.js";
 import { Hash, RedisKeyspace, Scores } from "../../../../containers/images/redis/keyspace.js";
-import { encode, RedisReader, type RedisReply, wordsOf } from "../../../../containers/images/redis/protocol.js";
-import { type RdbRecord, read, write } from "../../../../containers/images/redis/rdb.js";
+import {
+  encode,
+  RedisReader,
+  type RedisReply,
+  splitCommandLine,
+} from "../../../../containers/images/redis/protocol.js";
+import { parseRdb, type RdbRecord, write } from "../../../../containers/images/redis/rdb.js";
 import { readBuffered } from "../../../support/streams.js";
 import { cluster, execute, typed } from "../../containers.js";
 
@@ -108,7 +113,7 @@ describe("redis: internals", () => {
       `"${"\\".repeat(size + 1)}`,
       'a"'.repeat(size),
     ];
-    expect(texts.map((text) => wordsOf(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
+    expect(texts.map((text) => splitCommandLine(text)?.length)).toEqual([undefined, undefined, 0, undefined, 1]);
   });
   it("round-trips all data types through RDB", () => {
     const data: readonly RedisData[] = [
@@ -123,7 +128,7 @@ describe("redis: internals", () => {
     ];
     const items = new Map(data.map((value, i) => [`key ${i}`, { data: value, ...(i === 1 ? { until: 1e12 } : {}) }]));
     const found: RdbRecord[] = [];
-    const { auxFields: facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) =>
+    const { auxFields: facts } = parseRdb(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) =>
       found.push(entry),
     );
     expect(facts.get("redis-ver")).toBe("7.4.7");
