@@ -36,13 +36,13 @@ import { type HostFileSystem, scratchPathIn, THIS_HOST, withExactInode } from ".
 import { fitsHost, type HostEntry, HostNames } from "./host-names.js";
 import type {
   ContainerVolume,
-  DiskLocation,
   FileNode,
   FileOwner,
   FileTreeNode,
   FolderNode,
   LinkNode,
   OpenNode,
+  VolumeDiskLocation,
 } from "./node.js";
 import { Owners, type Ownership } from "./owners.js";
 import { isLinuxName, unescapeName } from "./stored-name.js";
@@ -86,7 +86,7 @@ class DiskRoot {
   /** Modes of folders that no program has changed yet. */
   private readonly initialModes = new Map<string, number>();
   private readonly anchors = new Anchors<DiskSpace>();
-  readonly mounts: DiskLocation["mounts"] = new Map();
+  readonly mounts: VolumeDiskLocation["mounts"] = new Map();
 
   constructor(
     readonly folder: string,
@@ -225,7 +225,7 @@ class DiskVolume implements ContainerVolume {
     return this.disk.find(this.anchor.path, this.diskSpace);
   }
 
-  get onDisk(): DiskLocation | undefined {
+  get onDisk(): VolumeDiskLocation | undefined {
     const { path } = this.anchor;
     return path === undefined ? undefined : { mounts: this.disk.mounts, path: `/${path}` };
   }

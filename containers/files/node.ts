@@ -57,7 +57,7 @@ export type Device = Pick<ContainerVolume, "device" | "type">;
 export const DISK: Device = { device: "/dev/sda1", type: "ext4" };
 export const MEMORY: Device = { device: "tmpfs", type: "tmpfs" };
 
-export interface DiskLocation {
+export interface VolumeDiskLocation {
   /** Mounts that containers have propagated to the node, by their path on the disk, such as `/var/lib/data`. */
   readonly mounts: Map<string, ContainerVolume>;
   /** The path on the disk, such as `/var/lib`. */
@@ -72,7 +72,7 @@ export interface ContainerVolume {
   readonly type: string;
   space(): { readonly size: number; readonly used: number };
   /** The volume's location on a disk, for mount propagation. */
-  readonly onDisk?: DiskLocation | undefined;
+  readonly onDisk?: VolumeDiskLocation | undefined;
   /** Exposes a file or folder of this volume as a separate volume. By default, the node is used unchanged. */
   subVolume?(node: FileTreeNode): ContainerVolume;
 }

@@ -5,10 +5,10 @@ import type { MountInfo, ProcessUser } from "./files.js";
 import {
   type ContainerVolume,
   createSubVolume,
-  type DiskLocation,
   type FileTreeNode,
   type FolderNode,
   type LinkNode,
+  type VolumeDiskLocation,
 } from "./node.js";
 
 export interface TreeMount {
@@ -74,7 +74,7 @@ export function hasPermission(
 }
 
 /** Maps a path within a mount to its location on the disk. */
-function locateOnDisk({ path, volume }: TreeMount, absolutePath: string): DiskLocation | undefined {
+function locateOnDisk({ path, volume }: TreeMount, absolutePath: string): VolumeDiskLocation | undefined {
   const location = volume.onDisk;
   return (
     location && {

@@ -42,8 +42,8 @@ const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 
 /** The names of mockube's programs in an image. */
 export function listPrograms(layer: FolderEntry): ProgramNames {
-  const known = programNamesCache.get(layer);
-  if (known) return known;
+  const cached = programNamesCache.get(layer);
+  if (cached) return cached;
   const [found, missing, installed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const links: [name: string, target: string][] = [];
   const walk = (entries: Readonly<Record<string, LayerEntry>>, path = ""): void => {
@@ -59,7 +59,7 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
   walk(layer.entries);
   for (const [name, target] of links) if (found.has(target)) for (const names of [found, installed]) names.add(name);
   for (const name of found) missing.delete(name);
-  const names = { known: found, installed, lacking: missing };
+  const names = { known: found, installed, stubs: missing };
   programNamesCache.set(layer, names);
   return names;
 }

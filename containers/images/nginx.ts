@@ -103,8 +103,10 @@ const createHandler = ({ sites, identities, upstreams }: NginxSetup, port: numbe
     connections++;
     const site = selectSite(sites, port, (request.headers.host ?? "").replace(/:\d+$/, "")) as NginxSite;
     const context: NginxRequest = { site, port, isSecure: identities.has(port), request, process, server };
-    const own = handleLocation(context);
-    const result = own.pass ? await proxyRequest(context, own.pass, own.location, upstreams) : own;
+    const localResult = handleLocation(context);
+    const result = localResult.pass
+      ? await proxyRequest(context, localResult.pass, localResult.location, upstreams)
+      : localResult;
     const { fault, headers, status, body = "" } = finalResponse(context, result);
     if (fault)
       await append(
@@ -336,8 +338,8 @@ interface Variant {
 function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19) }: Variant = {}): Image {
   const version = resolveVersion(tag, RELEASES);
   const site = ownSite ?? (isUnprivileged ? SITE.replaceAll("80;", "8080;") : SITE);
-  const own = isUnprivileged ? OPEN : { file: undefined, folder: undefined };
-  const conf = folder({ "default.conf": file(site, own.file) }, own.folder);
+  const permissions = isUnprivileged ? OPEN : { file: undefined, folder: undefined };
+  const conf = folder({ "default.conf": file(site, permissions.file) }, permissions.folder);
   const layer = folder({
     "docker-entrypoint.d": folder({}),
     "docker-entrypoint.sh": executable(entrypoint(version)),
@@ -345,10 +347,10 @@ function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19
       nginx: folder(
         {
           "conf.d": conf,
-          "mime.types": file("", own.file),
-          "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : CONFIG, own.file),
+          "mime.types": file("", permissions.file),
+          "nginx.conf": file(isUnprivileged ? UNPRIVILEGED_CONFIG : CONFIG, permissions.file),
         },
-        own.folder,
+        permissions.folder,
       ),
     }),
     usr: folder({
@@ -356,7 +358,7 @@ function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19
       share: folder({ nginx: folder({ html: folder({ "50x.html": file(ERROR_PAGE), "index.html": file(WELCOME) }) }) }),
     }),
     var: folder({
-      cache: folder({ nginx: folder({}, own.folder) }),
+      cache: folder({ nginx: folder({}, permissions.folder) }),
       log: folder({ nginx: folder({ "access.log": link("/dev/stdout"), "error.log": link("/dev/stderr") }) }),
     }),
   });

@@ -39,7 +39,7 @@ export const UBUNTU: ImageCatalogue = {
     const users = [...DEBIAN_USERS, "ubuntu:x:1000:1000:Ubuntu:/home/ubuntu:/bin/bash"];
     const etc = { debian_version: file(`${debian}/sid\n`), "os-release": osReleaseFile(values) };
     const groups = [...DEBIAN_GROUPS, "ubuntu:x:1000:"];
-    const own = system({
+    const baseSystem = system({
       shells: ["bash", "sh", "dash"],
       missingCommands: DEBIAN_LACKS,
       folders: DEBIAN_FOLDERS,
@@ -47,6 +47,6 @@ export const UBUNTU: ImageCatalogue = {
       groups,
       etc,
     });
-    return { command: ["/bin/bash"], layer: layers(own, UBUNTU_SKEL, packages(["procps"]), APT) };
+    return { command: ["/bin/bash"], layer: layers(baseSystem, UBUNTU_SKEL, packages(["procps"]), APT) };
   },
 };

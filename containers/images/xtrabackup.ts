@@ -21,8 +21,8 @@ function extract({ files }: Process, path: string, bytes: Uint8Array, append = f
 
 const xtrabackup: Program = async (process) => {
   const { files, stdout, stderr } = process;
-  const known = `${CONNECTION_OPTIONS} --backup --prepare --stream: --target-dir: --datadir: --slave-info --parallel:`;
-  const options = readClientOptions(process, "xtrabackup", known);
+  const optionSpec = `${CONNECTION_OPTIONS} --backup --prepare --stream: --target-dir: --datadir: --slave-info --parallel:`;
+  const options = readClientOptions(process, "xtrabackup", optionSpec);
   const target = options.value("target-dir") ?? "xtrabackup_backupfiles";
   if (options.has("prepare") && !files.kind(`${target}/${MARKER}`))
     throw new CommandError(`cannot open ${target}/xtrabackup_checkpoints`);

@@ -261,8 +261,8 @@ export class Task implements Process, Child {
   }
 
   /**
-   * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function that cancels
-   * the wait.
+   * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function
+   * that cancels the wait.
    */
   private wait<T>(
     // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing

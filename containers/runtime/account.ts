@@ -9,8 +9,8 @@ interface ProcessAccount {
 }
 
 /**
- * Resolves the container's user, groups and home directory from its account files. `imageUid` is the image's default user.
- * Source: containerd pkg/oci WithUser, WithAdditionalGIDs.
+ * Resolves the container's user, groups and home directory from its account files. `imageUid` is the image's default
+ * user. Source: containerd pkg/oci WithUser, WithAdditionalGIDs.
  */
 export function resolveAccount(
   { uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">,

@@ -31,20 +31,20 @@ export function fetchFromApi(process: Process, path: string, token?: string): Pr
 
 export const inClusterClient: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { "poll-interval": 30 });
-  const say = (text: string, level: "I" | "E" = "I"): Promise<void> => log(process, text, level, "main.go:61");
-  await say("started");
+  const logLine = (text: string, level: "I" | "E" = "I"): Promise<void> => log(process, text, level, "main.go:61");
+  await logLine("started");
   for (;;) {
     await process.sleep(flags["poll-interval"] * 1000);
-    await say("calling /healthz");
+    await logLine("calling /healthz");
     try {
       const token = read(process, `${FOLDER}/token`);
-      await say(`authz_header=${createHash("sha256").update(`salt|Bearer ${token}`).digest("base64url")}`);
+      await logLine(`authz_header=${createHash("sha256").update(`salt|Bearer ${token}`).digest("base64url")}`);
       const { status, text } = await fetchFromApi(process, "/healthz", token);
       if (status >= 300) throw new Error(text);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
-      await say("status=failed", "E");
-      await say(`error checking /healthz: ${(error as Error).message}`, "E");
+      await logLine("status=failed", "E");
+      await logLine(`error checking /healthz: ${(error as Error).message}`, "E");
     }
   }
 };

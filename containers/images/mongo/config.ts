@@ -44,9 +44,9 @@ function readMember(value: unknown): MongoMember {
     secondaryDelaySecs = long(0),
     votes = 1,
   } = value;
-  const known = { _id, host: splitHost(host).join(":"), arbiterOnly: arbiterOnly === true, buildIndexes, hidden };
+  const baseFields = { _id, host: splitHost(host).join(":"), arbiterOnly: arbiterOnly === true, buildIndexes, hidden };
   return {
-    ...known,
+    ...baseFields,
     priority: arbiterOnly === true ? 0 : Number(priority ?? 1),
     tags,
     secondaryDelaySecs,

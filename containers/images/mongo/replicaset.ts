@@ -99,7 +99,7 @@ export class ReplicaSetView {
     if (isNewer(heartbeat.config, this.config)) this.installConfig(heartbeat.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;
     const before = this.connected.get(heartbeat.host);
-    this.connected.set(heartbeat.host, { heartbeat: heartbeat, since: before?.since ?? now });
+    this.connected.set(heartbeat.host, { heartbeat, since: before?.since ?? now });
     if (heartbeat.term <= this.term) return;
     this.term = heartbeat.term;
     if (this.role === "PRIMARY") this.setRole("SECONDARY");

@@ -121,8 +121,10 @@ export const mysqlClient =
         const statement = /^use$/i.test(word) ? `USE \`${argument?.replaceAll("`", "")}\`` : sql;
         const isKnown = /^(?:use|\\g|\\c|)$/i.test(word);
         if (isKnown && (statement === "" || word === "\\c")) continue;
-        const refusal = { error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` } };
-        const reply: SqlReply = (isKnown ? await channel.query(statement, false) : refusal) ?? {
+        const unsupportedReply = {
+          error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` },
+        };
+        const reply: SqlReply = (isKnown ? await channel.query(statement, false) : unsupportedReply) ?? {
           error: { code: "2013 (HY000)", message: "Lost connection to MySQL server during query" },
         };
         database = reply.database;

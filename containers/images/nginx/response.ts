@@ -177,10 +177,10 @@ export function handleLocation(context: NginxRequest): LocationResult {
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
   const location = selectLocation(site, request.path);
   const type = effectiveDirectives(site, location, "default_type")[0]?.args[0] ?? "text/plain";
-  const own =
+  const returnDirective =
     site.outerDirectives.at(-1)?.find(({ name }) => name === "return") ??
     location?.directives.find(({ name }) => name === "return");
-  if (own) return { ...handleReturn(context, own, type), location };
+  if (returnDirective) return { ...handleReturn(context, returnDirective, type), location };
   const pass = location?.directives.find(({ name }) => name === "proxy_pass");
   if (pass) return { status: 502, location, pass };
   if (request.method !== "GET" && request.method !== "HEAD") return { status: 405, location };
@@ -206,8 +206,8 @@ function errorPage(
   const to = page?.args.at(-1) ?? "";
   if (/^https?:/.test(to))
     return { status: page?.args.some((arg) => arg === "=301") ? 301 : 302, headers: { Location: expand(to, context) } };
-  const own = page && serveStatic(context, selectLocation(context.site, to), to, "text/html");
-  return own?.status === 200 && own.body !== undefined ? { status, body: own.body } : undefined;
+  const customPage = page && serveStatic(context, selectLocation(context.site, to), to, "text/html");
+  return customPage?.status === 200 && customPage.body !== undefined ? { status, body: customPage.body } : undefined;
 }
 
 /** Builds the final response, applying error pages. */

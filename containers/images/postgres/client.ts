@@ -154,13 +154,13 @@ class Psql {
   private async command(line: string, prefix: string, depth: number): Promise<number> {
     const { process, target } = this;
     const [word, ...args] = line.replace(/;$/, "").split(/\s+/);
-    const say = (text: string) => writeAndReturn(process.stdout, this.options.has("q") ? "" : `${text}\n`);
+    const printUnlessQuiet = (text: string) => writeAndReturn(process.stdout, this.options.has("q") ? "" : `${text}\n`);
     if (word === "\\c" || word === "\\connect") {
       const [database = target.database, user = target.user] = args.map((arg) => arg.replaceAll('"', ""));
       const problem = await this.login({ ...target, database, user });
       return problem
         ? writeAndReturn(process.stderr, `${prefix}\\connect: ${problem}`, isInteractive(process) ? 1 : 2)
-        : say(`You are now connected to database "${database}" as user "${user}".`);
+        : printUnlessQuiet(`You are now connected to database "${database}" as user "${user}".`);
     }
     if (word === "\\echo") return writeAndReturn(process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
     if (word === "\\i" && depth < 20)

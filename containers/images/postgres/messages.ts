@@ -122,11 +122,11 @@ export function shutdownLog(ms: number, pid: number, isFast: boolean): string {
 /** The log lines for a port that is already in use. Source: pqcomm.c ListenServerPort, postmaster.c. */
 export function portTaken(ms: number, pid: number, build: PostgresBuild, port: number): string {
   const reason = build.isAlpine ? "Address in use" : "Address already in use";
-  const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];
+  const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];
   const hint = `Is another postmaster already running on port ${port}? If not, wait a few seconds and retry.`;
   return [
     logLine(ms, pid, `starting ${fullVersion(build)}`),
-    ...places.flatMap((place) => [
+    ...addresses.flatMap((place) => [
       logLine(ms, pid, `could not bind ${place}: ${reason}`),
       logLine(ms, pid, hint, "HINT"),
     ]),

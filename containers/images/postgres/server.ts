@@ -191,9 +191,9 @@ export async function runServer(
   return server.listen(port, isTaken, async () => {
     if (initializing) return initializing(server);
     const next = trapStopSignals(process);
-    const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
+    const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
     await stderr.write(
-      startupLog(process.now(), pid, build, [...places, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
+      startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
     );
     const signal = await next();
     return writeAndReturn(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));

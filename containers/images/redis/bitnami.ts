@@ -7,7 +7,7 @@ const DATA = "/bitnami/redis/data";
 const EMPTY =
   "The REDIS_PASSWORD environment variable is empty or not set. Set the environment variable ALLOW_EMPTY_PASSWORD=yes to allow the container to be started with blank passwords. This is only recommended for development.";
 
-const say = (process: Process, level: string, text: string): Promise<void> =>
+const logLine = (process: Process, level: string, text: string): Promise<void> =>
   process.stdout.write(`redis ${new Date(process.now()).toISOString().slice(11, 22)} ${level.padEnd(5)} ==> ${text}\n`);
 
 export const run: Program = async (process) => {
@@ -15,10 +15,10 @@ export const run: Program = async (process) => {
   const option = (name: string, ...values: readonly (string | undefined)[]): readonly string[] =>
     values.every((value) => value) ? [name, ...(values as readonly string[])] : [];
   if (!env.get("REDIS_PASSWORD") && env.get("ALLOW_EMPTY_PASSWORD") !== "yes") {
-    await say(process, "ERROR", EMPTY);
+    await logLine(process, "ERROR", EMPTY);
     return 1;
   }
-  await say(process, "INFO", "** Starting Redis **");
+  await logLine(process, "INFO", "** Starting Redis **");
   const isReplica = /^(?:slave|replica)$/.test(env.get("REDIS_REPLICATION_MODE") ?? "");
   return process.become([
     "redis-server",

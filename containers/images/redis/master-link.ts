@@ -108,9 +108,9 @@ export class ReplicationLink {
     const [user, password] = [config.get("masteruser"), config.get("masterauth")];
     const welcome = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
     if (welcome instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${welcome.message}`);
-    const known = await sendCommand("REPLCONF", "listening-port", config.get("port"));
-    if (known instanceof RedisError)
-      log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${known.message}`);
+    const portReply = await sendCommand("REPLCONF", "listening-port", config.get("port"));
+    if (portReply instanceof RedisError)
+      log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${portReply.message}`);
     await sendCommand("REPLCONF", "capa", "eof", "capa", "psync2");
     const position = stream.offset + 1;
     if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);

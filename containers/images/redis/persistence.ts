@@ -39,7 +39,7 @@ export class RedisDisk {
   snapshot(isBase = false): string {
     const { databases, stream, process, version, link } = this.server;
     const position = { "repl-stream-db": "0", "repl-id": stream.id, "repl-offset": String(stream.offset) };
-    const facts = {
+    const auxFields = {
       "redis-ver": version,
       "redis-bits": "64",
       ctime: String(Math.floor(process.now() / 1000)),
@@ -48,7 +48,7 @@ export class RedisDisk {
       "aof-base": isBase ? "1" : "0",
     };
     const entries = databases.map((db) => db.entries());
-    return write(entries, new Map(Object.entries(facts)));
+    return write(entries, new Map(Object.entries(auxFields)));
   }
 
   /** Replaces all data with a snapshot. Throws RdbError. */

@@ -103,9 +103,9 @@ export class RedisReader {
       this.size += item.end - at;
       if (this.size > MAX_MESSAGE_LENGTH) throw new RedisError("ERR Protocol error: too big mbulk count string");
       at = item.end;
-      const whole = this.put(item);
-      if (whole === undefined) continue;
-      found.push(whole);
+      const completed = this.put(item);
+      if (completed === undefined) continue;
+      found.push(completed);
       this.size = 0;
     }
     this.chunks = [text.slice(at)];
@@ -120,14 +120,14 @@ export class RedisReader {
       this.openArrays.push({ values: [], left: count });
       return undefined;
     }
-    let whole = value;
+    let completed = value;
     for (let array = this.openArrays.at(-1); array; array = this.openArrays.at(-1)) {
-      array.values.push(whole);
+      array.values.push(completed);
       if (--array.left > 0) return undefined;
-      whole = array.values;
+      completed = array.values;
       this.openArrays.pop();
     }
-    return whole;
+    return completed;
   }
 
   private item(text: string, from: number): ReplyItem | undefined {

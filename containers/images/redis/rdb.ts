@@ -134,5 +134,5 @@ export function parseRdb(
     }
   }
   reader.take(8);
-  return { auxFields: auxFields, end: reader.at };
+  return { auxFields, end: reader.at };
 }

@@ -125,12 +125,12 @@ function answer(objects: SampleObjectStore, request: WebRequest): WebResponse {
   try {
     return handleResourceRequest(objects, apiPath, request);
   } catch (error) {
-    const refusal =
+    const apiError =
       error instanceof SyntaxError || error instanceof SelectorError
         ? new SampleApiError(400, "BadRequest", error.message)
         : error;
-    if (!(refusal instanceof SampleApiError)) throw error;
-    const { message, reason, details, code } = refusal;
+    if (!(apiError instanceof SampleApiError)) throw error;
+    const { message, reason, details, code } = apiError;
     return json(
       { kind: "Status", apiVersion: "v1", metadata: {}, status: "Failure", message, reason, details, code },
       code,

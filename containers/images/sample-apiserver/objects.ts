@@ -107,10 +107,17 @@ export class SampleObjectStore {
       );
     const apiPath = { ...at, name };
     if (this.all.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
-    const made = { uid: randomUUID(), creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, "") };
-    const own = apiPath.resource.namespaced ? { namespace: apiPath.namespace } : {};
+    const generatedFields = {
+      uid: randomUUID(),
+      creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, ""),
+    };
+    const namespaceField = apiPath.resource.namespaced ? { namespace: apiPath.namespace } : {};
     const empty = apiPath.resource.name === "flunders" ? { spec: {}, status: {} } : {};
-    return this.store(apiPath, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
+    return this.store(apiPath, {
+      ...empty,
+      ...rest,
+      metadata: { ...metadata, name, ...namespaceField, ...generatedFields },
+    } as ApiObject);
   }
 
   replace(apiPath: SampleApiPath, object: ApiObject): ApiObject {

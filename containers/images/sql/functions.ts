@@ -43,7 +43,7 @@ const TEMPLATES: readonly (readonly [string, string, SqlType?])[] = [
 
 function aggregate(context: SqlContext, name: string): SqlValue {
   const { tokens, scope, isPostgres } = context;
-  const known = scope.used.length;
+  const usedBefore = scope.used.length;
   const distinct = tokens.take("DISTINCT") ?? "";
   const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
   const { kind, scale } = value.type;
@@ -56,7 +56,7 @@ function aggregate(context: SqlContext, name: string): SqlValue {
     else if (kind === "decimal") result = withScale(call, name === "sum" ? scale : isPostgres ? 16 : (scale ?? 0) + 4);
     else result = { sql: call, type: FLOAT };
   }
-  scope.used.length = known;
+  scope.used.length = usedBefore;
   scope.hasAggregate = true;
   return result;
 }

@@ -170,11 +170,11 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly
   scope.used.length = 0;
   const columns = readColumns(context);
   if (fromEnd > fromStart) tokens.position = tokens.position === fromStart ? fromEnd : tokens.unexpected();
-  const known = scope.used.length;
+  const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
   const keys = tokens.take("GROUP BY") ? tokens.list(() => readKey(context, columns)) : [];
-  scope.used.length = known;
+  scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
   const collated = ({ sql, type }: SqlValue): string => sql + collation(context, type);
   const list = columns.map((column) => `${collated(column)} AS ${quoteName(column.name)}`);

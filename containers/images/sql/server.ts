@@ -61,9 +61,7 @@ export class SqlServer {
       }
     };
     try {
-      return await listenOrReport(this.process, port, { accept, onPortInUse: onPortInUse }, () =>
-        this.store.load().then(work),
-      );
+      return await listenOrReport(this.process, port, { accept, onPortInUse }, () => this.store.load().then(work));
     } finally {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");

@@ -1,4 +1,7 @@
-/** Column types. SQLite accepts any value in any column, so values are checked on the way in and formatted on the way out. */
+/**
+ * Column types. SQLite accepts any value in any column, so values are checked on the way in and formatted on the way
+ * out.
+ */
 import { fail } from "./errors.js";
 import { quoteText, type SqlTokens } from "./tokens.js";
 
@@ -114,9 +117,9 @@ export function convert(value: SqlScalar, type: SqlType, isPostgres: boolean, co
   if (kind === "integer") {
     const isWhole = /^[+-]?\d{1,30}$/.test(text);
     if (!isWhole && isPostgres && typeof value === "string") refuse("badValue");
-    const whole = isWhole ? BigInt(text) : Math.abs(Number(text)) < 1e15 && BigInt(round(Number(text), 0));
+    const integer = isWhole ? BigInt(text) : Math.abs(Number(text)) < 1e15 && BigInt(round(Number(text), 0));
     const wrap = name.endsWith("unsigned") ? BigInt.asUintN : BigInt.asIntN;
-    return whole !== false && wrap(bits, whole) === whole && whole < 2n ** 63n ? whole : refuse("outOfRange");
+    return integer !== false && wrap(bits, integer) === integer && integer < 2n ** 63n ? integer : refuse("outOfRange");
   }
   if (kind === "float") return Number.isFinite(Number(text)) ? Number(text) : refuse("outOfRange");
   if (kind === "decimal") {

@@ -36,13 +36,18 @@ export async function fetchPage(
   more: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
 ): Promise<WebPage> {
   const size = more.body ? { "Content-Length": String(more.body.length) } : {};
-  const own = Object.entries({ Host: url.host, "User-Agent": "Go-http-client/1.1", Connection: "close", ...size });
+  const defaultHeaders = Object.entries({
+    Host: url.host,
+    "User-Agent": "Go-http-client/1.1",
+    Connection: "close",
+    ...size,
+  });
   const reply = await sendRequest(process, {
     method: more.body ? "POST" : "GET",
     url,
     body: more.body,
     trust: more.trust,
-    headers: [...own, ...(more.headers ?? [])],
+    headers: [...defaultHeaders, ...(more.headers ?? [])],
   });
   return { status: reply.status, text: (await readResponseBody(reply)).toString() };
 }

@@ -48,8 +48,8 @@ function parseBracketExpression(
     if (at >= text.length) return undefined;
     const [all, name] = /^\[:([a-z]+):\]/.exec(text.slice(at, at + 12)) ?? [];
     if (name !== undefined) {
-      const known = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
-      tests.push((char) => known.test(char));
+      const classPattern = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
+      tests.push((char) => classPattern.test(char));
       at += all?.length ?? 0;
       continue;
     }

@@ -128,8 +128,8 @@ function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Step
 }
 
 /**
- * Waits for a pipeline and returns its status. `lastpipeStatus` holds the last command's status if the shell ran that command
- * itself.
+ * Waits for a pipeline and returns its status. `lastpipeStatus` holds the last command's status if the shell ran that
+ * command itself.
  */
 function* waitForPipeline(
   shell: Shell,

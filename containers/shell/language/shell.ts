@@ -182,13 +182,13 @@ export class Shell {
   async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const place = this.isTyped ? "" : `line ${line}: `;
-    const places = [
+    const prefixes = [
       `${line}: ${command}`,
       `${command}${this.isNamed || command ? place : ""}`,
       `${place}${command}`,
     ] as const;
     await this.print(
-      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${forDialect(places, this.dialect)}${forDialect(message, this.dialect)}\n`,
+      `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`,
     );
   }
 

@@ -14,7 +14,7 @@ export const hostname = printingProgram((process) => {
     s: name.split(".")[0],
     d: full.split(".").slice(1).join("."),
   };
-  const asked = Object.keys(texts).find(options.has);
-  const text = asked === undefined ? name : texts[asked];
+  const option = Object.keys(texts).find(options.has);
+  const text = option === undefined ? name : texts[option];
   return `${text}\n`;
 });

@@ -162,9 +162,9 @@ async function respond(process: Process, settings: Settings, request: WebRequest
     return { status: 302, headers: { Connection: "close", "Content-type": "text/html", Location: `${path}/` } };
   const found = kind === "directory" ? `${home}${path}${index}` : home + path;
   if (files.kind(found) === "file") return fileResponse(process, found, request, settings);
-  const own = "/cgi-bin/index.cgi";
-  if (kind === "directory" && files.kind(home + own) === "file")
-    return runScript(process, settings, { ...request, path: own });
+  const indexScript = "/cgi-bin/index.cgi";
+  if (kind === "directory" && files.kind(home + indexScript) === "file")
+    return runScript(process, settings, { ...request, path: indexScript });
   return errorResponse(404);
 }
 
@@ -186,9 +186,9 @@ export const httpd: Program = async (process) => {
     if (verbosity > 0) await child.stderr.write(`${peer}: response:${response.status ?? 200}\n`);
     return response;
   };
-  const serve = (own: Process): (() => void) => {
+  const serve = (serverProcess: Process): (() => void) => {
     try {
-      return serveHttp(own, Number(port), handleRequest);
+      return serveHttp(serverProcess, Number(port), handleRequest);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       throw new CommandError(`bind: ${error.message}`);
@@ -198,11 +198,11 @@ export const httpd: Program = async (process) => {
   // daemonizes: this process exits once the child is listening
   return process.until(
     new Promise<number>((resolve, reject) => {
-      const program: Program = (own) => {
+      const program: Program = (daemon) => {
         try {
-          const close = serve(own);
+          const close = serve(daemon);
           resolve(0);
-          return serveForever(own, close);
+          return serveForever(daemon, close);
         } catch (error) {
           reject(error);
           return 1;

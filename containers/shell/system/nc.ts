@@ -20,7 +20,10 @@ import { acceptUdp, connectUdp } from "./datagrams.js";
 import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
-/** Relays stdin and stdout until the peer closes, or is idle for `timeoutMs`. `onStdinEnd` is called at the end of stdin. */
+/**
+ * Relays stdin and stdout until the peer closes, or is idle for `timeoutMs`. `onStdinEnd` is called at the end of
+ * stdin.
+ */
 export async function exchange(
   process: Process,
   { input, output }: ClientConnection,

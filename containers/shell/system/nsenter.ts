@@ -22,8 +22,8 @@ function read(words: readonly string[]): NsenterOptions {
     if (word === "-t" || word === "--target") target = words[++at];
     else if (attached !== undefined) target = attached;
     else if (NAMESPACE.test(word)) {
-      const own = /^--mount=(.*)$/s.exec(word)?.[1];
-      file = own ?? file;
+      const mountFile = /^--mount=(.*)$/s.exec(word)?.[1];
+      file = mountFile ?? file;
       entersMounts ||= /^-[a-zA-Z]*[ma]/.test(word) || /^--(?:mount|all)\b/.test(word);
     } else break;
   }

@@ -29,14 +29,14 @@ async function printFormatted(
   let number = 0;
   let isEmpty = false;
   const code = await eachInput(process, paths, async (input) => {
-    for await (const { lines, endsWithNewline: isWhole } of lineBatches(process, input)) {
+    for await (const { lines, endsWithNewline } of lineBatches(process, input)) {
       for (const line of lines) {
         if (has("s") && line === "" && isEmpty) continue;
         isEmpty = line === "";
         const prefix = has("b") ? line !== "" : has("n");
         const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
         await out.add(
-          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${isWhole ? `${ends ? "$" : ""}\n` : ""}`,
+          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${endsWithNewline ? `${ends ? "$" : ""}\n` : ""}`,
         );
       }
       await out.flush();

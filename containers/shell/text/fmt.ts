@@ -15,11 +15,11 @@ export const fmt: Program = async (process) => {
       line = "";
     };
     for await (const text of eachLine(process, input)) {
-      const own = /^[ \t]*/.exec(text)?.[0] ?? "";
+      const lineIndent = /^[ \t]*/.exec(text)?.[0] ?? "";
       const words = text.match(/[^ \t]+/g) ?? [];
-      if (words.length === 0 || own !== indent) await end();
+      if (words.length === 0 || lineIndent !== indent) await end();
       if (words.length === 0) await out.add("\n");
-      indent = own;
+      indent = lineIndent;
       for (const word of words) {
         if (line !== "" && line.length + 1 + word.length > width) await end();
         line = line === "" ? indent + word : `${line} ${word}`;

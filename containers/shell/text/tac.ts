@@ -7,8 +7,8 @@ export const tac: Program = (process) => {
   const out = new BufferedOutput(process.stdout);
   return eachFile(process, readOptions(process.args, "").rest, async (input) => {
     const memory = new Allocation(process);
-    const { lines, endsWithNewline: isWhole } = await readLines(process, input, "\n", memory);
-    for (const [i, line] of lines.reverse().entries()) await out.add(i === 0 && !isWhole ? line : `${line}\n`);
+    const { lines, endsWithNewline } = await readLines(process, input, "\n", memory);
+    for (const [i, line] of lines.reverse().entries()) await out.add(i === 0 && !endsWithNewline ? line : `${line}\n`);
     await out.flush();
     memory.free();
   });

@@ -45,14 +45,14 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
 function widthOf({ files }: Process, paths: readonly string[], columns: number): number {
   if (columns === 1 && paths.length < 2) return 1;
   if (!isGnu(files)) return 9;
-  const known = paths.filter((path) => path === "-" || files.kind(path));
-  if (paths.length > 0 && known[0] !== paths[0]) return 1;
+  const existingPaths = paths.filter((path) => path === "-" || files.kind(path));
+  if (paths.length > 0 && existingPaths[0] !== paths[0]) return 1;
   if (
     paths.length === 0 ||
-    known.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)
+    existingPaths.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)
   )
     return 7;
-  return String(known.reduce((sum, path) => sum + files.stat(path).size, 0)).length;
+  return String(existingPaths.reduce((sum, path) => sum + files.stat(path).size, 0)).length;
 }
 
 export const wc: Program = async (process) => {

@@ -206,7 +206,10 @@ describe("crond", () => {
     expect(isDue(jobs[0], Date.parse(time))).toBe(expected);
   });
   it("reports an invalid crontab field", () =>
-    expect(readCrontab("x 3 * * * echo\n1 2 3\n")).toMatchObject({ jobs: [{ command: "echo" }], wrong: ["x"] }));
+    expect(readCrontab("x 3 * * * echo\n1 2 3\n")).toMatchObject({
+      jobs: [{ command: "echo" }],
+      invalidFields: ["x"],
+    }));
 });
 
 describe("an unsimulated BusyBox applet", () => {

@@ -40,15 +40,15 @@ export const HASHES: CommandGroup = {
   writes: {
     "HDEL key field ...": ({ db }, key, ...fields) => {
       const hash = db.hash(key);
-      let gone = 0;
+      let removed = 0;
       for (const field of fields) {
         const value = hash?.get(field);
         if (value === undefined) continue;
         hash?.delete(field);
         db.recordChange(key, -estimateBytes([field, value]));
-        gone++;
+        removed++;
       }
-      return gone;
+      return removed;
     },
     "HINCRBY key field increment": ({ db }, key, field, by) => {
       const sum = parseInteger(db.hash(key)?.get(field) ?? "0", "ERR hash value is not an integer") + parseInteger(by);

@@ -11,8 +11,8 @@ import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
 /**
- * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isAbsolute`, it is a timestamp instead
- * of a duration.
+ * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isAbsolute`, it is a timestamp
+ * instead of a duration.
  */
 const expire =
   (name: string, unit: number, isAbsolute = false): RedisHandler =>

@@ -136,8 +136,8 @@ export const LISTS: CommandGroup = {
       const list = db.list(key);
       if (!list) return OK;
       const [from, to] = toSliceRange(list.length, start, stop);
-      const gone = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
-      db.recordChange(key, -estimateBytes(gone));
+      const removed = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
+      db.recordChange(key, -estimateBytes(removed));
       return OK;
     },
     "RPOP key ...": popCommand("RIGHT"),

@@ -15,9 +15,9 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const set = db.set(key);
-  const gone = members.filter((member) => set?.delete(member));
-  if (gone.length > 0) db.recordChange(key, -estimateBytes(gone));
-  return gone.length;
+  const removed = members.filter((member) => set?.delete(member));
+  if (removed.length > 0) db.recordChange(key, -estimateBytes(removed));
+  return removed.length;
 }
 
 /** Picks `count` distinct members at random. */

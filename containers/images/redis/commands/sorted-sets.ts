@@ -116,9 +116,9 @@ const pop =
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const scores = db.scores(key);
-  const gone = members.filter((member) => scores?.delete(member));
-  if (gone.length > 0) db.recordChange(key, -estimateBytes(gone.flatMap((member) => [member, 0])));
-  return gone.length;
+  const removed = members.filter((member) => scores?.delete(member));
+  if (removed.length > 0) db.recordChange(key, -estimateBytes(removed.flatMap((member) => [member, 0])));
+  return removed.length;
 }
 
 export const SORTED_SETS: CommandGroup = {

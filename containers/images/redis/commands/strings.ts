@@ -44,8 +44,8 @@ function set(call: RedisCall, key: string, value: string, ...words: string[]): R
   if (options.has("NX") && options.has("XX")) throw syntaxError();
   const until = expiryOf(db, options, "set");
   const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
-  const isThere = db.find(key) !== undefined;
-  if (options.has("NX") ? isThere : options.has("XX") && !isThere) return old ?? null;
+  const exists = db.find(key) !== undefined;
+  if (options.has("NX") ? exists : options.has("XX") && !exists) return old ?? null;
   put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : until);
   return old === undefined ? OK : old;
 }

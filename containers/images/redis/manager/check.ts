@@ -10,8 +10,8 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
   for (const node of manager.masters) {
     const count = Number(await manager.request(node, "DBSIZE"));
     keys += count;
-    const facts = `${count} keys | ${node.slots.size} slots | ${manager.replicasOf(node.id)} slaves.`;
-    await manager.print(`${hostPortOf(node)} (${node.id.slice(0, 8)}...) -> ${facts}\n`);
+    const summary = `${count} keys | ${node.slots.size} slots | ${manager.replicasOf(node.id)} slaves.`;
+    await manager.print(`${hostPortOf(node)} (${node.id.slice(0, 8)}...) -> ${summary}\n`);
   }
   await manager.log("ok", `[OK] ${keys} keys in ${manager.masters.length} masters.`);
   await manager.print(`${(keys / SLOTS).toFixed(2)} keys per slot on average.\n`);

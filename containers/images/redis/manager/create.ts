@@ -100,9 +100,9 @@ export async function create(manager: ClusterManager, endpoints: readonly string
 
 export async function addNode(manager: ClusterManager, [endpoint, ...existing]: readonly string[]): Promise<boolean> {
   const [host, port] = parseAddress([endpoint]);
-  const known = parseAddress(existing);
-  await manager.log("info", `>>> Adding node ${host}:${port} to cluster ${known.join(":")}`);
-  await manager.load(...known);
+  const seedAddress = parseAddress(existing);
+  await manager.log("info", `>>> Adding node ${host}:${port} to cluster ${seedAddress.join(":")}`);
+  await manager.load(...seedAddress);
   if (!(await check(manager))) return false;
   const isReplica = manager.option("slave") !== undefined;
   const wanted = manager.option("master-id");
@@ -127,9 +127,9 @@ export async function addNode(manager: ClusterManager, [endpoint, ...existing]: 
 }
 
 export async function deleteNode(manager: ClusterManager, [endpoint, id]: readonly string[]): Promise<boolean> {
-  const known = parseAddress([endpoint]);
-  await manager.log("info", `>>> Removing node ${id} from cluster ${known.join(":")}`);
-  await manager.load(...known);
+  const seedAddress = parseAddress([endpoint]);
+  await manager.log("info", `>>> Removing node ${id} from cluster ${seedAddress.join(":")}`);
+  await manager.load(...seedAddress);
   const node = manager.find(id);
   if (!node || node.slots.size > 0) {
     const reason = node

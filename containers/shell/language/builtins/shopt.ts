@@ -46,13 +46,13 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     await shell.reportError(new ShellError(`${name}: invalid shell option name`));
     status = 1;
   }
-  const known = names.filter((name) => KNOWN.has(name) || letters.includes("o"));
+  const validNames = names.filter((name) => KNOWN.has(name) || letters.includes("o"));
   if (wanted !== undefined && names.length > 0) {
-    for (const name of known) setShopt(shell, name, wanted);
+    for (const name of validNames) setShopt(shell, name, wanted);
     return status;
   }
   const shown =
-    names.length > 0 ? known : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
+    names.length > 0 ? validNames : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
   const lineOf = (name: string): string =>
     letters.includes("p")
       ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`

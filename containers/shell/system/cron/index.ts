@@ -54,7 +54,7 @@ class Crond {
     if (!account) return;
     if (process.files.user.uid !== 0) return this.log("can't set groups: Operation not permitted");
     const shell = job.shell ?? this.shell;
-    const own = {
+    const jobEnv = {
       LOGNAME: user,
       USER: user,
       HOME: account.home,
@@ -62,7 +62,7 @@ class Crond {
       ...(job.path === undefined ? {} : { PATH: job.path }),
     };
     try {
-      const env = new Map([...process.env, ...Object.entries(own)]);
+      const env = new Map([...process.env, ...Object.entries(jobEnv)]);
       const child = runAs(process, account, [shell, "-c", command], { env, folder: account.home });
       running.set(key, child);
       process.background(child.exited.then(() => running.delete(key)));
@@ -101,9 +101,9 @@ export const crond: Program = async (process) => {
   const log = async (text: string): Promise<void> => {
     if (level <= DEFAULT_LOG_LEVEL) await output?.write(`crond: ${text}\n`);
   };
-  const serve: Program = async (own) => {
+  const serve: Program = async (daemon) => {
     await log(`crond (busybox 1.37.0) started, log level ${level}`);
-    return new Crond(own, folder, log).run();
+    return new Crond(daemon, folder, log).run();
   };
   // an unsimulated command in a job must not end the daemon
   if (options.has("f")) {

@@ -47,9 +47,9 @@ export class ExpressionParser {
   }
 
   protected accept(...texts: readonly string[]): boolean {
-    const isThere = this.isAt(...texts);
-    if (isThere) this.advance();
-    return isThere;
+    const matches = this.isAt(...texts);
+    if (matches) this.advance();
+    return matches;
   }
 
   protected expect(text: string): void {

@@ -127,9 +127,9 @@ class Diff {
   }
 
   /** Normalizes lines for comparison, according to `-w`, `-b` and `-i`. */
-  private async keys({ lines, endsWithNewline: isWhole }: Lines): Promise<readonly string[]> {
+  private async keys({ lines, endsWithNewline }: Lines): Promise<readonly string[]> {
     const { has } = this.options;
-    if (isWhole && !has("w") && !has("b") && !has("i")) return lines;
+    if (endsWithNewline && !has("w") && !has("b") && !has("i")) return lines;
     const keys: string[] = [];
     for (const line of lines) {
       let key = line;
@@ -140,7 +140,7 @@ class Diff {
     }
     // Mark an unterminated last line, so that it differs from a terminated one. A newline is a safe marker, as no line
     // contains one.
-    if (!isWhole) keys[keys.length - 1] += "\n";
+    if (!endsWithNewline) keys[keys.length - 1] += "\n";
     return keys;
   }
 

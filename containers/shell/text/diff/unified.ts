@@ -2,8 +2,8 @@ import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
 
 /** Formats one line of a diff, adding the "No newline at end of file" marker if needed. */
-export const formatDiffLine = (mark: string, { lines, endsWithNewline: isWhole }: Lines, at: number): string =>
-  `${mark}${lines[at]}\n${!isWhole && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
+export const formatDiffLine = (mark: string, { lines, endsWithNewline }: Lines, at: number): string =>
+  `${mark}${lines[at]}\n${!endsWithNewline && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
 const formatRange = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 

@@ -16,7 +16,7 @@ export function nextCharIndex(line: string, column: number): number {
   return Math.min(at, line.length);
 }
 
-export function before(line: string, column: number): number {
+export function previousCharIndex(line: string, column: number): number {
   let at = column - 1;
   while (at > 0 && isContinuation(line, at)) at--;
   return Math.max(0, at);

@@ -1,7 +1,7 @@
 /** Cursor movements shared by all editors. */
 
 import type { EditBuffer, TextPosition } from "./buffer.js";
-import { before, nextCharIndex, toLineIndex, toScreenColumn } from "./characters.js";
+import { nextCharIndex, previousCharIndex, toLineIndex, toScreenColumn } from "./characters.js";
 
 /** Remembers the goal column while the cursor moves up or down across shorter lines. */
 export class VerticalMoves {
@@ -41,7 +41,7 @@ export function forward({ lines }: EditBuffer, { line, column }: TextPosition): 
 }
 
 export function backward({ lines }: EditBuffer, { line, column }: TextPosition): TextPosition {
-  if (column > 0) return { line, column: before(lines[line], column) };
+  if (column > 0) return { line, column: previousCharIndex(lines[line], column) };
   return line > 0 ? { line: line - 1, column: lines[line - 1].length } : { line, column };
 }
 

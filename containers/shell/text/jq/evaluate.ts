@@ -270,13 +270,13 @@ export class JqEvaluator {
     const paths = this.paths(left, scope, input);
     if (operator === "|=") {
       let result = input;
-      const gone: JqPath[] = [];
+      const deletedPaths: JqPath[] = [];
       for (const path of paths) {
         const first = this.run(right, scope, { value: getPath(result, path) }).next();
-        if (first.done) gone.push(path);
+        if (first.done) deletedPaths.push(path);
         else result = setPath(result, path, first.value.value);
       }
-      yield { value: deletePaths(result, gone) };
+      yield { value: deletePaths(result, deletedPaths) };
       return;
     }
     for (const { value } of this.run(right, scope, { value: input })) {

@@ -79,9 +79,9 @@ export class RegexParser {
   }
 
   private accept(operator: string): boolean {
-    const isThere = this.isAt(operator);
-    if (isThere) this.position += this.syntax.extended ? 1 : 2;
-    return isThere;
+    const matches = this.isAt(operator);
+    if (matches) this.position += this.syntax.extended ? 1 : 2;
+    return matches;
   }
 
   private alternation(): RegexNode {

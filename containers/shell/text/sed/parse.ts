@@ -86,7 +86,7 @@ export class ScriptParser extends TextScanner {
       : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
   }
 
-  /** Reads up to the next unescaped delimiter, `delimiter`. In a regular expression, bracket expressions may contain it. */
+  /** Reads up to the next unescaped `delimiter`. In a regular expression, bracket expressions may contain it. */
   private readUntil(delimiter: string, isRegex: boolean): string {
     let text = "";
     while (this.position < this.source.length) {

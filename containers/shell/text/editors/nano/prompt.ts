@@ -1,5 +1,5 @@
 /** The prompt above nano's shortcut list. */
-import { before, nextCharIndex } from "../characters.js";
+import { nextCharIndex, previousCharIndex } from "../characters.js";
 
 export interface NanoPrompt {
   readonly label: string;
@@ -39,11 +39,11 @@ export class ActivePrompt {
       answer(this.text);
       return true;
     }
-    if (key === "left") this.at = before(this.text, this.at);
+    if (key === "left") this.at = previousCharIndex(this.text, this.at);
     else if (key === "right") this.at = nextCharIndex(this.text, this.at);
     else if (key === "home" || key === "^A") this.at = 0;
     else if (key === "end" || key === "^E") this.at = this.text.length;
-    else if (key === "backspace") this.change(before(this.text, this.at), this.at);
+    else if (key === "backspace") this.change(previousCharIndex(this.text, this.at), this.at);
     else if (key === "delete" || key === "^D") this.change(this.at, nextCharIndex(this.text, this.at));
     else if (key === "^K" || key === "^U") this.change(0, this.text.length);
     else if (key === "paste") this.change(this.at, this.at, pasted?.replaceAll("\n", " "));

@@ -43,8 +43,8 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
 export function replaceFrom(context: ReplaceContext, from: TextPosition, count = 0): void {
   const { buffer, text, wanted } = context;
   const finish = (all: number): void => {
-    const isThere = all > 0 || findFrom(buffer, plainSearch(wanted), buffer.cursor) !== undefined;
-    context.say(isThere ? `Replaced ${all} ${all === 1 ? "occurrence" : "occurrences"}` : `"${wanted}" not found`);
+    const hasMatch = all > 0 || findFrom(buffer, plainSearch(wanted), buffer.cursor) !== undefined;
+    context.say(hasMatch ? `Replaced ${all} ${all === 1 ? "occurrence" : "occurrences"}` : `"${wanted}" not found`);
   };
   const found = findNextMatch(context, from);
   if (!found) {

@@ -20,8 +20,8 @@ export const vi: Program = async (process) => {
   const editor = new ViEditor(editorFiles(process.files));
   if (path === "-") editor.show(decode(await readAll(process, openInput(process, "-"))));
   else if (path !== undefined) editor.open(path);
-  const own = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
-  for (const line of own.split("\n"))
+  const vimrc = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
+  for (const line of vimrc.split("\n"))
     if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
   if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
   for (const start of starts) editor.command(start === "+" ? "$" : start.slice(1));

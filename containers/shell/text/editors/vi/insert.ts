@@ -1,6 +1,6 @@
 /** vi's insert and replace modes. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
-import { before, nextCharIndex, toScreenColumn } from "../characters.js";
+import { nextCharIndex, previousCharIndex, toScreenColumn } from "../characters.js";
 import { backward, forward } from "../moves.js";
 import { wordBack } from "./boundaries.js";
 import { linesOf, shift } from "./operators.js";
@@ -54,7 +54,7 @@ function removeBack(vi: ViSession, name: string, start: TextPosition): void {
 }
 
 const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
-  left: ({ cursor, line }) => ({ line: cursor.line, column: before(line, cursor.column) }),
+  left: ({ cursor, line }) => ({ line: cursor.line, column: previousCharIndex(line, cursor.column) }),
   right: ({ cursor, line }) => ({ line: cursor.line, column: nextCharIndex(line, cursor.column) }),
   up: (vi) => vi.moves.to(-1),
   down: (vi) => vi.moves.to(1),
@@ -111,7 +111,7 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
   if (vi.settings.autoindent && /^[ \t]+$/.test(vi.line) && typed.trim() === "") {
     vi.buffer.replace({ line, column: 0 }, { line, column: vi.line.length }, "");
     vi.cursor = { line, column: 0 };
-  } else vi.cursor = { line, column: before(vi.line, column) };
+  } else vi.cursor = { line, column: previousCharIndex(vi.line, column) };
 }
 
 /** `R`: replace mode. Backspace restores the original characters. */
@@ -125,7 +125,7 @@ export function* overwrite(vi: ViSession): ViSteps<void> {
     if (name === "backspace") {
       const old = replaced.pop();
       if (old === undefined) continue;
-      vi.cursor = { line, column: before(vi.line, column) };
+      vi.cursor = { line, column: previousCharIndex(vi.line, column) };
       vi.buffer.replace(vi.cursor, { line, column }, old);
     } else if (name === "enter") type(vi, "\n");
     else if (isText(name) || text !== undefined) {
@@ -136,5 +136,5 @@ export function* overwrite(vi: ViSession): ViSteps<void> {
     } else if (Object.hasOwn(MOVES, name)) vi.cursor = MOVES[name](vi);
   }
   vi.mode = "";
-  vi.cursor = { line: vi.cursor.line, column: before(vi.line, vi.cursor.column) };
+  vi.cursor = { line: vi.cursor.line, column: previousCharIndex(vi.line, vi.cursor.column) };
 }

@@ -1,6 +1,6 @@
 /** Keys that move the cursor, also after an operator: `d2w`. */
 import { isBefore, type TextPosition } from "../buffer.js";
-import { before, nextCharIndex } from "../characters.js";
+import { nextCharIndex, previousCharIndex } from "../characters.js";
 import { matchingBracket, paragraph, wordBack, wordEnd, wordForward } from "./boundaries.js";
 import { searchNext, searchTyped, searchWord } from "./search.js";
 import type { ViSession, ViSteps } from "./session.js";
@@ -49,7 +49,7 @@ const horizontal =
     const { line } = vi.cursor;
     const to = repeated(count, vi.cursor, (at) => ({
       line,
-      column: (by > 0 ? nextCharIndex : before)(vi.line, at.column),
+      column: (by > 0 ? nextCharIndex : previousCharIndex)(vi.line, at.column),
     }));
     return exclusiveMotion(to);
   };
@@ -77,7 +77,7 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgai
     at = isBack ? (at > 0 ? line.lastIndexOf(char, at - 1) : -1) : line.indexOf(char, at + 1);
     if (at < 0) return undefined;
   }
-  const column = !isShort ? at : isBack ? at + char.length : before(line, at);
+  const column = !isShort ? at : isBack ? at + char.length : previousCharIndex(line, at);
   return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 

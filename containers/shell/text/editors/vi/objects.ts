@@ -29,10 +29,10 @@ function word(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
 
 function quotes(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
-  const places =
+  const quoteColumns =
     [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
-  for (let i = 0; i + 1 < places.length; i += 2) {
-    const [from, to] = [places[i], places[i + 1]];
+  for (let i = 0; i + 1 < quoteColumns.length; i += 2) {
+    const [from, to] = [quoteColumns[i], quoteColumns[i + 1]];
     if (cursor.column > to) continue;
     if (!isAround) return { from: { ...cursor, column: from + 1 }, to: { ...cursor, column: to }, isLinewise: false };
     let [start, end] = [from, to + 1];

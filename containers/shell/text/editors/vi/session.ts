@@ -1,7 +1,7 @@
 /** The state of vi, which its commands read and change. */
 import { type Regex, RegexError } from "../../regex.js";
 import { EditBuffer, type TextPosition, TextTooLong } from "../buffer.js";
-import { before } from "../characters.js";
+import { previousCharIndex } from "../characters.js";
 import type { EditorFiles } from "../file.js";
 import { VerticalMoves } from "../moves.js";
 import type { ViSettings } from "./settings.js";
@@ -83,7 +83,7 @@ export class ViSession {
   /** Clamps a position to the line's last character. */
   clampToCharacter({ line, column }: TextPosition): TextPosition {
     const text = this.buffer.lines[line];
-    return { line, column: column >= text.length ? before(text, text.length) : column };
+    return { line, column: column >= text.length ? previousCharIndex(text, text.length) : column };
   }
 
   firstNonBlank(line: number): TextPosition {

@@ -1,7 +1,7 @@
 /** `v` and `V`: selects text with the keys that move the cursor, for an operator. */
 import { RegexError } from "../../regex.js";
 import { inOrder, isBefore } from "../buffer.js";
-import { before, nextCharIndex } from "../characters.js";
+import { nextCharIndex, previousCharIndex } from "../characters.js";
 import { readCommandLine } from "./command-line.js";
 import { readCount } from "./count.js";
 import { readMotion } from "./motions.js";
@@ -87,7 +87,10 @@ function* applyToSelection(
   // after `$`, the selection ends where the next line begins
   const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
   const leave = (): void => {
-    const [from, to] = [range.from, { line: range.to.line, column: before(vi.lines[range.to.line], range.to.column) }];
+    const [from, to] = [
+      range.from,
+      { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) },
+    ];
     vi.marks.set("<", from);
     vi.marks.set(">", to);
     vi.mode = "";
@@ -150,7 +153,7 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
       const found = objectAt(vi, key === "a", (yield).name);
       if (!found) continue;
       vi.anchor = found.from;
-      vi.cursor = { line: found.to.line, column: before(vi.lines[found.to.line], found.to.column) };
+      vi.cursor = { line: found.to.line, column: previousCharIndex(vi.lines[found.to.line], found.to.column) };
       if (found.isLinewise) vi.mode = "VISUAL LINE";
     } else {
       const changed = yield* applyToSelection(vi, key, count, register);
