@@ -283,6 +283,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly selectable?: Readonly<Record<string, KindHook<[object: T], string>>>;
   /** Overrides the error message for an unsupported field selector. */
   readonly unselectable?: (field: string) => string;
+  /** Set for a namespaced kind that does not support the field selector metadata.namespace. */
+  readonly rejectsNamespaceSelector?: true;
   readonly status?: ViewSubresource<T> | true;
   readonly scale?: ScaleSubresource<T>;
   /** Subresources that are views of the same object. */

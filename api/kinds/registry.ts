@@ -25,6 +25,8 @@ import { horizontalPodAutoscaler, horizontalPodAutoscalerV1 } from "./autoscalin
 import { cronJob } from "./batch/cronjob/index.js";
 import { job } from "./batch/job/index.js";
 import { certificateSigningRequest } from "./certificates/certificatesigningrequest/index.js";
+import { clusterTrustBundle } from "./certificates/clustertrustbundle/index.js";
+import { podCertificateRequest } from "./certificates/podcertificaterequest/index.js";
 import { lease } from "./coordination/lease/index.js";
 import { binding } from "./core/binding/index.js";
 import { componentStatus } from "./core/componentstatus/index.js";
@@ -60,6 +62,7 @@ import { clusterRoleBinding } from "./rbac/clusterrolebinding/index.js";
 import { role } from "./rbac/role/index.js";
 import { roleBinding } from "./rbac/rolebinding/index.js";
 import { deviceClass } from "./resource/deviceclass/index.js";
+import { deviceTaintRule } from "./resource/devicetaintrule/index.js";
 import { resourceClaim } from "./resource/resourceclaim/index.js";
 import { resourceClaimTemplate } from "./resource/resourceclaimtemplate/index.js";
 import { resourceSlice } from "./resource/resourceslice/index.js";
@@ -70,6 +73,7 @@ import { csiStorageCapacity } from "./storage/csistoragecapacity/index.js";
 import { storageClass } from "./storage/storageclass/index.js";
 import { volumeAttachment } from "./storage/volumeattachment/index.js";
 import { volumeAttributesClass } from "./storage/volumeattributesclass/index.js";
+import { storageVersionMigration } from "./storagemigration/storageversionmigration/index.js";
 
 export const KINDS: readonly Kind[] = [
   binding,
@@ -123,6 +127,8 @@ export const KINDS: readonly Kind[] = [
   volumeAttachment,
   volumeAttributesClass,
   certificateSigningRequest,
+  clusterTrustBundle,
+  podCertificateRequest,
   mutatingAdmissionPolicy,
   mutatingAdmissionPolicyBinding,
   mutatingWebhookConfiguration,
@@ -135,9 +141,11 @@ export const KINDS: readonly Kind[] = [
   endpointSlice,
   customResourceDefinition,
   deviceClass,
+  deviceTaintRule,
   resourceClaim,
   resourceClaimTemplate,
   resourceSlice,
   flowSchema,
   priorityLevelConfiguration,
+  storageVersionMigration,
 ];

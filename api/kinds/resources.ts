@@ -4,7 +4,11 @@ import type { CustomResourceDefinition } from "./schema/api/apiextensions.v1.js"
 import type { APIService } from "./schema/api/apiregistration.v1.js";
 import type { ControllerRevision, DaemonSet, Deployment, ReplicaSet, StatefulSet } from "./schema/api/apps.v1.js";
 import type { CronJob, Job } from "./schema/api/batch.v1.js";
-import type { CertificateSigningRequest } from "./schema/api/certificates.v1.js";
+import type {
+  CertificateSigningRequest,
+  ClusterTrustBundle,
+  PodCertificateRequest,
+} from "./schema/api/certificates.v1.js";
 import type { Lease } from "./schema/api/coordination.v1.js";
 import type {
   ConfigMap,
@@ -26,9 +30,16 @@ import type { EndpointSlice } from "./schema/api/discovery.v1.js";
 import type { Ingress, IngressClass, IPAddress, NetworkPolicy, ServiceCIDR } from "./schema/api/networking.v1.js";
 import type { RuntimeClass } from "./schema/api/node.v1.js";
 import type { PodDisruptionBudget } from "./schema/api/policy.v1.js";
-import type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice } from "./schema/api/resource.v1.js";
+import type {
+  DeviceClass,
+  DeviceTaintRule,
+  ResourceClaim,
+  ResourceClaimTemplate,
+  ResourceSlice,
+} from "./schema/api/resource.v1.js";
 import type { PriorityClass } from "./schema/api/scheduling.v1.js";
 import type { CSIDriver, CSINode, StorageClass, VolumeAttachment } from "./schema/api/storage.v1.js";
+import type { StorageVersionMigration } from "./schema/api/storagemigration.v1.js";
 
 /**
  * Identifies a resource, such as `{ group: "apps", version: "v1", resource: "statefulsets" }`. The core group is `""`.
@@ -91,6 +102,16 @@ export const RESOURCE_SLICES = typedResource<ResourceSlice>("resource.k8s.io", "
 export const SIGNING_REQUESTS = typedResource<CertificateSigningRequest>(
   "certificates.k8s.io",
   "certificatesigningrequests",
+);
+export const CLUSTER_TRUST_BUNDLES = typedResource<ClusterTrustBundle>("certificates.k8s.io", "clustertrustbundles");
+export const POD_CERTIFICATE_REQUESTS = typedResource<PodCertificateRequest>(
+  "certificates.k8s.io",
+  "podcertificaterequests",
+);
+export const DEVICE_TAINT_RULES = typedResource<DeviceTaintRule>("resource.k8s.io", "devicetaintrules");
+export const STORAGE_VERSION_MIGRATIONS = typedResource<StorageVersionMigration>(
+  "storagemigration.k8s.io",
+  "storageversionmigrations",
 );
 export const CRDS = typedResource<CustomResourceDefinition>("apiextensions.k8s.io", "customresourcedefinitions");
 export const API_SERVICES = typedResource<APIService>("apiregistration.k8s.io", "apiservices");

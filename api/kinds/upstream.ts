@@ -1,7 +1,7 @@
 /**
- * The resources and subresources that kube-apiserver 1.36 serves by default, in discovery order. Each entry is `name
+ * The resources and subresources that kube-apiserver 1.37 serves by default, in discovery order. Each entry is `name
  * scope kind [verbs]`. Verbs default to all eight, or to get, patch and update for a subresource. Source: api/discovery
- * of Kubernetes 1.36, without the versions that pkg/controlplane/instance.go disables.
+ * of Kubernetes 1.37, without the versions that pkg/controlplane/instance.go disables.
  */
 const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   v1: [
@@ -84,6 +84,9 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
     "certificatesigningrequests cluster CertificateSigningRequest",
     "certificatesigningrequests/approval cluster CertificateSigningRequest",
     "certificatesigningrequests/status cluster CertificateSigningRequest",
+    "clustertrustbundles cluster ClusterTrustBundle",
+    "podcertificaterequests ns PodCertificateRequest",
+    "podcertificaterequests/status ns PodCertificateRequest",
   ],
   "networking.k8s.io/v1": [
     "ingressclasses cluster IngressClass",
@@ -129,6 +132,8 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   "discovery.k8s.io/v1": ["endpointslices ns EndpointSlice"],
   "resource.k8s.io/v1": [
     "deviceclasses cluster DeviceClass",
+    "devicetaintrules cluster DeviceTaintRule",
+    "devicetaintrules/status cluster DeviceTaintRule",
     "resourceclaims ns ResourceClaim",
     "resourceclaims/status ns ResourceClaim",
     "resourceclaimtemplates ns ResourceClaimTemplate",
@@ -139,6 +144,10 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
     "flowschemas/status cluster FlowSchema",
     "prioritylevelconfigurations cluster PriorityLevelConfiguration",
     "prioritylevelconfigurations/status cluster PriorityLevelConfiguration",
+  ],
+  "storagemigration.k8s.io/v1": [
+    "storageversionmigrations cluster StorageVersionMigration",
+    "storageversionmigrations/status cluster StorageVersionMigration",
   ],
 };
 
@@ -171,6 +180,6 @@ function parse(groupVersion: string, line: string): UpstreamResource {
 export const upstreamResources = (): UpstreamResource[] =>
   Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
 
-/** Whether kube-apiserver 1.36 serves this by default; `name` is `pods` or `pods/log`. */
+/** Whether the newest kube-apiserver serves this by default; `name` is `pods` or `pods/log`. */
 export const isUpstreamResource = (group: string, version: string, name: string): boolean =>
   RESOURCES[group ? `${group}/${version}` : version]?.some((line) => line.startsWith(`${name} `)) ?? false;

@@ -1,4 +1,5 @@
-import { KINDS } from "../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import { kindNamed } from "../../api/kinds/resource-name.js";
 
 /** `io.k8s.api.core.v1.Pod` → file `core.v1`, type `Pod`. */
@@ -11,12 +12,14 @@ function locateType(name: string): { readonly file: string; readonly alias: stri
 
 /** The text of cluster/calls/kinds-by-name.ts: the types of objects by the names that kubectl accepts. */
 export function renderKindsByName(): string {
+  // In the default version, the name of a newer kind may belong to a custom resource.
+  const kinds = getBuiltInKinds(DEFAULT_RELEASE);
   const names = new Set(
-    KINDS.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]),
+    kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]),
   );
   const imports = new Map<string, string>();
   const lines = [...names].sort().flatMap((name) => {
-    const kind = kindNamed(KINDS, name);
+    const kind = kindNamed(kinds, name);
     if (!kind?.schema.builtIn) return [];
     const { file, alias, type } = locateType(kind.schema.name);
     imports.set(alias, file);

@@ -22,7 +22,7 @@ export async function ensureAPIServices(services: Services): Promise<void> {
   await Promise.all(
     services.kinds.groups.flatMap(({ name: group, versions }) =>
       versions.map((version) => {
-        const priority = builtInPriority(group, version);
+        const priority = builtInPriority(group, version, services.kinds.release);
         return priority && ensureAPIService(services, group, version, priority, "onstart");
       }),
     ),
@@ -41,7 +41,7 @@ export function registerCustomKinds(
   let work: Promise<void> = Promise.resolve();
   // run syncs sequentially, so that each sees the current kind catalogue
   const enqueueSync = (group: string, version: string): void => {
-    if (group === apiService.group || builtInPriority(group, version)) return;
+    if (group === apiService.group || builtInPriority(group, version, kinds.release)) return;
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
   const unsubscribe = kinds.follow(({ added, removed }) => {

@@ -15,8 +15,8 @@ interface RegisteredVersion {
 
 const FIRST: Priority = { group: Number.MAX_SAFE_INTEGER, version: 1 };
 
-const priorityOf = (group: string, version: string): Priority =>
-  builtInPriority(group, version) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
+const priorityOf = ({ release }: KindCatalogue, group: string, version: string): Priority =>
+  builtInPriority(group, version, release) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
 
 /**
  * Returns built-in and APIService groups in priority order. Aggregated discovery omits unavailable versions and breaks
@@ -30,7 +30,7 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
     else groups.set(group, [{ version, priority }]);
   };
   for (const { name, versions } of kinds.groups)
-    for (const version of versions) add(name, version, priorityOf(name, version));
+    for (const version of versions) add(name, version, priorityOf(kinds, name, version));
   for (const entry of store.list(storagePrefix(apiService)).entries) {
     const { group, version, groupPriorityMinimum, versionPriority, service } = decodeEntry(entry, apiService).spec;
     if (!group || !version || kinds.hasVersion(group, version) || (form === "aggregated" && !service)) continue;

@@ -60,7 +60,7 @@ export function parseSelectors(labelSelector: string, fieldSelector: string): [S
  */
 const isSupported = (kind: Kind, field: string): boolean =>
   field === "metadata.name" ||
-  (field === "metadata.namespace" && (kind.namespaced || !kind.selectable)) ||
+  (field === "metadata.namespace" && !kind.rejectsNamespaceSelector && (kind.namespaced || !kind.selectable)) ||
   Object.hasOwn(kind.selectable ?? {}, field);
 
 /**

@@ -2,6 +2,7 @@
  * The priorities of the server's own groups and versions in discovery. Source:
  * pkg/controlplane/apiserver/aggregator.go, cmd/kube-apiserver/app/aggregator.go.
  */
+import type { Release } from "../releases/types.js";
 
 /** The priority of a group among groups, and of a version within its group; higher comes first. */
 export interface Priority {
@@ -30,6 +31,7 @@ const GROUPS: Readonly<Record<string, number>> = {
   "discovery.k8s.io": 16200,
   "resource.k8s.io": 16200,
   "flowcontrol.apiserver.k8s.io": 16100,
+  "storagemigration.k8s.io": 15800,
   // This priority comes from metrics-server's manifests.
   "metrics.k8s.io": 100,
 };
@@ -50,7 +52,8 @@ export const CUSTOM_PRIORITY: Priority = { group: 1000, version: 100 };
  * Returns a built-in group version's priority. Returns undefined for custom groups and for apiregistration.k8s.io,
  * which always sorts first.
  */
-export function builtInPriority(group: string, version: string): Priority | undefined {
+export function builtInPriority(group: string, version: string, release?: Release): Priority | undefined {
+  if (group === "storagemigration.k8s.io" && release?.features.StorageVersionMigrator === false) return undefined;
   const rank = Object.hasOwn(GROUPS, group) ? GROUPS[group] : undefined;
   return rank === undefined ? undefined : { group: rank, version: VERSIONS[`${group}/${version}`] ?? 15 };
 }

@@ -1,7 +1,8 @@
 /** X.509 certificates: the parts that are needed to verify a client. Source: crypto/x509 parseCertificate. */
-import type { KeyObject, X509Certificate } from "node:crypto";
+import { type KeyObject, X509Certificate } from "node:crypto";
 import { type DerElement, DerError, DerReader, parseOid, TAG } from "./der.js";
 import { readAlgorithm, readKey } from "./key.js";
+import { ALTERNATIVE_NAMES, type AlternativeNames, parseGeneralNames } from "./names.js";
 import type { SignedContent } from "./signature.js";
 import { type NameAttributes, readAttributes } from "./subject.js";
 
@@ -27,6 +28,8 @@ export interface Certificate extends SignedContent {
   readonly purposes: readonly string[];
   /** The key identifier, or an empty buffer if there is none. */
   readonly keyId: Buffer;
+  /** The unparsed subjectAltName extension. */
+  readonly rawNames: Buffer | undefined;
   /** Critical extensions that are not understood. */
   readonly unhandledExtensions: readonly string[];
 }
@@ -88,14 +91,27 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
         .reader.rest()
         .map(({ content }) => parseOid(content)) ?? [],
     keyId: extensions.get(KEY_ID)?.value.octets() ?? Buffer.alloc(0),
+    rawNames: extensions.get(ALTERNATIVE_NAMES)?.raw,
     unhandledExtensions: [...extensions]
       .filter(([type, { critical }]) => critical && !KNOWN_EXTENSIONS.has(type))
       .map(([type]) => type),
   };
 }
 
+/** Parses a certificate in DER, including its alternative names. Returns undefined if it is malformed. */
+export function tryParseCertificate(der: Buffer): (Certificate & { readonly names: AlternativeNames }) | undefined {
+  try {
+    const certificate = readCertificate(new X509Certificate(der));
+    // Unlike Go, OpenSSL also accepts PEM and trailing data.
+    return certificate.raw.equals(der) ? { ...certificate, names: parseGeneralNames(certificate.rawNames) } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 interface DerExtension {
   readonly critical: boolean;
+  readonly raw: Buffer;
   readonly value: DerReader;
 }
 
@@ -105,7 +121,9 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
     const reader = new DerReader(content);
     const type = reader.oid();
     if (out.has(type)) throw new DerError(`x509: certificate contains duplicate extension with OID "${type}"`);
-    out.set(type, { critical: reader.optionalBoolean(), value: new DerReader(reader.octets()) });
+    const critical = reader.optionalBoolean();
+    const raw = reader.octets();
+    out.set(type, { critical, raw, value: new DerReader(raw) });
   }
   return out;
 }

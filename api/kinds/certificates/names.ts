@@ -50,12 +50,13 @@ export function readNames(attributes: readonly Buffer[]): AlternativeNames {
       extensions.set(type, value);
     }
   }
-  const value = extensions.get(ALTERNATIVE_NAMES);
-  return value ? parseGeneralNames(value) : { dns: [], email: [], ip: [], uri: [] };
+  return parseGeneralNames(extensions.get(ALTERNATIVE_NAMES));
 }
 
-function parseGeneralNames(value: Buffer): AlternativeNames {
+/** Parses the value of a subjectAltName extension, if there is one. Throws DerError. */
+export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
   const out = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
+  if (!value) return out;
   const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
   while (!names.atEnd) {
     const name = malformedAs("x509: invalid subject alternative name", () => names.any());

@@ -26,8 +26,11 @@ function decodeBase64(text: string): Buffer | undefined {
 }
 
 /** Parses the well-formed PEM blocks in base64-encoded `data`, skipping other content. */
-export function pemBlocks(data: string | undefined): PemBlock[] {
-  const text = Buffer.from(data ?? "", "base64").toString("latin1");
+export const pemBlocks = (data: string | undefined): PemBlock[] =>
+  parsePem(Buffer.from(data ?? "", "base64").toString("latin1"));
+
+/** Like `pemBlocks`, for text. */
+export function parsePem(text: string): PemBlock[] {
   const out: PemBlock[] = [];
   // `from` is the earliest offset at which the next block can begin.
   for (let from = 0, search = 0; ; ) {

@@ -34,6 +34,16 @@ export function parseCertificateRequest(data: string | undefined): CertificateRe
   }
 }
 
+/** Parses a request in DER. Returns undefined if it is malformed. */
+export function tryParseDerRequest(der: Buffer): CertificateRequest | undefined {
+  try {
+    return parse(der);
+  } catch (error) {
+    if (error instanceof DerError) return undefined;
+    throw error;
+  }
+}
+
 function parse(bytes: Buffer): CertificateRequest {
   const outer = new DerReader(bytes);
   const request = outer.sequence("certificateRequest").reader;

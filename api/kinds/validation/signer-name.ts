@@ -1,6 +1,6 @@
 /** Names of signers. Source: pkg/apis/core/validation/names.go ValidateSignerName. */
 import { type FieldError, invalid, quote, required, tooLong } from "../../machinery/field.js";
-import { isDNS1123Label, isDNS1123Subdomain } from "../../machinery/names.js";
+import { isDNS1123Label, isDNS1123Subdomain, type NameRule, nameIsDNSSubdomain } from "../../machinery/names.js";
 
 const MAX_DOMAIN = 253;
 /** The maximum path length: a subdomain, a label and the dot between them. */
@@ -35,3 +35,18 @@ export function validateSignerName(name: string | undefined, path: string): Fiel
   const max = MAX_DOMAIN + MAX_PATH + 1;
   return Buffer.byteLength(name) > max ? [...out, tooLong(path, max)] : out;
 }
+
+/** Returns the prefix of the names of a signer's ClusterTrustBundles, such as `example.com:signer-name:`. */
+export const trustBundlePrefix = (signerName: string): string => `${signerName.replaceAll("/", ":")}:`;
+
+/** Source: ValidateClusterTrustBundleName. */
+export const trustBundleNameRule =
+  (signerName: string): NameRule =>
+  (name, isPrefix) => {
+    if (!signerName && name.includes(":"))
+      return ['ClusterTrustBundle without signer name must not have ":" in its name'];
+    const prefix = signerName && trustBundlePrefix(signerName);
+    if (!name.startsWith(prefix))
+      return [`ClusterTrustBundle for signerName ${signerName} must be named with prefix ${prefix}`];
+    return nameIsDNSSubdomain(name.slice(prefix.length), isPrefix);
+  };

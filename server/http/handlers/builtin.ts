@@ -1,7 +1,8 @@
 /** Requests on built-in kinds. Source: apiserver pkg/endpoints/installer.go registerResourceHandlers. */
 import { scale } from "../../../api/kinds/autoscaling/scale/index.js";
 import type { Verb } from "../../../api/kinds/kind.js";
-import { badRequest, customError, methodNotSupported } from "../../errors.js";
+import { serves } from "../../../api/kinds/releases/index.js";
+import { badRequest, customError, methodNotSupported, unknownResource } from "../../errors.js";
 import type { PatchType } from "../../pipeline/patch.js";
 import { type KindRouting, resourceError } from "./routing.js";
 
@@ -32,6 +33,11 @@ export const BUILT_IN_ROUTING: KindRouting = {
     reply.removeHeader("warning");
     return methodNotSupported();
   },
-  subresourceError: ({ path }) => resourceError(path, `${path.resource}/${path.subresource}`),
+  subresourceError({ path, server }) {
+    const resource = `${path.resource}/${path.subresource}`;
+    return serves(server.services.kinds.release, { ...path, resource })
+      ? resourceError(path, resource)
+      : unknownResource();
+  },
   scaleError: (error) => error,
 };

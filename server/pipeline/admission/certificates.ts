@@ -1,8 +1,9 @@
 import { parseCertificateRequest, RequestError } from "../../../api/kinds/certificates/request.js";
-import { SIGNING_REQUESTS } from "../../../api/kinds/resources.js";
+import { CLUSTER_TRUST_BUNDLES, SIGNING_REQUESTS } from "../../../api/kinds/resources.js";
 import type { CertificateSigningRequest } from "../../../api/kinds/schema/api/certificates.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
+import { isOnlyMutatingGCFields } from "../resources/rbac.js";
 import type { DecisionServices, RequestContext } from "../types.js";
 import { admissionForbidden } from "./errors.js";
 import { isWriteOf } from "./request.js";
@@ -12,7 +13,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
  * Whether the user has a permission on a signer, or on all signers of its domain. Source: pkg/certauthorization
  * IsAuthorizedForSignerName.
  */
-function isAuthorizedForSigner(
+export function isAuthorizedForSigner(
   verb: string,
   signer: string,
   { user, trusted }: RequestContext,
@@ -60,6 +61,19 @@ export const certificateSigning: AdmissionPlugin = {
     const signer = a.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
       throw admissionForbidden(a, `user not permitted to sign requests with signerName ${quote(signer)}`);
+  },
+};
+
+/** Writing a signer's ClusterTrustBundle needs the `attest` verb. Source: plugin/pkg/admission/certificates/ctbattest. */
+export const clusterTrustBundleAttest: AdmissionPlugin = {
+  name: "ClusterTrustBundleAttest",
+  operations: ["CREATE", "UPDATE"],
+  validate(a, ctx, services) {
+    if (!isWriteOf(a, CLUSTER_TRUST_BUNDLES)) return;
+    const signer = a.object.spec?.signerName;
+    if (!signer || (a.old && isOnlyMutatingGCFields(a.object, a.old))) return;
+    if (!isAuthorizedForSigner("attest", signer, ctx, services))
+      throw admissionForbidden(a, `user not permitted to attest for signerName ${quote(signer)}`);
   },
 };
 

@@ -1,5 +1,10 @@
 import { PendingDecision } from "../deciding.js";
-import { certificateApproval, certificateSigning, certificateSubjectRestriction } from "./certificates.js";
+import {
+  certificateApproval,
+  certificateSigning,
+  certificateSubjectRestriction,
+  clusterTrustBundleAttest,
+} from "./certificates.js";
 import { claimResize } from "./claim-resize.js";
 import { defaultIngressClass } from "./default-ingressclass.js";
 import { defaultStorageClass } from "./default-storageclass.js";
@@ -43,6 +48,7 @@ const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[]
   runtimeClass, // adds the overhead and the node selector of a pod's runtime class
   certificateApproval, // approving and signing certificate requests needs permissions on the signer
   certificateSigning,
+  clusterTrustBundleAttest,
   certificateSubjectRestriction, // rejects certificates for administrators
   defaultIngressClass, // an Ingress without a class gets the default one
   podTopologyLabels, // a pod with a node gets the node's zone and region as labels

@@ -103,6 +103,7 @@ export const selectPlugins = (
 
 /** Plugins that do nothing without a feature gate. */
 const GATES: Readonly<Record<string, Feature>> = {
+  ClusterTrustBundleAttest: "ClusterTrustBundle",
   PodTopologyLabels: "PodTopologyLabelsAdmission",
   NodeDeclaredFeatureValidator: "NodeDeclaredFeatures",
   MutatingAdmissionPolicy: "MutatingAdmissionPolicy",

@@ -7,6 +7,7 @@ import { authorizationReviews } from "./authorization.js";
 import { componentStatuses } from "./componentstatuses.js";
 import { customResourceDefinitions } from "./customresourcedefinitions.js";
 import { namespaces } from "./namespaces.js";
+import { podCertificateRequests } from "./podcertificaterequests.js";
 import { bindings, pods } from "./pods.js";
 import { priorityClasses } from "./priorityclasses.js";
 import { rbacHooks } from "./rbac.js";
@@ -39,6 +40,7 @@ export const resourceHooks = ({
     ["/services", servicesHook(ranges)],
     ...(tokens ? [["/serviceaccounts", serviceAccounts(tokens)] as const] : []),
     ["apiextensions.k8s.io/customresourcedefinitions", customResourceDefinitions],
+    ["certificates.k8s.io/podcertificaterequests", podCertificateRequests],
     ["resource.k8s.io/resourceclaims", resourceClaims],
     ["resource.k8s.io/resourceclaimtemplates", resourceClaimTemplates],
     ["scheduling.k8s.io/priorityclasses", priorityClasses],

@@ -46,7 +46,7 @@ const hook = <T extends ApiObject>(guard: EscalationCheck<T>): ResourceHook<T> =
  * Whether an update changes only finalizers and owner references, which the garbage collector may always do. Source:
  * IsOnlyMutatingGCFields.
  */
-function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
+export function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
   const { ownerReferences, finalizers, managedFields } = old.metadata;
   return semanticEqual(
     { ...object, metadata: { ...object.metadata, selfLink: undefined, ownerReferences, finalizers, managedFields } },

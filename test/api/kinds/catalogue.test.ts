@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { KindCatalogue, type KindChange } from "../../../api/kinds/catalogue.js";
 import { compareVersions } from "../../../api/kinds/groups.js";
 import type { Kind } from "../../../api/kinds/kind.js";
-import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
 
 /** A custom kind. `storedAs` is its storage version. */
 const bus = (version: string, storedAs?: Kind): Kind => ({
@@ -27,7 +28,7 @@ describe("the catalogue of kinds", () => {
       true,
       false,
     ]);
-    expect(kinds.all).toEqual(KINDS);
+    expect(kinds.all).toEqual(getBuiltInKinds(DEFAULT_RELEASE));
   });
 
   it("lists the legacy group first, and versions by stability, then by number", () => {

@@ -1,7 +1,8 @@
 import https from "node:https";
 import { describe, expect, it } from "vitest";
 import { ALL_VERBS, type Kind, storageKey } from "../../../api/kinds/kind.js";
-import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
 import { structFact } from "../../../api/kinds/schema/index.js";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { decodeValue } from "../../../server/codec/decode.js";
@@ -125,7 +126,9 @@ const SAMPLES: readonly Sample[] = [
   },
 ];
 const samples = SAMPLES.map((s) => {
-  const kind = KINDS.find((k) => k.resource === s.resource && k.group === (s.group ?? "")) as Kind;
+  const kind = getBuiltInKinds(DEFAULT_RELEASE).find(
+    (k) => k.resource === s.resource && k.group === (s.group ?? ""),
+  ) as Kind;
   return [
     kind.kind,
     kind,
@@ -175,7 +178,7 @@ describe("protobuf with client-go's default Accept header", () => {
   );
 
   it("lists every kind of the registry", async () => {
-    for (const kind of KINDS) {
+    for (const kind of getBuiltInKinds(DEFAULT_RELEASE)) {
       if (!(kind.verbs ?? ALL_VERBS).includes("list")) continue;
       expect(structFact(schemaOfList(kind)), kind.kind).toBeDefined();
       const { code, type, bytes } = await ask("GET", pathOf(kind));

@@ -69,9 +69,15 @@ function projectionPaths(source: VolumeProjection): PathAndSource[] {
     return itemPaths(source.configMap.items, `ConfigMap ${quote(source.configMap.name ?? "")}`);
   if (source.secret?.items) return itemPaths(source.secret.items, `Secret ${quote(source.secret.name ?? "")}`);
   if (source.downwardAPI?.items) return itemPaths(source.downwardAPI.items, "DownwardAPI");
-  return source.serviceAccountToken
-    ? [{ path: trimmed(source.serviceAccountToken.path), source: "ServiceAccountToken" }]
-    : [];
+  if (source.serviceAccountToken) return itemPaths([source.serviceAccountToken], "ServiceAccountToken");
+  const { clusterTrustBundle: bundle, podCertificate: certificate } = source;
+  if (bundle) return itemPaths([bundle], `ClusterTrustBundle ${quote(bundle.name ?? bundle.signerName ?? "")}`);
+  if (!certificate) return [];
+  return [
+    [certificate.certificateChainPath, "chain"],
+    [certificate.keyPath, "key"],
+    [certificate.credentialBundlePath, "credential bundle"],
+  ].flatMap(([path, content]) => (path ? itemPaths([{ path }], `PodCertificate ${content}`) : []));
 }
 
 const isEmpty = (source: VolumeProjection): boolean =>

@@ -11,6 +11,7 @@ import type {
 } from "../../schema/api/core.v1.js";
 import { validateRequired } from "../../validation/core.js";
 import { validateTemplateObjectMeta } from "../../validation/metadata.js";
+import { validatePodCertificateProjection, validateTrustBundleProjection } from "./certificate-projections.js";
 import { validateClaimSpec } from "./claim.js";
 import { validatePullPolicy } from "./containers.js";
 import { VOLUME_FIELD_PATHS, validateObjectFieldSelector, validateResourceFieldSelector } from "./env.js";
@@ -53,10 +54,7 @@ function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldE
   return [...out, ...validateMode(file.mode, `${path}.mode`)];
 }
 
-/**
- * Validates a projected volume, whose sources must write distinct files. Cluster trust bundles and pod certificates
- * have already been dropped, because their feature gates are off.
- */
+/** Validates a projected volume, whose sources must write distinct files. */
 function validateProjected(
   projected: ProjectedVolumeSource,
   path: string,
@@ -64,9 +62,10 @@ function validateProjected(
 ): FieldError[] {
   const out = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
-  const claim = (file: string, badValue: string): void => {
-    if (paths.has(file)) out.push(invalid(path, badValue, "conflicting duplicate paths"));
+  const reserve = (file: string, badValue = file): FieldError[] => {
+    if (paths.has(file)) return [invalid(path, badValue, "conflicting duplicate paths")];
     paths.add(file);
+    return [];
   };
   for (const [i, source] of (projected.sources ?? []).entries()) {
     const itemPath = `${path}.sources[${i}]`;
@@ -78,14 +77,14 @@ function validateProjected(
       if (!named.name) out.push(required(`${itemPath}.${field}.name`));
       for (const [j, item] of (named.items ?? []).entries()) {
         out.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
-        if (item.path) claim(item.path, named.name ?? "");
+        if (item.path) out.push(...reserve(item.path, named.name ?? ""));
       }
     }
     if (source.downwardAPI) {
       count++;
       for (const file of source.downwardAPI.items ?? []) {
         out.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
-        if (file.path) claim(file.path, file.path);
+        if (file.path) out.push(...reserve(file.path));
       }
     }
     const token = source.serviceAccountToken;
@@ -99,6 +98,14 @@ function validateProjected(
       if (!token.path) out.push(required(`${path}.path`));
       else if (!options.allowNonLocalProjectedTokenPath)
         out.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
+    }
+    if (source.clusterTrustBundle) {
+      count++;
+      out.push(...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reserve));
+    }
+    if (source.podCertificate) {
+      count++;
+      out.push(...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reserve));
     }
     if (count > 1) out.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
   }

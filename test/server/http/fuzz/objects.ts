@@ -1,6 +1,7 @@
 /** A valid object of every kind, and bodies for subresources. The fuzzer mutates these. */
 import type { Kind } from "../../../../api/kinds/kind.js";
-import { KINDS } from "../../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../../../api/kinds/releases/kinds.js";
 import { EC } from "../../../api/kinds/certificates/samples.js";
 
 type Fields = Record<string, unknown>;
@@ -420,13 +421,13 @@ export interface Seed {
 }
 
 /** Every kind that can be written. Throws for one that has no object here. */
-export const SEEDS: readonly Seed[] = KINDS.filter(
-  (kind) => kind.verbs === undefined || kind.verbs.includes("create"),
-).map((kind) => {
-  const group = kind.group ? `${kind.group}/` : "";
-  const fields = OBJECTS[`${group}${kind.version}/${kind.resource}`];
-  if (!fields) throw new Error(`no object of ${group}${kind.version}/${kind.resource} to fuzz with`);
-  const metadata = { name: "a", ...(fields.metadata as Fields | undefined) };
-  const path = `${kind.group ? "/apis" : "/api"}/${group}${kind.version}${kind.namespaced ? "/namespaces/default" : ""}/${kind.resource}`;
-  return { kind, path, name: metadata.name ?? "a", object: { ...fields, metadata } };
-});
+export const SEEDS: readonly Seed[] = getBuiltInKinds(DEFAULT_RELEASE)
+  .filter((kind) => kind.verbs === undefined || kind.verbs.includes("create"))
+  .map((kind) => {
+    const group = kind.group ? `${kind.group}/` : "";
+    const fields = OBJECTS[`${group}${kind.version}/${kind.resource}`];
+    if (!fields) throw new Error(`no object of ${group}${kind.version}/${kind.resource} to fuzz with`);
+    const metadata = { name: "a", ...(fields.metadata as Fields | undefined) };
+    const path = `${kind.group ? "/apis" : "/api"}/${group}${kind.version}${kind.namespaced ? "/namespaces/default" : ""}/${kind.resource}`;
+    return { kind, path, name: metadata.name ?? "a", object: { ...fields, metadata } };
+  });

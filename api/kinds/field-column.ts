@@ -1,0 +1,12 @@
+import type { TableColumn } from "./kind.js";
+import { getRelease, NEWEST_VERSION } from "./releases/index.js";
+import { descriptions } from "./schema/descriptions.js";
+
+/** Creates a column that is named and described after an API field. The description is loaded on first use. */
+export const fieldColumn = (struct: string, field: string): TableColumn => ({
+  name: field[0].toUpperCase() + field.slice(1),
+  type: "string",
+  get description() {
+    return descriptions(getRelease(NEWEST_VERSION)).field(`io.k8s.api.${struct}`, field);
+  },
+});

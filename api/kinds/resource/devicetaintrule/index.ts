@@ -1,0 +1,71 @@
+/** DeviceTaintRule. Sources: pkg/registry/resource/devicetaintrule, pkg/apis/resource/validation. */
+import { type FieldError, tooMany } from "../../../machinery/field.js";
+import { builtInKind } from "../../builtin.js";
+import { specChanged } from "../../core/pod/internal.js";
+import { fieldColumn } from "../../field-column.js";
+import type { Kind } from "../../kind.js";
+import { AGE_COLUMN, objectPrinter, translateTimestampSince } from "../../printing.js";
+import type { DeviceTaint, DeviceTaintRule } from "../../schema/api/resource.v1.js";
+import { emptyStatus, FIXED_METADATA, keepStatus, statusView } from "../../status.js";
+import { formatTime } from "../../time.js";
+import { validateConditions, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
+import { validateDriverName, validateLabelLike, validatePoolName } from "../names.js";
+import { validateTaint } from "../selectors.js";
+
+const MAX_CONDITIONS = 8;
+
+const taintOf = ({ spec }: DeviceTaintRule): DeviceTaint => spec?.taint ?? { key: "", effect: "" };
+
+function validateSpec(rule: DeviceTaintRule): FieldError[] {
+  const { driver, pool, device } = rule.spec?.deviceSelector ?? {};
+  return [
+    ...(driver === undefined ? [] : validateDriverName(driver, "spec.deviceSelector.driver")),
+    ...(pool === undefined ? [] : validatePoolName(pool, "spec.deviceSelector.pool")),
+    ...(device === undefined ? [] : validateLabelLike(device, "spec.deviceSelector.device")),
+    ...validateTaint(taintOf(rule), "spec.taint"),
+  ];
+}
+
+export const deviceTaintRule: Kind<DeviceTaintRule> = {
+  ...builtInKind("resource.k8s.io/v1", "DeviceTaintRule"),
+  namespaced: false,
+  storageVersion: "v1beta2",
+  allowUnconditionalUpdate: false,
+  generation: specChanged("DeviceTaintRuleSpec"),
+  prepareForCreate(rule, { now }) {
+    emptyStatus(rule);
+    taintOf(rule).timeAdded ??= formatTime(now);
+  },
+  prepareForUpdate(rule, old, { now }) {
+    keepStatus(rule, old);
+    const [taint, oldTaint] = [taintOf(rule), taintOf(old)];
+    // A new effect restarts tolerationSeconds, unless the client has changed the time too.
+    if (!taint.timeAdded || (taint.effect !== oldTaint.effect && taint.timeAdded === oldTaint.timeAdded))
+      taint.timeAdded = formatTime(now);
+  },
+  validate: validateSpec,
+  validateUpdate: (rule, old) => [...validateKubeObjectMetaUpdate(rule.metadata, old.metadata), ...validateSpec(rule)],
+  status: statusView<DeviceTaintRule>({
+    ...FIXED_METADATA,
+    validateUpdate(rule, old) {
+      const { conditions = [] } = rule.status ?? {};
+      return [
+        ...validateKubeObjectMetaUpdate(rule.metadata, old.metadata),
+        ...validateConditions(conditions, "status.conditions"),
+        ...(conditions.length > MAX_CONDITIONS
+          ? [tooMany("status.conditions", conditions.length, MAX_CONDITIONS)]
+          : []),
+      ];
+    },
+  }),
+  printer: objectPrinter(
+    [
+      ...["key", "value", "effect", "timeAdded"].map((field) => fieldColumn("resource.v1.DeviceTaint", field)),
+      AGE_COLUMN,
+    ],
+    (rule, { now }) => {
+      const { key, value = "", effect, timeAdded } = taintOf(rule);
+      return [key, value, effect, translateTimestampSince(now, timeAdded)];
+    },
+  ),
+};
