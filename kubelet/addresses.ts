@@ -31,7 +31,10 @@ export function internalAddress(node: Pick<Node, "status"> | undefined): string 
   return all.findLast((address) => !address.includes(":")) ?? all[0];
 }
 
-/** `findStartingPod` finds a pod that has an address which its status does not show yet. */
+/**
+ * Indexes pods and nodes by IP address. `findStartingPod` is the fallback for pods whose IP is allocated but not yet in
+ * their status.
+ */
 export function createAddresses(
   informers: Informers,
   findStartingPod: (address: string) => { readonly namespace: string; readonly name: string } | undefined,

@@ -20,7 +20,7 @@ import type { ContainerSpec } from "./runtime-manager/runtime.js";
  */
 const ANNOTATION = "simulate.mockube.dev/";
 
-/** Image names or tags that say that the image does not exist. */
+/** Matches image names and tags that simulate a missing image. */
 const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
 
 /** Reads a simulation annotation, preferring the container-specific key to the pod-wide key. */
@@ -62,7 +62,10 @@ export function exitOf(text = ""): ContainerEnding | undefined {
     : { exitCode: Number(code), seconds };
 }
 
-/** Docker Hub does not tell whether a repository is missing or private; other registries do. */
+/**
+ * Builds the pull error for a missing image. Docker Hub has a different message, because it does not distinguish
+ * missing repositories from private ones.
+ */
 function missingImageError(image: string): string {
   const full = canonicalImage(image);
   const [repository = ""] = full.split(/[:@][^/]*$/);
@@ -70,8 +73,8 @@ function missingImageError(image: string): string {
 }
 
 /**
- * Behaviour that follows the annotations of a pod and its image names, then its images and commands. Invalid
- * annotations are ignored.
+ * Creates a behaviour in which simulation annotations and special image names override what the images and commands
+ * predict. Invalid annotations are ignored.
  */
 export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
   const base = createImageBehaviour(images);

@@ -27,7 +27,10 @@ export interface ProbeFailureWindow {
   readonly error?: string;
 }
 
-/** `known`: images that the table lists must have the tag, and unlisted images exist. `any`: all images exist. */
+/**
+ * Selects which images can be pulled. With `any`, every image exists. With `known`, the tags of well-known images are
+ * checked, and other images are assumed to exist.
+ */
 export type ImageChoice = "known" | "any";
 
 /** Predicts the behaviour of containers that run no program. annotations.ts adds the effects of annotations. */
@@ -37,13 +40,13 @@ export interface Behaviour {
   /** Predicts how the container will run. Called once, when it starts. */
   predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;
   /**
-   * How the container ends by itself. Undefined if it runs until it is stopped; an init container ends after its usual
-   * time.
+   * Predicts the container's exit. If this returns undefined, an init container exits after a default delay and any
+   * other container runs until it is stopped.
    */
   run(pod: Pod, c: ContainerRuntime): ContainerEnding | undefined;
   /**
-   * Seconds from the start until a container without a readiness probe is ready; infinite if it never is. Without this
-   * function it is ready at once.
+   * Returns the seconds until a container without a readiness probe becomes ready, or Infinity for never. If this
+   * method is absent, the container is ready immediately.
    */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
   /** When the probe fails. Undefined if it always passes. */
@@ -98,7 +101,7 @@ interface ImageRecord {
   readonly facts: ImageFacts | undefined;
 }
 
-/** Remembers the last image, as the pods of one workload have the same. */
+/** Creates an image lookup that caches its last result, because the pods of a workload share their image. */
 function createReader(): (image: string) => ImageRecord {
   let last: ImageRecord | undefined;
   return (image) => {
@@ -124,7 +127,7 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
       if (imagePullPolicy === "Never") return neverPulled(image);
       const what = findMissingPart(reference);
-      // the user's own programs can have any name
+      // A user-supplied program can have any image name, so an image that is present needs no registry.
       if (what === undefined || (what === "registry" && isPresent)) return { ok: true };
       if (what === "registry") return { ok: false, message: noRegistry(reference) };
       return {
@@ -136,7 +139,7 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       if (images !== "any")
         return predictContainer(container, role, isBatchPod(pod), read(container.image ?? "").facts);
       const prediction = predictContainer(container, role, isBatchPod(pod), undefined);
-      // the image's own command can be a shell, which ends at once without input; here every image keeps running
+      // With `any`, every image keeps running, even if its default command is a shell that exits immediately.
       return prediction.run || container.command?.length || container.args?.length
         ? prediction
         : { ...prediction, outlivesProgram: true };

@@ -87,7 +87,7 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
       ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
     ].filter((error) => error !== undefined);
   return findFallibleVolumes(pod).flatMap((v) => {
-    // utilerrors.NewAggregate names each fault once, and puts several in brackets.
+    // Like utilerrors.NewAggregate, remove duplicate errors and put multiple errors in brackets.
     const errors = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
     return errors.length === 0
       ? []

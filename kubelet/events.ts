@@ -153,7 +153,7 @@ export const withoutTls = (host: string): PodEvent => ({
   message: `request to HTTPS lifecycle hook ${host} got HTTP response, retry with HTTP succeeded`,
 });
 
-/** The container cannot be created. Source: kuberuntime_container.go startContainer. */
+/** Builds the Event for a container that cannot be created. Source: kuberuntime_container.go startContainer. */
 export const creationFailed = (c: ContainerRuntime, message: string): PodEvent =>
   warning(c, "Failed", `Error: ${message}`);
 

@@ -8,7 +8,10 @@ import { ANY_ADDRESS, hostPorts } from "./allocation/node-capacity.js";
 
 const BY_HOST_PORT = "hostports/port";
 
-/** `address` is the node's address that the client connects to: a `hostPort` can be limited to one by `hostIP`. */
+/**
+ * Finds the pod port that a node's `hostPort` maps to. `address` is the destination address, which must match the
+ * mapping's `hostIP` if that is set.
+ */
 type HostPorts = (node: string, address: string, port: number, protocol: Protocol) => Place | undefined;
 
 export function createHostPorts(informers: Informers): HostPorts {

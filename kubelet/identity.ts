@@ -38,7 +38,7 @@ export function resolveImage(name: string): ResolvedImage {
 export const imageSize = (image: string): number =>
   4_000_000 + (Number.parseInt(sha256(`size/${canonicalImage(image)}`).slice(0, 12), 16) % 116_000_000);
 
-/** `containerd://` and 64 hex digits, distinct per pod, container and attempt. */
+/** Generates a container ID that is unique to the pod, container and attempt. */
 export const containerID = (podUID: string, container: string, attempt: number): string =>
   `containerd://${sha256(`run/${podUID}/${container}/${attempt}`)}`;
 

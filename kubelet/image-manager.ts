@@ -11,11 +11,11 @@ interface ImageManagerOptions {
   /** All nodes have all images, so that a pull takes no time. */
   readonly areAllPresent: boolean;
   /**
-   * Whether the image is on the node although no pod has used it: it was loaded there, or is a program of the user's.
-   * `image`: its full name.
+   * Whether the node has an image without pulling it, because it was preloaded or is a user-supplied program. `image`
+   * is the fully qualified name.
    */
   isLoaded(node: string, image: string): boolean;
-  /** ConfigMaps and Secrets of a namespace. */
+  /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
 }
 

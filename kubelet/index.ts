@@ -20,7 +20,7 @@ export type { ContainerMode } from "./programs/types.js";
 
 export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;
-  /** The addresses of Services in CIDR form, which no pod gets. */
+  /** The Service CIDR, which is excluded from pod IP allocation. */
   readonly clusterIPs?: string;
   /** The version of Kubernetes; by default the newest. */
   readonly release?: Release;

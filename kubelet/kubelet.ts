@@ -125,7 +125,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
           first,
         });
       } catch {
-        // the start of a container that mounts the path reports the error
+        // Ignore the error here. It is reported when a container that mounts the path starts.
       }
     },
     isPrepared: (pod) => inside?.place.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
@@ -196,7 +196,7 @@ function watchPods(
     allocations.release(pod);
     resizing.forget(pod);
   };
-  // all used addresses are marked before a pod gets a new one, so that no address is used twice after a restart
+  // Reserve the IPs of existing pods before allocating any, so that no IP is assigned twice after a restart.
   const stopMarking = pods.handle({
     add({ metadata, spec, status }) {
       if (spec?.nodeName && status?.podIP && !spec.hostNetwork) network.adopt(metadata.uid ?? "", status.podIP);

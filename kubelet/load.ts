@@ -1,7 +1,4 @@
-/**
- * The simulated CPU load of a Service, from its annotation. Its ready endpoints share the load, so that more pods have
- * less each.
- */
+/** Simulates the CPU load set by a Service's annotation. The load is divided evenly among the ready endpoints. */
 
 import type { Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
@@ -10,7 +7,7 @@ import { type StoredService, serviceOf, servicesIn, slicesIn } from "./endpoints
 const LOADED = "load/namespace";
 const BY_SERVICE = "load/service";
 
-/** The load of a pod; undefined if no Service of the pod sets one. `loadOf` reads it from a Service. */
+/** Creates a function that returns a pod's share of its Services' load, or undefined if none of them sets a load. */
 export function createLoad(
   informers: Informers,
   loadOf: (service: StoredService) => number | undefined,
@@ -22,7 +19,7 @@ export function createLoad(
   return ({ metadata: { namespace = "", uid } }) => {
     let sum: number | undefined;
     for (const service of services.byIndex(LOADED, namespace)) {
-      // false: not ready. Endpoints with several ports or addresses count once.
+      // Map each pod UID to its readiness, so that a pod with several ports or addresses counts once.
       const endpoints = new Map(
         slices
           .byIndex(BY_SERVICE, `${namespace}/${service.metadata.name}`)

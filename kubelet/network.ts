@@ -8,11 +8,9 @@ import { createSubnets } from "./subnets.js";
 export interface AddressAllocator {
   /** The node's own address; it stays the same while the node exists. */
   nodeIP(node: string): string;
-  /** The node's /24 for its pods: `wanted`, its spec.podCIDR, where that is free. Undefined if no subnet is left. */
+  /** Assigns the node a /24 for its pods, preferring `wanted` if it is free. Returns undefined if no subnet is left. */
   podCIDR(node: string, wanted?: string): string | undefined;
-  /**
-   * The pod's address; later calls return the same one. Undefined if the node's subnets are full, and no other is left.
-   */
+  /** Allocates a pod IP, or returns the pod's existing IP. Returns undefined if all addresses are in use. */
   allocate(node: string, podUID: string): string | undefined;
   /** Marks a pod's address as used, so that it is not given to another pod after a restart. */
   adopt(podUID: string, ip: string): void;
@@ -76,11 +74,11 @@ export function createNetwork(services?: string): AddressAllocator {
     freeSubnets.release(number);
     return undefined;
   };
-  /** The node's subnet with this index. The index after its last subnet adds one. */
+  /** Returns the node's subnet at `index`, allocating a new subnet if there is none. */
   const subnetOf = (node: string, index: number): string | undefined => subnets.get(node)?.[index] ?? nextSubnet(node);
   /**
-   * Whether the node can have this network. Controller managers may take networks for pods that mockube itself would
-   * never choose.
+   * Reserves a subnet and returns whether the node may use it. An external controller manager may assign pod CIDRs
+   * outside mockube's ranges.
    */
   const claim = (prefix: string): boolean => {
     const number = ranges.numberOf(prefix);

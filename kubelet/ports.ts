@@ -1,6 +1,6 @@
 /**
- * Finds probes of ports on which the container does not listen. That is known for an unchanged image and for a program
- * that only sleeps, where the container is alone in its pod.
+ * Detects probes of ports that a container does not listen on. The open ports are known only in a single-container pod
+ * that runs an image with its default configuration, or a command that only sleeps.
  */
 
 import { isSidecar } from "../api/kinds/core/pod/visit.js";
@@ -31,8 +31,8 @@ export function portNameError({ ports = [] }: ContainerSpec, { httpGet, tcpSocke
 }
 
 /**
- * Whether the probe's connection is refused. `listens`: the only ports on which the container listens; undefined if
- * they are not known.
+ * Whether the probe's connection is refused. `listeningPorts` lists all the container's open ports, or is undefined if
+ * they are unknown.
  */
 export function isRefused(
   { spec }: Pod,

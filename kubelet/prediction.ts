@@ -7,7 +7,7 @@ import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.
 /** How a container ends by itself. */
 export interface ContainerEnding {
   readonly exitCode: number;
-  /** Seconds on the cluster's clock; a slower pace can make it longer. Infinite: it never ends. */
+  /** The running time on the cluster's clock, or Infinity if the container never exits. A slower pace can extend it. */
   readonly seconds: number;
   /** A reason that the exit code does not give, such as OOMKilled. */
   readonly reason?: string;
@@ -57,8 +57,7 @@ export const createErrorMessage = (why: string): string =>
   `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: ${why}`;
 
 /**
- * runc's reason why a program cannot start; by default it does not exist. Source: runc's standard_init_linux.go,
- * os/exec LookPath.
+ * Formats runc's error for a program that cannot be executed. Source: runc's standard_init_linux.go, os/exec LookPath.
  */
 function notExecuted(program: string, code = "ENOENT"): string {
   const missing = program.includes("/")
@@ -72,7 +71,7 @@ export const startErrorMessage = (program: string, code?: string): string =>
   createErrorMessage(notExecuted(program, code));
 
 /**
- * containerd's error for a command that cannot start in a container. `id`: 64 hex digits. Source:
+ * Formats containerd's error for an exec command that cannot start. `id` is the exec ID. Source:
  * internal/cri/server/container_execsync.go execInternal.
  */
 export const notExecutable = (id: string, program: string, code?: string): string =>
@@ -129,8 +128,8 @@ export function predictContainer(
       : predictCommand(words, isMain);
   if (!facts) return prediction;
   const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
-  // The spread stays last: properties after a spread give each object a V8 hidden class of its own, and every container
-  // keeps one of these.
+  // Keep the spread last to save memory. Properties after a spread would give every container's prediction a separate
+  // V8 hidden class.
   return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...prediction };
 }
 

@@ -40,7 +40,7 @@ const isHandledByProgram = ({ runtime, runner }: ProbedPod, c: ContainerRuntime,
   return probe !== undefined && c.role !== "init" && runner?.canProbe(runtime, c, probe) === true;
 };
 
-/** Whether the probe runs in rounds. Other probes always pass. */
+/** Whether the probe is run periodically. A probe that is not run is assumed to pass. */
 export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean =>
   failureWindowOf(view, c, type) !== undefined || isHandledByProgram(view, c, type);
 
@@ -97,7 +97,7 @@ interface ProbeSchedule {
   readonly probe: Probe;
   /** When the container started, in milliseconds. */
   readonly start: number;
-  /** The first round comes after the initial delay, the others after each period. */
+  /** The time of the first round, which is the start time plus the initial delay. */
   readonly first: number;
   readonly period: number;
 }
@@ -113,12 +113,15 @@ function roundsOf(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
   };
 }
 
-/** The next round after `at`, which is cut to whole seconds, as start times are. */
+/**
+ * Returns the index of the first round at or after `at`. Callers truncate the current time to seconds, to match
+ * container start times.
+ */
 const nextRound = ({ first, period }: ProbeSchedule, at: number): number =>
   Math.max(0, Math.ceil((at - first) / period));
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
-/** The next round of a probe that an annotation makes fail; the first is when the failure begins. */
+/** Schedules the next round of a probe with a simulated failure. Rounds before the failure window are skipped. */
 function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: ProbeFailureWindow): Interrupt {
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
@@ -147,8 +150,8 @@ function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, s
 }
 
 /**
- * With a longer initial delay, the pod is meant to stay unready. Kubernetes' own e2e tests do so with half a minute
- * more than their PodStartTimeout.
+ * The longest initial delay that faster paces skip. A longer delay means that the pod is meant to stay unready, as in
+ * Kubernetes' e2e tests, which use PodStartTimeout plus 30 seconds.
  */
 const MAX_SKIPPED_DELAY_SECONDS = 300;
 

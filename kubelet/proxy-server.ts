@@ -42,7 +42,7 @@ const TEXT = { ...NO_SNIFFING, "content-type": "text/plain; charset=utf-8" };
 const text = (body: string, status = 200): ProxyResponse => ({ status, headers: TEXT, body });
 const NOT_FOUND = text("404 page not found\n", 404);
 
-/** mockube's services follow each change at once, so kube-proxy itself is always healthy. */
+/** Serves `/healthz` and `/livez`. kube-proxy itself is always healthy, because Service changes apply immediately. */
 function proxyHealth(node: Node, now: number, path: string): ProxyResponse {
   if (path !== "/healthz" && path !== "/livez") return NOT_FOUND;
   const isEligible = !node.metadata.deletionTimestamp && !node.spec?.taints?.some(({ key }) => key === TO_BE_DELETED);

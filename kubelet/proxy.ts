@@ -119,8 +119,8 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
       if (isBalancer && ranges.length > 0 && !ranges.some((range) => isWithin(range, from))) return "lost";
-      // clients in the cluster are routed as for the cluster IP; a load balancer sends the others only to nodes with
-      // endpoints
+      // All endpoints are eligible. In-cluster clients are routed as for the cluster IP, and a load balancer sends
+      // external clients only to nodes that have endpoints.
       const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";
       return route(
         service,

@@ -1,6 +1,6 @@
 /**
  * Computes when and how a simple script ends, so that an idle container such as `sleep 5 && exit 3` needs no process.
- * The result of a script that really runs replaces this.
+ * If the script does run, its actual result replaces the prediction.
  */
 import { type CommandList, type Pipeline, parseScript, type ShellCommand } from "../containers/syntax.js";
 

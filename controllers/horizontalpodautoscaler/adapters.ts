@@ -99,7 +99,9 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     return group === "" ? found.resource : `${found.resource}.${group}`;
   };
 
-  /** Fetches a custom metric. `labelSelector` is omitted for a single object. */
+  /**
+   * Fetches a custom metric for the objects that match `labelSelector` or, without a selector, for one named object.
+   */
   async function custom(
     version: string,
     namespace: string,

@@ -114,7 +114,7 @@ function propose(
   if (usage !== 1) assume(missing, usage < 1 ? target.assumed : () => 0);
   if (withUnready) assume(unready, () => 0);
   const adjustedUsage = target.ratio(all).usage;
-  // the assumed values must not reverse the scaling direction
+  // The usage assumed for missing and unready pods must not reverse the scaling direction.
   if (isWithin(tolerances, adjustedUsage) || (usage < 1 && adjustedUsage > 1) || (usage > 1 && adjustedUsage < 1))
     return unchanged;
   const wanted = Math.ceil(adjustedUsage * all.size);
@@ -197,6 +197,6 @@ export function byShare(running: number, tolerances: Tolerances, value: number, 
 /** How long after becoming ready a pod may still lack usable metrics. */
 const SETTLING_MS = 45_000;
 
-/** Whether the metrics of a pod may change with time alone. */
+/** Whether the pod became ready so recently that its metrics may only become usable at a later sync. */
 export const isSettling = (pod: Pod, now: number): boolean =>
   isPodReady(pod) && time(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;

@@ -29,7 +29,7 @@ export const notServed = (resource: string): string =>
 
 const milli = (value: number): string => formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
 
-/** The values of a response. Throws when there are none. */
+/** Returns the readings in an adapter's response. Throws if the response is an error or empty. */
 function readingsOf(response: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
   if (typeof response === "string") throw new Error(`unable to fetch metrics from ${api} metrics API: ${response}`);
   if (response.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
@@ -90,7 +90,7 @@ export function proposeForObject(
     labelSelectorAsSelector(metric.selector);
     if (!isShared && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
-    // upstream has the parts in this order
+    // The odd order of the namespace, name and slash matches upstream's message.
     const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
     const [reading] = withErrorPrefix(context, () => readingsOf(response, "custom"));
     const statusOf = (current: object): MetricProposal["status"] => ({
@@ -111,7 +111,7 @@ export function proposeForObject(
       reading.value,
       quantityMilliValue(averageValue),
     );
-    // upstream uses this name too
+    // Upstream also calls this Object metric an "external metric".
     return {
       replicas,
       name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`,

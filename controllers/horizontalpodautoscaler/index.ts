@@ -29,7 +29,7 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
       recorder: ctx.recorder("horizontal-pod-autoscaler"),
     });
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
-    // a change takes effect at the next sync
+    // A change to an autoscaler takes effect at its next periodic sync, not immediately.
     const enqueueNextSync = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
     const off = autoscalers.handle({
       add: enqueueNextSync,

@@ -13,7 +13,8 @@ import { type AdapterResponses, proposeForExternal, proposeForObject, proposeFor
 import { requestsOf, samplesOf } from "./samples.js";
 
 /**
- * An unavailable metric. `reason` and `message` go into its Event and condition, `error` into the summary of failures.
+ * Describes why a metric is unavailable. `reason` and `message` are used for the Event and the ScalingActive condition.
+ * `error` is used in the message that summarises all failed metrics.
  */
 export interface MetricFailure {
   readonly reason: string;
@@ -21,7 +22,7 @@ export interface MetricFailure {
   readonly error: string;
 }
 
-/** How many replicas a metric proposes. */
+/** The replica count proposed for one metric. */
 export interface MetricProposal {
   readonly replicas: number;
   /** The metric's description in the rescale Event. */
@@ -100,7 +101,7 @@ function resourceProposal(
   };
 }
 
-/** How many replicas a resource metric proposes. */
+/** Builds the proposal for a Resource or ContainerResource metric, including its `status.currentMetrics` entry. */
 function ofResource(
   source: ResourceMetricSource,
   container: string,
@@ -116,7 +117,7 @@ function ofResource(
   return { replicas, name: text, status: statusOf(current) };
 }
 
-/** How many replicas a metric asks for, or why it is not available. */
+/** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */
 export function metricProposal(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
   const response = context.answers?.get(spec);
   if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);

@@ -47,7 +47,7 @@ export interface AutoscalerPlan {
   readonly rescale?: { readonly replicas: number; readonly reason: string };
   /** Absent if the history is unchanged. */
   readonly history?: ScaleHistory;
-  /** The result may change with time alone. */
+  /** Whether a later sync may decide differently even if no object changes. */
   readonly waits?: boolean;
 }
 
@@ -202,7 +202,10 @@ function tolerancesOf({ spec }: Autoscaler): Tolerances {
   return { up: toleranceOf(spec.behavior?.scaleUp?.tolerance), down: toleranceOf(spec.behavior?.scaleDown?.tolerance) };
 }
 
-/** The highest proposal wins. An unavailable metric only prevents scaling down. */
+/**
+ * Plans a sync from the highest replica count that any metric proposes. If some metrics are unavailable, the target may
+ * scale up but not down.
+ */
 function planMetrics(
   hpa: Autoscaler,
   target: ScaleTarget,
@@ -270,7 +273,7 @@ function planMetrics(
   };
 }
 
-/** The plan after the target was resized, or after that failed (`error`). */
+/** Updates a plan with the outcome of resizing the target. `error` is set if the resize failed. */
 export function planAfterRescale(
   hpa: Autoscaler,
   before: AutoscalerPlan,

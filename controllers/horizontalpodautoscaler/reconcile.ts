@@ -55,14 +55,14 @@ interface AutoscalerReconciler {
   forget(key: string): void;
   /** The keys of the autoscalers that may select a pod. */
   ofPod(pod: Pod): readonly string[];
-  /** The autoscalers of a namespace, or of all. */
+  /** Returns the keys of the autoscalers in a namespace. */
   ofNamespace(namespace?: string): readonly string[];
 }
 
-/** Each autoscaler is requeued after the sync period, even after an error. */
+/** Creates the reconciler. It requeues every autoscaler after the sync period, even after an error. */
 export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
-  /** The last seen selectors of targets, to find two autoscalers for the same pods. */
+  /** The last seen selector of each autoscaler's target, used to detect autoscalers that control the same pods. */
   const selectors = new Map<string, Selector>();
   /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
   const histories = new Map<string, ScaleHistory>();
@@ -148,7 +148,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     } catch (error) {
       if (!isNotFound(error)) return errorMessage(error);
     }
-    // the API is registered, but its service does not exist
+    // The error message depends on whether an APIService is registered for the metrics API.
     const isRegistered = await client
       .resource(API_SERVICES)
       .get("", METRICS_API)

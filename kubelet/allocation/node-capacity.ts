@@ -1,6 +1,6 @@
 /**
- * Free resources of a node. The sums of requests and host ports are kept up to date, so that accepting a pod never
- * scans the others.
+ * Tracks the free resources of a node. Keeps running totals, so that admitting a pod does not have to sum the requests
+ * of all other pods.
  */
 
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
@@ -83,7 +83,7 @@ export class NodeCapacity {
     return this.cachedCapacity.amounts;
   }
 
-  /** Adds a pod, or replaces what it needed before. */
+  /** Reserves resources for a pod, replacing its previous reservation. */
   take(uid: string, demand: PodDemand): void {
     this.free(uid);
     this.demands.set(uid, demand);
@@ -101,7 +101,7 @@ export class NodeCapacity {
     return true;
   }
 
-  /** The number of other pods. */
+  /** Counts the pods on the node, excluding the given pod. */
   countOtherPods(uid: string): number {
     return this.demands.size - (this.demands.has(uid) ? 1 : 0);
   }

@@ -142,7 +142,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
       ];
     }
     const before = resize.pending;
-    // the node may have room later
+    // Defer the resize instead of rejecting it, because the node may have capacity later.
     resize.pending = condition(PENDING, before, timestamp(now()), generation, {
       reason: "Deferred",
       message: rejection.message,
@@ -215,7 +215,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
     next(pod, runtime, runner) {
       const resize = resizes.get(runtime);
       if (!resize?.progress || runtime.terminated) return undefined;
-      // `kubectl logs --previous` needs the log of a container that is restarted
+      // Start a deferred program before its container restarts, so that `kubectl logs --previous` has output.
       const idle = runtime.containers.find(({ spec, program }) => {
         const to = resize.allocated.get(spec.name);
         return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);

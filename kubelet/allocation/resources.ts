@@ -5,7 +5,7 @@ import type { Container, ResourceRequirements } from "../../api/kinds/schema/api
 import type { Pod } from "../../client/api.js";
 import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 
-/** By container name; the pod-level resources have the empty name. */
+/** Resources by container name. Pod-level resources are stored under the empty string. */
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
 
 const POD_LEVEL = "";
@@ -56,7 +56,7 @@ export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
   a === b || [...a].every(([name, resources]) => isSame(resources, b.get(name)));
 
 /**
- * The pod with its allocated resources in place of those in its spec; the same object where they are equal. Source:
+ * Returns the pod with the allocated resources in its spec. Returns the original object if nothing differs. Source:
  * updatePodFromAllocation.
  */
 export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {

@@ -12,7 +12,10 @@ import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 /** Finds a claim in the namespace of the pod. */
 export type ClaimLookup = (name: string) => ResourceClaim | undefined;
 
-/** The devices of each claim that a container names, or of one request in it. */
+/**
+ * Finds the devices allocated to each of a container's claims. If the container names a request, only that request's
+ * devices are included.
+ */
 function devicesOf(
   pod: Pod,
   container: Container,
@@ -72,8 +75,8 @@ function extendedDevices(
 }
 
 /**
- * The GPUs in a container: those of its claims, and as many as its limit of `nvidia.com/gpu`, up to what a node can
- * have.
+ * Lists a container's GPUs, from its ResourceClaims and from its `nvidia.com/gpu` limit. The limit is capped at
+ * MAX_GPUS.
  */
 export function containerGPUs(
   pod: Pod,

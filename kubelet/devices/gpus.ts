@@ -8,7 +8,7 @@ import type { DeviceClass, ResourceSlice } from "../../client/helpers/resource-c
 import type { ContainerGPU } from "../../containers/container.js";
 
 export const GPU_DRIVER = "gpu.mockube.dev";
-/** Annotation of a Node: how many GPUs it has, and which: `4`, `8 NVIDIA H100 80GB HBM3`. */
+/** The Node annotation that sets the number of GPUs and optionally their model, such as `8 NVIDIA H100 80GB HBM3`. */
 const GPUS = "simulate.mockube.dev/gpus";
 const MODEL = "NVIDIA A100-SXM4-80GB";
 /** The maximum number of devices in a ResourceSlice. */

@@ -1,7 +1,7 @@
 import type { ImageFacts } from "./facts.js";
 
 const SHELL = { exitCode: "shell" } as const;
-/** Bitnami's images run as one user. */
+/** All Bitnami images run as the same non-root user. */
 const BITNAMI = { user: 1001 } as const;
 
 /** Popular images on Docker Hub that are not official: `docker.io/NAME`. Their versions are not listed. */

@@ -14,14 +14,15 @@ export interface ImageFacts {
   readonly suffixes?: string;
   /** The words with which tags without a version can begin, besides `latest`. */
   readonly namedTags?: string;
-  /** Tags are at least as long as the versions here: ubuntu:22.04 exists, ubuntu:22 does not. */
+  /** Whether abbreviated versions are rejected. For example, ubuntu:22.04 exists but ubuntu:22 does not. */
   readonly needsFullVersion?: true;
   /**
    * The code with which the default command exits immediately. "shell" exits unless stdin is open. Absent for servers.
    */
   readonly exitCode?: number | "shell";
   /**
-   * The container's `args` go to the image's entrypoint. Otherwise they are a command, unless they begin with a dash.
+   * Whether the container's `args` are passed to the image's entrypoint. If not, `args` is run as a command unless it
+   * starts with a dash.
    */
   readonly hasEntrypoint?: true;
   /** The image ends with code 1 unless one of these variables is set. */

@@ -13,7 +13,7 @@ const OFFICIAL_PATH = /^library\/([^/]+)$/;
 const lookup = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
-/** The name under which the table lists the image. */
+/** Maps an image on a mirror registry to the name under which the image tables list it. */
 function resolveMirror({ domain, path }: ImageReference): { domain: string; path: string } {
   const name = `${domain}/${path}`;
   const mirror = MIRRORS.find(([from]) => name.startsWith(from));

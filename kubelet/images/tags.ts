@@ -6,7 +6,7 @@ const SUFFIXES = "0 alpha beta rc linux windows amd arm ppc64le s390x ltsc";
 /** Whether a part of a tag matches a part of a version in the table: a number, or a range. */
 function covers(part: string, number: string): boolean {
   const [from = "", to] = part.split("-");
-  // ubuntu:22.4 is not ubuntu:22.04
+  // Compare as strings, because leading zeros matter: ubuntu:22.4 is not ubuntu:22.04.
   if (to === undefined) return number === from;
   return String(Number(number)) === number && Number(number) >= Number(from) && Number(number) <= Number(to);
 }

@@ -11,7 +11,7 @@ export class LogFollower {
     this.wake?.();
   };
 
-  /** The log has ended, or the reader has left. */
+  /** Stops following, because the log has ended or the reader has disconnected. */
   readonly end = (): void => {
     this.hasEnded = true;
     this.wake?.();

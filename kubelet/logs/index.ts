@@ -28,7 +28,7 @@ export interface ContainerLogs {
   file(attempt: ContainerAttempt): LogChunks;
   /** The bytes of a log on the disk. */
   size(attempt: ContainerAttempt): number;
-  /** The last lines, with a limit in bytes. */
+  /** Returns the last `lines` lines of a log, truncated to `bytes` bytes. */
   tail(attempt: ContainerAttempt, lines: number, bytes: number): string;
   readonly skipped: SkippedCommands;
   /** Writes buffered output to the disk. */
@@ -165,14 +165,14 @@ const streamOf = (stream: string | undefined): OutputName | undefined =>
   stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined;
 
 /**
- * Synchronous, because a removal that is still under way would delete the logs that a restored snapshot puts at the
- * same path.
+ * Removes a log directory synchronously. An asynchronous removal could delete logs that a snapshot restore has since
+ * put at the same path.
  */
 function remove(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true });
   } catch {
-    // a log that stays behind must not block its pod
+    // A failure to remove a log must not block the pod.
   }
 }
 

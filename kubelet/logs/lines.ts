@@ -18,7 +18,7 @@ const RETURN = 13;
 const MAX_LINE_BYTES = 16_384;
 const END = Buffer.from("\n");
 
-/** Puts `head` before each line, without an object per line. Undefined if a line is too long. */
+/** Prepends `prefix` to each line without allocating per line. Returns undefined if a line is too long. */
 function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
   let count = 0;
   for (let from = 0; from < bytes.length; count++) {
@@ -28,7 +28,8 @@ function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
   }
   const start = Buffer.from(head);
   const all = Buffer.allocUnsafe(bytes.length + count * start.length);
-  // the lines are at the end of the buffer and move forward, so that none is overwritten before it has moved
+  // Copy the input to the end of the buffer and move each line towards the start, so that no unread line is
+  // overwritten.
   let from = count * start.length;
   all.set(bytes, from);
   let at = 0;
@@ -51,9 +52,10 @@ export class Splitter {
 
   constructor(private readonly stream: OutputName) {}
 
-  /** Returns lines in new memory, so that the program may reuse its buffer. */
+  /** Formats output as log lines. The result is a copy, so the program may reuse its buffer. */
   split(bytes: Uint8Array, now: number): Uint8Array[] {
-    // the unfinished line from before comes first, and a new one stays open at the end
+    // Find the range of complete lines. It excludes the rest of a previously unfinished line, and any new unfinished
+    // line.
     const from = this.size > 0 ? bytes.indexOf(NEWLINE) + 1 : 0;
     const to = this.size > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
     const whole = to > from ? wholeLines(bytes.subarray(from, to), `${stampOf(now)} ${this.stream} F `) : undefined;
@@ -83,7 +85,7 @@ export class Splitter {
       this.size = 0;
       from = end + 1;
     }
-    // copied, as the program may reuse its buffer
+    // Copy the bytes, because the program may reuse its buffer.
     if (from < bytes.length) this.keep(bytes.slice(from), stamp, lines);
     return lines;
   }
@@ -93,7 +95,7 @@ export class Splitter {
     return this.size > 0 ? [this.partialPrefix(stampOf(now)), ...this.partial.splice(0), END] : [];
   }
 
-  /** Removes the carriage return of a line end that came in two pieces. */
+  /** Removes the carriage return of a CRLF that was split across two writes. */
   private dropReturn(): void {
     const last = this.partial.at(-1);
     if (last?.at(-1) !== RETURN) return;
@@ -151,7 +153,7 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
       if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) continue;
       if (stream && (bytes[from + STREAM_AT] === STDERR_LETTER) !== (stream === "stderr")) continue;
       const isPartial = bytes[from + TAG_AT] === PARTIAL_TAG;
-      // the parts of one line share the time of the first
+      // A line that was split into parts shows only the timestamp of its first part.
       if (timestamps && !isContinuation) show(from, from + STAMP_LENGTH + 1);
       isContinuation = isPartial;
       show(from + TEXT_AT, isPartial ? end : end + 1);

@@ -81,8 +81,8 @@ function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; r
 }
 
 /**
- * Where the log ends now. A reader that does not follow stops there, or it would never catch up with a container that
- * writes all the time.
+ * Finds the current end of the log. Without `follow`, reading stops there, because it might never catch up with a
+ * container that keeps writing.
  */
 async function endOfLog(folder: string): Promise<LogPosition> {
   const segment = segmentsIn(folder).at(-1) ?? 0;

@@ -4,9 +4,9 @@ import path from "node:path";
 
 /** The default of the kubelet's containerLogMaxSize. */
 const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;
-/** Two segments, so that the last output is still there when a new segment begins. */
+/** Keep two segments, so that recent output is still available right after a rotation. */
 const KEPT_SEGMENTS = 2;
-/** The limit while a client that follows the log has not read older segments yet. */
+/** The maximum number of segments kept for a follower that has fallen behind. */
 const KEPT_FOR_READERS = 12;
 
 export const segmentsIn = (folder: string): number[] => {
@@ -46,7 +46,7 @@ export class Segments {
     this.file = undefined;
   }
 
-  /** Continues the log of an earlier process. */
+  /** Opens the newest segment for appending. An earlier process may have created it. */
   private open(): void {
     mkdirSync(this.folder, { recursive: true });
     this.newest = segmentsIn(this.folder).at(-1) ?? 0;

@@ -17,8 +17,8 @@ const SOURCES = [
 ] as const;
 
 /**
- * What was not really run. `image`: the entry point of an unknown image. `opaque`: anything in an opaque container.
- * The others are fields of the container's spec.
+ * The part of a container that was skipped. `image` is the entrypoint of an unknown image, and `opaque` is an entire
+ * opaque container. The remaining values name fields of the container's spec.
  */
 export type SkipSource = (typeof SOURCES)[number];
 
@@ -44,7 +44,7 @@ export interface SkippedCommands {
 const formatSkip = ({ source, missing = "" }: Skip): string =>
   `${source}\t${missing.slice(0, MAX_NAME_LENGTH).replace(/\s/g, " ")}`;
 
-/** Earlier releases wrote only the name of the missing program. */
+/** Parses one line of the record. Lines written by earlier releases contain only the name of the missing program. */
 function parseSkip(line: string): Skip {
   const source = SOURCES.find((name) => line.startsWith(`${name}\t`));
   const missing = source ? line.slice(source.length + 1) : line;

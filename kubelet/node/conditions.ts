@@ -43,7 +43,7 @@ export function restoreConditions(
   const check = (node: Node): void => {
     if (overwritten(node).length > 0) queue.addAfter(node.metadata.name ?? "", STATUS_UPDATE_MS);
   };
-  // The nodes that these handlers skip get a complete new status from index.ts.
+  // These handlers skip nodes for which index.ts reports a complete new status.
   const stop = nodes.handle({
     canWait: true,
     add: (node) => {

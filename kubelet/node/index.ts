@@ -131,7 +131,8 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         leases.update(name);
       }
       if (isStopped(node) && !isStopped(old)) leases.update(name);
-      // The control plane's mark as unreachable is corrected at once. conditions.ts handles what other clients write.
+      // Report immediately if the control plane has marked the node unreachable. Conditions written by other clients
+      // are restored in conditions.ts.
       const isDue =
         node.metadata.uid !== old.metadata.uid ||
         !node.status?.conditions?.length ||

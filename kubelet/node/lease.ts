@@ -71,7 +71,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   const isDue = (name: string): boolean => {
     const renewed = Date.parse(leaseOf(name)?.spec?.renewTime ?? "");
     const age = ctx.clock.now() - renewed;
-    // a renewal from the future was stored before a restart on a clock that was set back
+    // A negative age means that the clock was set back across a restart, so renew in that case too.
     return !(age >= 0 && age < renewMs);
   };
   const renewAll = async (): Promise<void> => {
@@ -103,9 +103,9 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       const node = nodes.get("", name);
       if (!node) return undefined;
       if (isStopped(node)) {
-        // the Lease shows when the kubelet was last alive
+        // Renew one last time, so that the Lease shows when the kubelet stopped.
         if (running.delete(name)) await renew(node);
-        // users wait until the control plane marks the node NotReady
+        // Keep a timer scheduled until the node is marked NotReady, because users wait for that transition.
         return isNodeReady(node) ? { requeueAfterMs: NODE_MONITOR_PERIOD_MS, periodic: "scheduled" } : undefined;
       }
       running.add(name);

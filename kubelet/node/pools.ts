@@ -80,8 +80,8 @@ export function nodeOf(
 }
 
 /**
- * Gives the nodes of a new cluster what controllers would write to each: a network for pods, and the TTL annotation.
- * `services`: the addresses of Services, in CIDR form.
+ * Sets the pod CIDR and TTL annotation on a new cluster's nodes, so that controllers need not update each node.
+ * `services` is the Service CIDR.
  */
 function forNewCluster(nodes: readonly Node[], services?: string): Node[] {
   const subnets = createSubnets(services);

@@ -168,7 +168,7 @@ const DECLARED_FEATURES = [
 function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean {
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
   const { kubeletVersion } = status.nodeInfo;
-  // a version that a client has written stays
+  // Keep a custom kubelet version that a client has set.
   const isUpgraded = kubeletVersion !== release.gitVersion && getRelease(kubeletVersion).gitVersion === kubeletVersion;
   return isUpgraded || (status.declaredFeatures === undefined && release.features.NodeDeclaredFeatures);
 }

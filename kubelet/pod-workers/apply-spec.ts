@@ -8,8 +8,8 @@ import {
 } from "../runtime-manager/runtime.js";
 
 /**
- * Failures of the old image do not delay the new one. Source: kuberuntime_manager.go doBackOff, image_manager.go
- * pullImage, whose keys have the image.
+ * Clears a container's backoff when its image changes. Upstream gets the same effect by including the image in its
+ * backoff keys. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage.
  */
 function resetBackOff(c: ContainerRuntime): void {
   if (c.state.kind === "waiting" && (c.pull ?? c.retryAt) !== undefined)

@@ -103,7 +103,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     for (;;) {
       // A pod that a client has marked as finished stays as it is.
       if (isPodTerminal(pod) && !pod.metadata.deletionTimestamp) return undefined;
-      // Waits for short commands, so that clients see their end and not their start.
+      // Let short commands finish, so that the status reports them as terminated instead of running.
       const idle = runner?.whenIdle(runtime);
       if (idle) await idle;
       const view = viewOf(pod, runtime);
@@ -124,8 +124,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   /** Deletes the API object of a pod that has stopped. Source: status_manager.go syncPod. */
   const remove = async ({ metadata }: Pod, { uid, node }: PodRuntime): Promise<void> => {
-    // A deletion takes two commits, so without finalizers such a pod may be left over from a restart, fork or snapshot
-    // between them.
+    // With a zero grace period, only finalizers should keep the pod. If it has none, delete it again: deletion takes
+    // two commits, and a restart, fork or snapshot may have come between them.
     if (metadata.deletionGracePeriodSeconds === 0 && metadata.finalizers?.length) return;
     await options
       .client(node)
@@ -155,7 +155,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet",
-    // Workers only wait for their own writes, and writes of the same turn share a commit.
+    // Many workers are cheap: each only waits for its API writes, and writes in one event loop turn share a commit.
     workers: 256,
     reconcile: async (key) => {
       const { namespace, name } = splitKey(key);

@@ -1,4 +1,4 @@
-/** Events in a pod's life that come at their own time, in any stage: probes, the deadline, eviction. */
+/** Timed actions that can interrupt any stage of a pod's lifecycle: probes, the active deadline and eviction. */
 import { killing, type PodEvent } from "../events.js";
 import { atPace, type PacedDuration } from "../pace.js";
 import { nextProbe } from "../prober.js";
@@ -53,7 +53,7 @@ const deadline = (view: PodView): Interrupt | undefined =>
 const AVAILABLE_MEMORY = "89364Ki";
 
 /**
- * The message names a simulated usage for each container, which is above its request. Source:
+ * Builds the eviction message, with a simulated memory usage for each running container. Source:
  * pkg/kubelet/eviction/helpers.go evictionMessage.
  */
 function evictionMessage(view: PodView): string {
@@ -79,7 +79,7 @@ const eviction = (view: PodView): Interrupt | undefined =>
 /** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
 const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_000 };
 
-/** Checked only while programs run, as only they can write files. */
+/** Schedules the next ephemeral storage check. Only pods in which a program may have written files are checked. */
 function storageEviction(view: PodView): Interrupt | undefined {
   const { runtime, pod, pace, now } = view;
   const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));

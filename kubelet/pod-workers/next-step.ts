@@ -14,7 +14,7 @@ export interface PodStep {
   apply(): readonly PodEvent[];
 }
 
-/** The earlier of two interrupts, or the first where they are equal. The result is routine only where both are. */
+/** Returns the earlier interrupt, or `a` on a tie. The result is routine only if both interrupts are. */
 export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Interrupt | undefined {
   if (!a || !b) return a ?? b;
   return { ...(b.at < a.at ? b : a), isRoutine: a.isRoutine && b.isRoutine };
@@ -55,7 +55,7 @@ export function nextStep(
       const { events, silent } = interrupting
         ? interrupting.apply()
         : { events: stage?.apply(view) ?? [], silent: stage?.silent };
-      // a probe does not extend the stop of a pod
+      // Restart the stage's timer, except after a probe of a terminating pod, which must not delay the termination.
       if (!interrupting || !pod.metadata.deletionTimestamp) runtime.waitingFor = undefined;
       if (!silent) runtime.dirty = true;
       return events;

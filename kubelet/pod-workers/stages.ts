@@ -26,7 +26,7 @@ export interface PodStage {
   apply(view: PodView): PodEvent[];
   /** The earliest time of the stage in milliseconds, at any pace. */
   notBefore?(view: PodView): number;
-  /** Lets later stages run while this one waits for `notBefore`. They may concern other containers. */
+  /** Lets later stages, which may concern other containers, run while this stage waits for `notBefore`. */
   readonly yields?: true;
   /** Whether the stage recurs indefinitely, so that `settle()` must not wait for it. */
   isRoutine?(view: PodView): boolean;
@@ -64,7 +64,10 @@ const STARTING: readonly PodStage[] = [
   ...RETRYING,
 ];
 
-/** The pod's current stage: the first match that is not yielding or, if all are, the one that is due first. */
+/**
+ * Finds the first matching stage, skipping stages that yield and are not due yet. If all matches are skipped, returns
+ * the match that is due soonest.
+ */
 export function stageOf(view: PodView): PodStage | undefined {
   let next: PodStage | undefined;
   let soonest = Number.POSITIVE_INFINITY;

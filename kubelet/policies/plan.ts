@@ -33,7 +33,7 @@ export interface ConnectionAttempt {
   readonly to: PolicyPeer;
   readonly port: number;
   readonly protocol: PolicyProtocol;
-  /** The source that the other side sees, where a service replaces the client's address. */
+  /** The source that the destination pod sees, if a Service applies SNAT. */
   readonly as?: PolicyPeer | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface PolicyDenial {
 
 export type NetworkPolicy = networking.NetworkPolicy;
 
-/** Without `policyTypes` a policy is about ingress, and also about egress where it has egress rules. */
+/** Whether a policy covers a direction. By default it covers ingress, and also egress if it has egress rules. */
 const appliesTo = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>
   (policyTypes ?? ["Ingress", ...(egress?.length ? ["Egress"] : [])]).includes(direction);
 
@@ -92,9 +92,8 @@ function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, at
 }
 
 /**
- * Why a connection is blocked; undefined if it is allowed. The client's egress and the server's ingress must both allow
- * it. Connections of a pod to itself, and between a pod and its node, are always allowed. `policiesIn`: the policies of
- * a namespace.
+ * Finds the policies that block a connection, or returns undefined if it is allowed. Both the client's egress and the
+ * server's ingress must allow it. A pod can always talk to itself and to its node.
  */
 export function findBlockingPolicy(
   attempt: ConnectionAttempt,

@@ -5,7 +5,7 @@ import type { OnSkipped, RunningContainer } from "../../containers/container.js"
 
 interface ExecOutcome {
   readonly exitCode: number;
-  /** Standard output, then standard error: the first 10 KiB, as in a kubelet. */
+  /** The first 10 KiB of stdout followed by stderr, as in a real kubelet. */
   readonly output: string;
 }
 
@@ -17,7 +17,7 @@ function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[]
   let size = 0;
   const stream = new Writable({
     write(chunk: Uint8Array, _, done) {
-      // copied, as the program may reuse the buffer
+      // Copy the bytes, because the program may reuse its buffer.
       if (size < MAX_OUTPUT_BYTES) chunks.push(Uint8Array.from(chunk));
       size += chunk.length;
       done();

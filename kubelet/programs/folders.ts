@@ -51,10 +51,13 @@ export const isPodFolder = (name: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}
 
 /** Names of folders that are being removed, such as `.worker.gone`. */
 const TRASH_NAME = /^\..+\.gone$/;
-/** What cannot be removed now is removed at the next start. */
+/** Removes a directory asynchronously. If that fails, the removal is retried at the next start. */
 const sweep = (path: string): void => void rm(path, { recursive: true, force: true }).catch(() => {});
 
-/** `state`: the state folder. The provisioners own `volumes` in it (controllers/volume/provisioner/directory.ts). */
+/**
+ * Manages the pod and node directories in the state folder. The `volumes` directory is managed by the provisioners
+ * (controllers/volume/provisioner/directory.ts).
+ */
 export function createFolders(state: string, hostPath: HostPathOf = join): Folders {
   const path = (owner: FolderOwner, name: string): string => {
     if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
@@ -85,7 +88,8 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
     hostPath,
     ofVolume(volume, node) {
       if (!hasUserPath(volume)) return locate(disks.assign(volume));
-      // The path can be that of a retained volume. Files that pods have written to the node's disk come first.
+      // The path may refer to a retained volume. However, files that pods have written at that path on the node take
+      // precedence.
       const file = (volume.spec.hostPath ?? volume.spec.local)?.path ?? "";
       if (onNode(node, file) === "directory" && hasFiles(hostPath(path("node", node), normalizePath(file))))
         return undefined;
@@ -120,13 +124,13 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
     remove(owner, name) {
       const folder = path(owner, name);
       if (!existsSync(folder)) return;
-      // Renamed first, as for volumes (controllers/volume/provisioner/directory.ts), so that nothing in it can change
-      // any more.
+      // Rename the directory first, so that nothing can write to it during removal. Volumes are removed the same way
+      // (controllers/volume/provisioner/directory.ts).
       const trash = join(state, `${owner}s`, `.${name}.gone`);
       rmSync(trash, { recursive: true, force: true });
       renameSync(folder, trash);
       sweep(trash);
-      // the owners of the files in it (containers/files/disk.ts)
+      // Also remove the record of file ownership (containers/files/disk.ts).
       rmSync(join(state, `${owner}s`, `.${name}.owners`), { force: true });
     },
   };

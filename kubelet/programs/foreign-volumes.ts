@@ -21,7 +21,7 @@ export function isForeignVolume(
   return containers.some((other) => {
     if (other === container || !other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly))
       return false;
-    // after a restart of mockube, only the record on disk knows
+    // After a restart of mockube, the flag must be restored from the record on disk.
     other.hasSkipped ??= skipped.list(uid, other.spec.name).some(isOfCommand);
     return other.hasSkipped || other.program?.runsCommand === false;
   });

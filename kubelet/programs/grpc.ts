@@ -10,7 +10,7 @@ const STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 const UNIMPLEMENTED = 12;
 const CODES = ["OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound"];
 
-/** A gRPC message: five bytes with its length come first. */
+/** Prepends the five-byte gRPC header, which holds the message length. */
 function framed(message: Uint8Array): Buffer {
   const frame = Buffer.alloc(5 + message.length);
   frame.writeUInt32BE(message.length, 1);
@@ -18,18 +18,18 @@ function framed(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** HealthCheckRequest, whose first field is the service. Two bytes are enough for the length of its name. */
+/** Encodes a HealthCheckRequest, whose first field is the service name. A two-byte varint is enough for its length. */
 const encodeRequest = (service: string): Buffer => {
   const name = Buffer.from(service);
   const size = name.length < 128 ? [name.length] : [(name.length & 127) | 128, name.length >> 7];
   return framed(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
 };
 
-/** HealthCheckResponse, whose first field is the status. The field is absent if it is 0. */
+/** Decodes the status, which is the first field of a HealthCheckResponse. Protobuf omits the field if it is 0. */
 const decodeStatus = (response: Buffer): string =>
   STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
 
-/** Asks whether a service is healthy. Rejects if no answer comes. */
+/** Sends a health check for a service. Rejects if there is no response. */
 export function isServing(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const session = connect("http://pod", { createConnection: () => connection });

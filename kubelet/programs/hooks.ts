@@ -24,8 +24,10 @@ interface HookContext {
 const isLoopback = (host: string): boolean => host === "localhost" || host === "::1" || host.startsWith("127.");
 
 /**
- * Any response is a success. A request to the hook's own pod also succeeds if no program of mockube listens there, as
- * the real one might. The kubelet runs on the node: it reaches the IPs of pods and Services, but does not use cluster DNS.
+ * Runs an HTTP hook, for which any response counts as success. A request to the hook's pod also succeeds if no
+ * simulated program listens there, because the real program might.
+ *
+ * The request comes from the node, so it can reach pod and Service IPs but does not use cluster DNS.
  */
 async function runHttpHook(
   { containers, c, ip, usesHostNetwork, recordEvent, skipped }: HookContext,
@@ -59,7 +61,7 @@ async function runHttpHook(
   }
 }
 
-/** Whether the hook succeeded. */
+/** Runs a lifecycle hook and resolves to whether it succeeded. */
 export async function runHook(context: HookContext, handler: LifecycleHandler): Promise<boolean> {
   const { clock, c, skipped } = context;
   if (handler.sleep) {

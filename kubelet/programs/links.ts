@@ -1,6 +1,6 @@
 /**
- * Follows links that containers have created in their volumes, without the help of the operating system: on the real
- * machine a link could lead anywhere.
+ * Resolves symbolic links that containers have created in volumes. The operating system must not resolve them, because
+ * they could point anywhere on the host.
  */
 import { lstatSync, readlinkSync } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
@@ -71,14 +71,15 @@ function resolvePath(
 }
 
 /**
- * Whether a path stays in its volume. `folder` is the volume's, on a disk two levels below `state`. The end of the path
- * may be missing, but not the target of a link. Source: pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
+ * Whether a path stays inside the volume directory `folder` after resolving links. The root of the volume's disk is two
+ * levels below `state`. Trailing path segments may be missing, but link targets must exist. Source:
+ * pkg/volume/util/subpath SafeMakeDir, PrepareSafeSubpath.
  */
 export function isWithinFolder(state: string, folder: string, path: string, hostPath: HostPathOf): boolean {
   const [group = "", name = "", ...rest] = relative(state, folder).split(sep);
   const root = join(state, group, name);
   const volume = resolvePath(root, rest, "", group === "nodes", hostPath);
-  // a broken path to the volume itself has an error of its own
+  // A broken path to the volume itself is reported separately.
   if (!volume) return true;
   const part = resolvePath(root, volume, path, false, hostPath);
   return part !== undefined && volume.every((segment, i) => segment === part[i]);

@@ -1,6 +1,6 @@
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-/** How long (real time) a pod's status waits until its programs are idle: some never are. */
+/** The maximum wall-clock time that a status update waits for programs to become idle. Some programs never do. */
 const IDLE_TIMEOUT_MS = 200;
 
 export const waitAtMost = (work: Promise<unknown>, ms = IDLE_TIMEOUT_MS): Promise<void> =>

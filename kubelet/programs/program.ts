@@ -225,7 +225,7 @@ export class ContainerProgram {
   }
 
   /**
-   * Ends what still runs in the container, and returns its termination message. Source: kuberuntime_container.go
+   * Kills the container's remaining processes and returns its termination message. Source: kuberuntime_container.go
    * getTerminationMessage.
    */
   end(exitCode: number): string | undefined {

@@ -11,7 +11,7 @@ import { run } from "./exec.js";
 import { gatewayOf, get, NotTlsError, type ProbeResponse } from "./http.js";
 
 export interface ProbeResult {
-  /** `errored`: the probe could not be sent, so that the result does not count. */
+  /** The outcome. `errored` means that the probe could not be run, and counts as neither success nor failure. */
   readonly result: "passed" | "warned" | "failed" | "errored";
   readonly output: string;
 }
@@ -92,7 +92,7 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
   const timer = probed.clock.setTimeout(() => timeout.abort(), seconds * 1000, "periodic");
   try {
     if (probe.httpGet) return await httpProbe(probed, probe, port, timeout.signal);
-    // few probes need HTTP/2, which takes long to load
+    // Import lazily, because HTTP/2 is slow to load and few probes need it.
     const grpc = probe.grpc && (await import("./grpc.js"));
     const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
     if (grpc) return await grpc.isServing(connection, probe.grpc?.service ?? "", timeout.signal);

@@ -65,7 +65,7 @@ export interface Runner extends ContainerAccess {
   whenIdle(runtime: PodRuntime): Promise<void> | undefined;
   /** Ends the programs of a deleted pod, and removes its logs. */
   forget(runtime: PodRuntime): void;
-  /** Ends all programs. Their containers keep running for the next kubelet. */
+  /** Kills all programs. Their containers stay Running in the API, so that the next kubelet resumes them. */
   stopAll(): void;
 }
 
@@ -124,7 +124,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
 }
 
 const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec, role }: ContainerRuntime): boolean =>
-  // `kubectl debug` is a user's tool, as `kubectl exec` is
+  // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
   role !== "ephemeral" &&
   (containerModeOf(pod, spec) ?? containerMode) === "opaque" &&
   !containers.isOwn(resolveImage(spec.image ?? "").full);
@@ -135,7 +135,7 @@ function canProbe(
   { program, spec }: ContainerRuntime,
   probe: Probe,
 ): boolean {
-  // a container that stops for a restart is not probed; one whose pod is deleted still has its readiness probe
+  // Do not probe a container that is stopping for a restart. Containers of a deleted pod still get readiness probes.
   if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
   if (probe.exec) return true;
   const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
@@ -168,7 +168,7 @@ export function createRunner(options: RunnerOptions): Runner {
   ): Promise<boolean> => {
     const skipped = c.program?.onSkipped(type) ?? (() => {});
     const recordEvent = (event: PodEvent): void => options.recordEvents(runtime, [event]);
-    // a server that has just started does not listen yet
+    // Give a server that has just started time to listen before sending the request.
     const ready = handler.httpGet && c.program?.isRunning ? waitAtMost(c.program.whenIdle()) : undefined;
     const run = (): Promise<boolean> =>
       runHook(
@@ -223,7 +223,8 @@ export function createRunner(options: RunnerOptions): Runner {
       if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
       const placeholder =
         activity === "none" ? SKIPPED[opaque ? "opaque" : c.spec.command ? "command" : "image"] : undefined;
-      // a container that keeps running needs no record on disk, and there can be thousands
+      // Record the skip on disk only for containers that exit. Running placeholders, of which there can be thousands,
+      // keep it in memory.
       if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);
       else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
       const since = Date.parse(c.state.startedAt);
@@ -235,7 +236,7 @@ export function createRunner(options: RunnerOptions): Runner {
         startedAt,
         isRoutine: isRoutine(pod, c),
         placeholder,
-        // the kubelet ends a container that is a placeholder from its start
+        // A placeholder need not exit by itself, because the kubelet terminates it.
         mustEnd: !placeholder && (c.role === "init" || isAwaited),
         standIn,
       });
@@ -279,7 +280,8 @@ export function createRunner(options: RunnerOptions): Runner {
       if (!program?.runsCommand || !handler) return;
       c.postStart = "open";
       void hook(runtime, c, handler, "postStart").then(async (succeeded) => {
-        // the command may be about to reach a program that mockube lacks, and that the hook needs
+        // Before reporting a failure, let the main command run until it is idle. It may still reach an unsimulated
+        // program that the hook depends on, and then the failure is ignored.
         if (!succeeded && program.runsCommand) await waitAtMost(program.whenIdle());
         if (c.program !== program) return;
         if (succeeded || !program.runsCommand) delete c.postStart;
@@ -314,7 +316,7 @@ export function createRunner(options: RunnerOptions): Runner {
     },
     stopAll() {
       for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
-      // the first use of `containers` loads all programs
+      // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
       if (hasStarted) containers.forgetProcesses();
     },
   };

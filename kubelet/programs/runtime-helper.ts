@@ -36,7 +36,9 @@ export interface RuntimeHelper {
   notMounted(pod: Pod, c: ContainerRuntime, place: string, why: string): string;
   /** Saves what is fixed at a container's start, and may change in the API later. */
   takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
-  /** The container's settings, also long after its start. `spec` is the one at its start. */
+  /**
+   * Builds a container's launch config, possibly long after it started. `spec` is the container's spec at its start.
+   */
   launchConfigOf(
     runtime: PodRuntime,
     c: ContainerRuntime,
@@ -77,7 +79,9 @@ export function createRuntimeHelper(
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const tokens = createPodTokens(place.token ?? (() => undefined), () => ctx.clock.now());
   let cachedServices: readonly StoredService[] | undefined;
-  /** Shared by containers without ConfigMaps and Secrets, which are most of them, until a service changes. */
+  /**
+   * The snapshot shared by all containers that use no ConfigMaps or Secrets. It is discarded when a Service changes.
+   */
   let sharedSnapshot: StartSnapshot | undefined;
   const changed = (): void => {
     cachedServices = undefined;
@@ -120,7 +124,7 @@ export function createRuntimeHelper(
       const { namespace, name, uid, node: nodeName } = this.identity;
       const pod = pods.get(namespace, name);
       if (pod?.metadata.uid === uid) this.last = withAddresses(pod);
-      // The pod was deleted without a grace period, and its containers still stop.
+      // Fall back to a stub if the pod was force-deleted while its containers are still stopping.
       return this.last ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
     }
 

@@ -79,7 +79,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
   };
 
   return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
-    // `kubectl logs --previous` needs the log of a container that is restarted
+    // Start deferred programs before a restart, so that `kubectl logs --previous` has output.
     const starts = runtime.killed ? [] : containers.flatMap((c) => startDeferred(c) ?? []);
     if (starts.length > 0) work.begin(runtime, ...starts);
     const toStop = containers.filter(

@@ -61,11 +61,11 @@ export interface LogWriter {
   readonly stdout: Sink;
   readonly stderr: Sink;
   /**
-   * The program's first output is complete. Until then lines have the container's start time, as a program can start
-   * long after its container.
+   * Marks the end of the startup output. Earlier lines are backdated to the container's start, because a program can
+   * start long after its container.
    */
   endStartup(): void;
-  /** The container has ended. */
+  /** Closes the log when the container exits. */
   end(): void;
 }
 

@@ -24,9 +24,9 @@ export interface RuntimeManagerOptions {
   /** Needed to run programs in containers. */
   readonly inside?: ProgramOptions & { readonly place: KubeletEnvironment };
   behaviourOn(node: string): Behaviour;
-  /** ConfigMaps and Secrets of a namespace. */
+  /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
-  /** Changes of ConfigMaps and Secrets that volumes show only after a while. Undefined if they show them at once. */
+  /** The history used to delay ConfigMap and Secret updates in volumes. If undefined, volumes update immediately. */
   readonly history?: ConfigHistory | undefined;
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
   recovered(pod: Pod, runtime: PodRuntime): void;

@@ -47,8 +47,8 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
       c.id = s.containerID;
       c.image = resolveImage(c.spec.image ?? "");
     }
-    // In an earlier version of mockube, containers outside of Jobs never ended by themselves. Those that still run keep
-    // running.
+    // Earlier versions of mockube never let containers outside Jobs exit. Keep that behaviour for containers that such
+    // a version started.
     if (c.id && !isJobPod(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.prediction = { stopCode: 0 };
     const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
     if (last) c.last = last;

@@ -42,8 +42,8 @@ export const hasInitFailed = (view: PodView): boolean => {
 const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 
 /**
- * How long a container waits for its restart, in milliseconds: not at all the first time, then 10 s, which double up to
- * 5 min.
+ * Returns the restart backoff in milliseconds. The first restart is immediate. Later delays start at 10 s and double up
+ * to 5 min.
  */
 const backOffMs = ({ crashes = 1 }: ContainerRuntime): number =>
   crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), MAX_BACKOFF_SECONDS);
@@ -56,7 +56,7 @@ export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
   c.ready = false;
   if (c.restartedAt !== undefined && view.now - c.restartedAt > BACKOFF_RESET_MS) c.crashes = 0;
   c.crashes = (c.crashes ?? 0) + 1;
-  // the kubelet starts a container that it has stopped itself in the same sync
+  // If the kubelet stopped the container, it restarts it in the same sync, without the PLEG delay.
   c.retryAt = view.now + (backOffMs(c) || (c.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
   return c.crashes === 1 ? [] : [restartBacksOff(c, podName(view))];
 }

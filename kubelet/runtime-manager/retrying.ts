@@ -8,7 +8,9 @@ import type { ContainerRuntime } from "./runtime.js";
 import { earliest, startable } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
 
-/** Starts waiting containers again when their time has come. `prepare` changes a container before that. */
+/**
+ * Creates a stage that restarts waiting containers once their retry time is reached. `prepare` runs before each start.
+ */
 const retryStage = (
   name: string,
   at: (c: ContainerRuntime) => number | undefined,

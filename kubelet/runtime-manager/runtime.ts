@@ -9,7 +9,7 @@ import type { ProbeResult } from "../programs/run-probe.js";
 
 export type { Probe } from "../../api/kinds/schema/api/core.v1.js";
 
-/** A container of a pod's spec. An ephemeral one can name the container whose processes it sees. */
+/** A container in a pod's spec. `targetContainerName` applies only to ephemeral containers. */
 export type ContainerSpec = core.Container & Pick<core.EphemeralContainer, "targetContainerName">;
 
 /** containerd's reason for a container that it could create, but not start. */
@@ -39,7 +39,7 @@ export interface ProbeState {
   /** How many probes in a row have passed or failed. */
   successes: number;
   failures: number;
-  /** The answer of the container's program; `open` while the kubelet waits for it. */
+  /** The result from the container's program, or `open` while the probe is in flight. */
   answer?: ProbeResult | "open";
 }
 type ProbeStates = { [T in ProbeType]?: ProbeState };
@@ -47,7 +47,7 @@ type ProbeStates = { [T in ProbeType]?: ProbeState };
 /** What the simulated container runtime knows of one container. */
 export interface ContainerRuntime {
   readonly spec: ContainerSpec;
-  /** `sidecar`: an init container with restartPolicy Always. `ephemeral`: a container for debugging. */
+  /** The container's role. A sidecar is an init container with `restartPolicy: Always`. */
   readonly role: "init" | "sidecar" | "main" | "ephemeral";
   state:
     | { readonly kind: "waiting"; readonly reason?: string; readonly message?: string }
@@ -121,7 +121,7 @@ export interface PodRuntime {
   killed: boolean;
   /** All containers have stopped, and none starts again. */
   terminated: boolean;
-  /** Why the kubelet has failed the pod. `disruption`: the status gets a `DisruptionTarget` condition. */
+  /** Why the kubelet failed the pod. If `disruption` is set, the status gets a `DisruptionTarget` condition. */
   failure?: { readonly reason: string; readonly message: string; readonly disruption?: true };
   /** When the pod's disk usage is checked next, in milliseconds. */
   usageCheckAt?: number;
@@ -145,7 +145,7 @@ export function statusesOf({ status }: Pod): core.ContainerStatus[] {
 export const isJobPod = (pod: Pod): boolean =>
   pod.metadata.ownerReferences?.some((ref) => ref.controller === true && ref.kind === "Job") ?? false;
 
-/** Helm waits for the end of its hooks, and Tekton for the end of its tasks. */
+/** Whether the pod is a Helm hook or a Tekton task, whose completion those tools wait for. */
 const isAwaited = ({ metadata }: Pod): boolean =>
   (metadata.annotations?.["helm.sh/hook"] ?? metadata.labels?.["tekton.dev/taskRun"]) !== undefined;
 

@@ -6,7 +6,7 @@ import type { ContainerSpec } from "./runtime.js";
 const ROOT = "/var/lib/kubelet/seccomp";
 
 /**
- * Why the runtime cannot create a container: the node lacks its seccomp profile. `exists`: whether the node has a file.
+ * Returns an error message if the container's Localhost seccomp profile is missing. `exists` checks a path on the node.
  * Sources: helpers.go getSeccompProfile, containerd's internal/cri/sputil and contrib/seccomp WithProfile.
  */
 export function validateSeccompProfile(

@@ -48,8 +48,8 @@ function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
 const MIN_GRACE_MS = 2000;
 
 /**
- * How long a container takes to stop, in milliseconds. At pace `real`, one that ignores SIGTERM uses its whole grace
- * period.
+ * Computes how long a container takes to stop, in milliseconds. At pace `real`, a container that ignores SIGTERM uses
+ * its entire grace period.
  */
 export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
   if (c.state.kind !== "running") return 0;

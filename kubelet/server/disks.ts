@@ -24,7 +24,10 @@ function usageOf(pod: Pod, { disk }: KubeletHost) {
   };
 }
 
-/** A node has one disk, so all parts show its capacity and its free space. Images take no room on it. */
+/**
+ * Adds filesystem statistics to a summary. A node has a single disk, so every entry reports the same capacity and free
+ * space. Images use no space.
+ */
 export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
   const usages = new Map(host.pods.map((pod) => [pod.metadata.uid, usageOf(pod, host)]));
   const capacityBytes = quantityValue(host.node.status?.capacity?.["ephemeral-storage"] ?? "0");

@@ -7,18 +7,18 @@ import type { NodeLease } from "../node/lease.js";
 const STALE_MS = 25_000;
 
 /**
- * When Leases expire: their duration after this process first observed the latest renewal. Their timestamps do not
- * count, because the clocks of the machines may differ. Source: client-go leaderelection.go, observedTime.
+ * Tracks Lease expiry. A Lease expires one lease duration after this process observed its latest renewal. The
+ * timestamps in the Lease are not used, because clocks may differ between machines. Source: client-go
+ * leaderelection.go, observedTime.
  *
- * Nothing expires while this process is cut off from the API server, and afterwards every Lease has its full duration
- * again. Otherwise the first process to come back from an outage would take the nodes of all others.
+ * Nothing expires while this process is disconnected from the API server, and afterwards every Lease gets its full
+ * duration again. Otherwise the first process to recover from an outage would take over all nodes.
  */
 export class Expiry {
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();
   private ownSeenAt: number;
   private reconnectedAt = 0;
 
-  /** `own` is the name of this process's membership Lease. */
   constructor(
     private readonly now: () => number,
     private readonly own: string,

@@ -1,6 +1,6 @@
 /**
- * Several processes share the nodes by their Leases: a process runs a node while it renews its Lease as the holder.
- * Each process also has a Lease of its own, by which the others count it. A node whose Lease has expired is taken over.
+ * Distributes nodes among several processes. A process runs a node for as long as it holds the node's Lease, and a node
+ * whose Lease expires is taken over. Each process also holds a membership Lease, so that its peers can count it.
  */
 
 import { NODES, type Node } from "../../client/api.js";
@@ -29,7 +29,7 @@ interface SharingOptions {
   readonly identity: string;
   /** Starts and stops running a node in this process. */
   readonly own: { add(node: string): Promise<void> | void; delete(node: string): void };
-  /** Whether these processes run the node. */
+  /** Whether the node is among the nodes that are distributed. */
   isShared(node: Node): boolean;
 }
 
@@ -76,7 +76,7 @@ export function shareByLeases({
   };
   const renew = async (name: string): Promise<void> => {
     const node = nodes.get("", name);
-    // the Lease of a stopped node is not renewed, and the node stays where it is
+    // A stopped node's Lease is not renewed, but the node stays assigned to this process.
     if (isStopping || (node && isStopped(node))) return;
     try {
       if (!node || !(await held.renew(name, ownedBy(node)))) lose(name);
@@ -87,7 +87,7 @@ export function shareByLeases({
   };
   const renewals = new Map<string, Promise<unknown>>();
   const limit = createLimiter(MAX_CONCURRENT_RENEWALS);
-  /** Does not wait for the renewals, so that a request without a response delays no other node. */
+  /** Starts the due renewals without awaiting them, so that a hanging request does not delay other nodes. */
   const startRenewals = async (): Promise<void> => {
     for (const name of held.due()) {
       if (renewals.has(name)) continue;
@@ -99,7 +99,8 @@ export function shareByLeases({
     const metadata = { labels: { [MEMBER]: "member" } };
     if (!member.has(memberName)) await member.acquire(memberName, metadata);
     else if (member.due().length > 0) await member.renew(memberName, metadata);
-    // a process that starts later would count a killed one as alive, until it has observed the expiry itself
+    // Delete expired membership Leases. Otherwise a newly started process would count dead members as alive for a full
+    // lease duration.
     const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isExpired(lease));
     await forEachConcurrently(expired, ({ metadata: { name = "", resourceVersion } }) =>
       client
@@ -133,7 +134,7 @@ export function shareByLeases({
       if (node && !isStopping && (await held.acquire(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
-      // Stop its pods here before the other process starts them.
+      // Stop the node's pods here before the other process starts them.
       own.delete(node);
       await held.handOver(node, to);
     });
@@ -164,7 +165,7 @@ export function shareByLeases({
         await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
         await forEachConcurrently(names, (name) => held.handOver(name, undefined));
       } catch (error) {
-        // not in an `error` field, which would keep the line out of the log during an outage
+        // Log the cause as `reason`, because lines with an `error` field are suppressed during an outage.
         log.warn(
           { reason: describeError(error) },
           "cannot release the Leases: other processes take the nodes when they expire",

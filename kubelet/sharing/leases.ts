@@ -1,6 +1,5 @@
 /**
- * The Leases of nodes, as one process writes them. Several processes may try at the same time, and one of them
- * succeeds.
+ * Acquires, renews and hands over Leases for one process. If processes compete for a Lease, only one write succeeds.
  */
 
 import type { Node } from "../../client/api.js";
@@ -33,7 +32,7 @@ export const ownedBy = ({ metadata: { name = "", uid = "" } }: Node): object => 
 
 export class HeldLeases {
   private readonly held = new Map<string, HeldLease>();
-  /** The Leases with which this process has given nodes away: its informer may show older ones. */
+  /** The Leases that this process has handed over, kept until the informer catches up. */
   private readonly handedOver = new Map<string, NodeLease>();
 
   constructor(private readonly options: LeaseWriterOptions) {}

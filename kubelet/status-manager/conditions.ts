@@ -8,8 +8,8 @@ import type { PodRuntime } from "../runtime-manager/runtime.js";
 export const NO_TIME = null as unknown as string;
 
 /**
- * The conditions that the kubelet writes, in its order. All others belong to other clients and stay. Source:
- * pkg/kubelet/types PodConditionsByKubelet.
+ * The condition types that the kubelet owns, in the order it writes them. Conditions of other types are preserved.
+ * Source: pkg/kubelet/types PodConditionsByKubelet.
  */
 export const KUBELET_CONDITIONS = [
   "PodReadyToStartContainers",

@@ -6,7 +6,7 @@
 export interface EnvFileValue {
   /** The value; "" where the name is absent. */
   readonly text?: string;
-  /** The first error up to the line of the name. */
+  /** The syntax error, if one occurs before the variable is found. */
   readonly fault?: string;
 }
 

@@ -44,7 +44,10 @@ export function metadataField(metadata: ObjectMeta, path: string): string {
 const joinIPs = (list: readonly { readonly ip?: string }[] = [], single?: string): string =>
   list.map(({ ip }) => ip).join(",") || (single ?? "");
 
-/** A field for an environment variable, which can also be one of the node or the network. */
+/**
+ * Resolves a `fieldRef` for an environment variable. Unlike volumes, variables can also refer to spec and status
+ * fields.
+ */
 export function podField(metadata: ObjectMeta, { spec, status = {} }: Pod, path: string): string {
   switch (path) {
     case "spec.nodeName":
@@ -68,9 +71,7 @@ export function podField(metadata: ObjectMeta, { spec, status = {} }: Pod, path:
 /** Resources whose limit defaults to what the node can allocate. Huge pages have no such default. */
 const WITH_DEFAULT = new Set(["cpu", "memory", "ephemeral-storage"]);
 
-/**
- * A resource of a container in units of the divisor, rounded up. `defaults`: the limits where the container has none.
- */
+/** Formats a container's request or limit in units of the divisor, rounded up. `defaults` supplies unset limits. */
 export function resourceField(
   { resource, divisor }: ResourceFieldSelector,
   { resources = {} }: Container,

@@ -17,7 +17,7 @@ function aliasLines(aliases: readonly HostAlias[] = []): string[] {
 
 const text = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
-/** The file of a simulated node, as Docker writes it for kind's nodes. */
+/** Builds a simulated node's `/etc/hosts`, in the format that Docker writes for kind nodes. */
 export const nodeHosts = (name: string | undefined, address: string | undefined): string =>
   text([
     ...LOCAL,

@@ -17,7 +17,7 @@ import { hostnameOf, namesOf } from "./names.js";
 import { securitySettings } from "./security.js";
 import type { ContainerStart, StartSnapshot } from "./start.js";
 
-/** The user and the groups of a container. What the pod does not set follows from the image. */
+/** Resolves a container's user and groups. Unset values default to the image's settings. */
 function userOf(
   { securityContext: containerContext = {} }: Container,
   podContext: PodSecurityContext = {},

@@ -71,8 +71,8 @@ const PROGRAMS = [
 ];
 
 /**
- * The node's programs are not on its simulated disk. A container that mounts the whole disk needs them, as for
- * `chroot /host`.
+ * Returns mounts for the node's executables, which are not on its simulated disk. A container that mounts the node's
+ * root needs them, for example for `chroot /host`.
  */
 const nodePrograms = (at: string): Mount[] =>
   PROGRAMS.map(([folder, image, subPath]) => ({

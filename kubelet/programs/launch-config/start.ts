@@ -1,4 +1,7 @@
-/** A snapshot of the inputs that are fixed when a container starts. The others are read when its program starts. */
+/**
+ * Captures the inputs that are fixed when a container starts. All other inputs are read when its program starts, which
+ * may be later.
+ */
 
 import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
@@ -13,7 +16,7 @@ type ConfigSourceName = readonly [kind: ConfigKind, name: string | undefined];
 
 export interface StartSnapshot {
   readonly services: readonly StoredService[];
-  /** ConfigMaps and Secrets of its environment and its volumes; undefined for most containers. */
+  /** The ConfigMaps and Secrets used by the container's environment and volumes, if any. */
   readonly objects: ReadonlyMap<string, ConfigObject> | undefined;
   /** Values from files in the pod's volumes. */
   readonly fileValues: ReadonlyMap<FileKeySelector, EnvFileValue> | undefined;

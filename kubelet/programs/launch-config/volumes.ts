@@ -1,4 +1,4 @@
-/** The folder of each volume of a pod, or the files in it. */
+/** Resolves each volume of a pod to a directory or to a set of generated files. */
 
 import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../../api/machinery/quantity.js";
@@ -78,7 +78,8 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
       metadata: () => podEnv.pod().metadata,
     };
     const initial = () => filesOf(volume, before, (get) => get());
-    // as the wrappedVolumeSpec of each plugin
+    // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
+    // plugin.
     const medium = volume.configMap ? {} : { isInMemory: true };
     return {
       kind: "files",
