@@ -54,8 +54,8 @@ export function createAddresses(
   const nodeNamed = (name: string | undefined): Node | undefined =>
     name === undefined ? undefined : nodes.get("", name);
   const pod = (address: string): Pod | undefined => {
-    const [known] = pods.byIndex(BY_ADDRESS, address);
-    if (known || node(address)) return known;
+    const [indexed] = pods.byIndex(BY_ADDRESS, address);
+    if (indexed || node(address)) return indexed;
     const starting = findStartingPod(address);
     const found = starting && pods.get(starting.namespace, starting.name);
     return found?.spec.hostNetwork ? undefined : found;

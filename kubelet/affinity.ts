@@ -12,14 +12,14 @@ export function createAffinity(
   const sessions = new Map<string, Place & { readonly until: number }>();
   return (service, client, endpoints, ms) => {
     const key = `${service} ${client}`;
-    const last = sessions.get(key);
-    const isPrevious = ({ address, port }: Place): boolean => address === last?.address && port === last.port;
-    const first = (last && last.until > now() && endpoints.find(isPrevious)) || endpoints[0];
+    const session = sessions.get(key);
+    const isPrevious = ({ address, port }: Place): boolean => address === session?.address && port === session.port;
+    const preferred = (session && session.until > now() && endpoints.find(isPrevious)) || endpoints[0];
     // deleting the key first moves it to the end of the Map, so that the oldest client is dropped first
     sessions.delete(key);
-    if (!first) return endpoints;
+    if (!preferred) return endpoints;
     if (sessions.size === MAX_SESSIONS) sessions.delete(sessions.keys().next().value as string);
-    sessions.set(key, { ...first, until: now() + ms });
-    return [first, ...endpoints.filter((endpoint) => endpoint !== first)];
+    sessions.set(key, { ...preferred, until: now() + ms });
+    return [preferred, ...endpoints.filter((endpoint) => endpoint !== preferred)];
   };
 }

@@ -2,10 +2,10 @@ import type { Pod } from "../client/api.js";
 import {
   type Behaviour,
   createImageBehaviour,
+  describeMissingRepository,
   describeMissingTag,
   type ImageChoice,
   neverPulled,
-  noRepository,
   type Pull,
 } from "./behaviour.js";
 import { UNITS } from "./command.js";
@@ -27,12 +27,12 @@ const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
 export const readContainerAnnotation = (
   { metadata: { annotations } }: Pick<Pod, "metadata">,
   { name }: ContainerSpec,
-  what: string,
+  key: string,
 ): string | undefined =>
   // This runs at every step of every pod, and most pods have no annotations.
-  annotations && (annotations[`${ANNOTATION}${what}.${name}`] ?? annotations[`${ANNOTATION}${what}`]);
+  annotations && (annotations[`${ANNOTATION}${key}.${name}`] ?? annotations[`${ANNOTATION}${key}`]);
 
-export function containerModeOf(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
+export function readContainerMode(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
   const text = readContainerAnnotation(pod, container, "containers")?.trim();
   return CONTAINER_MODES.find((mode) => mode === text);
 }
@@ -40,23 +40,23 @@ export function containerModeOf(pod: Pod, container: ContainerSpec): ContainerMo
 const readSpecificAnnotation = (
   { metadata: { annotations } }: Pod,
   { name }: ContainerSpec,
-  what: string,
-): string | undefined => annotations?.[`${ANNOTATION}${what}.${name}`];
+  key: string,
+): string | undefined => annotations?.[`${ANNOTATION}${key}.${name}`];
 
 /** Parses a duration into seconds, treating `never` as Infinity. */
-const untilOf = (text: string | undefined): number | undefined =>
-  text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text);
+const parseSecondsOrNever = (text: string | undefined): number | undefined =>
+  text?.trim() === "never" ? Number.POSITIVE_INFINITY : parseSeconds(text);
 
 /** Parses `90`, `90s`, `5m` or `1h` into seconds. Returns undefined for invalid input. */
-function secondsOf(text = ""): number | undefined {
+function parseSeconds(text = ""): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text.trim()) ?? [];
   return number === undefined ? undefined : Number(number) * UNITS[unit];
 }
 
 /** Parses `1` or `1 after 30s`: the exit code, and how long the container runs before. */
-export function exitOf(text = ""): ContainerEnding | undefined {
+export function parseExit(text = ""): ContainerEnding | undefined {
   const [, code, after = "0"] = /^\s*(\d{1,3})(?:\s+after\s+(\S+))?\s*$/.exec(text) ?? [];
-  const seconds = secondsOf(after);
+  const seconds = parseSeconds(after);
   return code === undefined || Number(code) > 255 || seconds === undefined
     ? undefined
     : { exitCode: Number(code), seconds };
@@ -69,7 +69,9 @@ export function exitOf(text = ""): ContainerEnding | undefined {
 function missingImageError(image: string): string {
   const full = canonicalImage(image);
   const [repository = ""] = full.split(/[:@][^/]*$/);
-  return full.startsWith("docker.io/") && MISSING.test(repository) ? noRepository(full) : describeMissingTag(full);
+  return full.startsWith("docker.io/") && MISSING.test(repository)
+    ? describeMissingRepository(full)
+    : describeMissingTag(full);
 }
 
 /**
@@ -90,24 +92,26 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
     },
     run(pod, c): ContainerEnding | undefined {
       const readAnnotation = c.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
-      const after = secondsOf(readAnnotation(pod, c.spec, "oom"));
+      const after = parseSeconds(readAnnotation(pod, c.spec, "oom"));
       if (after !== undefined) return { exitCode: 137, seconds: after, reason: "OOMKilled" };
-      return exitOf(readAnnotation(pod, c.spec, "exit")) ?? base.run(pod, c);
+      return parseExit(readAnnotation(pod, c.spec, "exit")) ?? base.run(pod, c);
     },
-    readyAfter: (pod, container) => untilOf(readContainerAnnotation(pod, container, "ready")) ?? 0,
+    readyAfter: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
     failing(pod, c, probe) {
       if (probe === "liveness") {
-        const from = secondsOf(readContainerAnnotation(pod, c.spec, "live"));
+        const from = parseSeconds(readContainerAnnotation(pod, c.spec, "live"));
         return from === undefined ? base.failing(pod, c, probe) : { from, until: Number.POSITIVE_INFINITY };
       }
-      const until = untilOf(readContainerAnnotation(pod, c.spec, probe === "startup" ? "startup" : "ready"));
+      const until = parseSecondsOrNever(
+        readContainerAnnotation(pod, c.spec, probe === "startup" ? "startup" : "ready"),
+      );
       // Return a window even if it is empty, so that the annotation overrides the program.
       return until === undefined ? base.failing(pod, c, probe) : { from: 0, until };
     },
-    evictedAfter: ({ metadata: { annotations } }) => annotations && secondsOf(annotations[`${ANNOTATION}evict`]),
+    evictedAfter: ({ metadata: { annotations } }) => annotations && parseSeconds(annotations[`${ANNOTATION}evict`]),
     stopCode(pod, c): number | undefined {
       const text = readContainerAnnotation(pod, c.spec, "stop");
-      return text?.trim() === "ignored" ? undefined : (exitOf(text)?.exitCode ?? base.stopCode(pod, c));
+      return text?.trim() === "ignored" ? undefined : (parseExit(text)?.exitCode ?? base.stopCode(pod, c));
     },
   };
 }

@@ -1,6 +1,6 @@
 import type { Pod } from "../client/api.js";
 import { pullsAlways } from "./identity.js";
-import { factsOf, findMissingPart, type ImageFacts } from "./images/index.js";
+import { findImageProfile, findMissingPart, type ImageProfile } from "./images/index.js";
 import { fullName, type ImageReference, parseReference } from "./images/reference.js";
 import { isRefused, portNameError } from "./ports.js";
 import { type ContainerEnding, type ContainerPrediction, KILLED, predictContainer } from "./prediction.js";
@@ -71,14 +71,14 @@ export const describeMissingTag = (image: string): string =>
  * containerd's error for a repository that Docker Hub does not have, or that is private. Source:
  * core/remotes/docker/resolver.go.
  */
-export const noRepository = (image: string): string =>
+export const describeMissingRepository = (image: string): string =>
   `rpc error: code = Unknown desc = failed to pull and unpack image "${image}": failed to resolve image: pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`;
 
 /**
  * containerd's error where no registry listens. Source: core/remotes/docker/config/hosts.go, which asks localhost over
  * HTTPS only.
  */
-function noRegistry(reference: ImageReference): string {
+function describeMissingRegistry(reference: ImageReference): string {
   const { domain, path, tag = "latest", digest = tag } = reference;
   const request = `Head "https://${domain}/v2/${path}/manifests/${digest}": dial tcp [::1]:443: connect: connection refused`;
   return `rpc error: code = Unknown desc = failed to pull and unpack image "${fullName(reference)}": failed to resolve image: failed to do request: ${request}`;
@@ -98,16 +98,16 @@ interface ImageRecord {
   readonly image: string;
   /** The parsed reference, or what is wrong with the name. */
   readonly reference: ImageReference | string;
-  readonly facts: ImageFacts | undefined;
+  readonly profile: ImageProfile | undefined;
 }
 
 /** Creates an image lookup that caches its last result, because the pods of a workload share their image. */
-function createReader(): (image: string) => ImageRecord {
+function createImageLookup(): (image: string) => ImageRecord {
   let last: ImageRecord | undefined;
   return (image) => {
     if (last?.image !== image) {
       const reference = parseReference(image);
-      last = { image, reference, facts: typeof reference === "string" ? undefined : factsOf(reference) };
+      last = { image, reference, profile: typeof reference === "string" ? undefined : findImageProfile(reference) };
     }
     return last;
   };
@@ -115,29 +115,32 @@ function createReader(): (image: string) => ImageRecord {
 
 /** Behaviour that follows only from the images and commands of a pod, not from its annotations. */
 export function createImageBehaviour(images: ImageChoice): Behaviour {
-  const read = createReader();
+  const lookUpImage = createImageLookup();
   return {
     /** Source: image_manager.go EnsureImageExists. */
     pull(_, { image = "", imagePullPolicy }, isPresent) {
-      const { reference } = read(image);
+      const { reference } = lookUpImage(image);
       if (typeof reference === "string") {
         const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": ${reference}`;
         return { ok: false, reason: "InvalidImageName", message };
       }
       if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
       if (imagePullPolicy === "Never") return neverPulled(image);
-      const what = findMissingPart(reference);
+      const missingPart = findMissingPart(reference);
       // A user-supplied program can have any image name, so an image that is present needs no registry.
-      if (what === undefined || (what === "registry" && isPresent)) return { ok: true };
-      if (what === "registry") return { ok: false, message: noRegistry(reference) };
+      if (missingPart === undefined || (missingPart === "registry" && isPresent)) return { ok: true };
+      if (missingPart === "registry") return { ok: false, message: describeMissingRegistry(reference) };
       return {
         ok: false,
-        message: what === "tag" ? describeMissingTag(fullName(reference)) : noRepository(fullName(reference)),
+        message:
+          missingPart === "tag"
+            ? describeMissingTag(fullName(reference))
+            : describeMissingRepository(fullName(reference)),
       };
     },
     predict(pod, container, role) {
       if (images !== "any")
-        return predictContainer(container, role, isBatchPod(pod), read(container.image ?? "").facts);
+        return predictContainer(container, role, isBatchPod(pod), lookUpImage(container.image ?? "").profile);
       const prediction = predictContainer(container, role, isBatchPod(pod), undefined);
       // With `any`, every image keeps running, even if its default command is a shell that exits immediately.
       return prediction.run || container.command?.length || container.args?.length

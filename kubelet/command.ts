@@ -11,14 +11,14 @@ export const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 
 const FOREVER: ScriptOutcome = { exitCode: 0, seconds: Number.POSITIVE_INFINITY };
 const FAILED: ScriptOutcome = { exitCode: 1, seconds: 0 };
 
-const set = (words: string): ReadonlySet<string> => new Set(words.split(" "));
+const wordSet = (words: string): ReadonlySet<string> => new Set(words.split(" "));
 /** Commands that succeed at once. */
-const INSTANT_COMMANDS = set(
+const INSTANT_COMMANDS = wordSet(
   "true : echo printf date pwd ls cat tee printenv id whoami hostname uname mkdir touch cp mv rm ln chmod chown seq head wc sort uniq cut tr sed awk \
 basename dirname df du free ps stat md5sum sha256sum base64 find tar gzip gunzip sync export unset cd umask set local readonly nslookup dig host wget curl",
 );
 /** Servers that run until they are stopped. */
-const SERVERS = set("httpd-foreground apache2-foreground redis-server mysqld mongod postgres memcached pause");
+const SERVERS = wordSet("httpd-foreground apache2-foreground redis-server mysqld mongod postgres memcached pause");
 /** Servers that go to the background, so that the container ends, unless an argument keeps them in the foreground. */
 const FOREGROUND: Readonly<Record<string, RegExp>> = {
   nginx: /daemon off/,
@@ -31,9 +31,9 @@ const INFO_OPTIONS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 /** Commands that run the command after them. Only one such prefix is read. */
 const isPrefix = (word: string): boolean => word === "env" || word === "exec";
 
-const base = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
+const basename = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-function sleep(words: readonly string[]): ScriptOutcome {
+function predictSleep(words: readonly string[]): ScriptOutcome {
   let seconds = 0;
   for (const word of words) {
     if (word === "infinity" || word === "inf") return FOREVER;
@@ -44,11 +44,11 @@ function sleep(words: readonly string[]): ScriptOutcome {
   return words.length > 0 ? { exitCode: 0, seconds } : FAILED;
 }
 
-function exit([code = "0"]: readonly string[]): ScriptOutcome {
+function predictExit([code = "0"]: readonly string[]): ScriptOutcome {
   return /^\d+$/.test(code) ? { exitCode: Number(code) & 0xff, seconds: 0, exits: true } : { ...UNKNOWN, exits: true };
 }
 
-function serve(name: string, args: readonly string[]): ScriptOutcome {
+function predictServer(name: string, args: readonly string[]): ScriptOutcome {
   if (args.some((word) => INFO_OPTIONS.test(word))) return DONE;
   return SERVERS.has(name) || args.some((word) => FOREGROUND[name].test(word))
     ? { ...FOREVER, isServer: true }
@@ -60,10 +60,10 @@ function predict(words: readonly string[]): ScriptOutcome {
   const start = words.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
   if (start < 0) return DONE;
   const [program = "", ...rest] = words.slice(start);
-  const name = base(program);
-  if (SHELLS.has(name)) return shell(rest, name === "bash");
+  const name = basename(program);
+  if (SHELLS.has(name)) return predictShell(rest, name === "bash");
   if (INSTANT_COMMANDS.has(name)) return DONE;
-  if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return serve(name, rest);
+  if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return predictServer(name, rest);
   switch (name) {
     case "env":
       if (rest.some(isPrefix)) return UNKNOWN;
@@ -71,12 +71,12 @@ function predict(words: readonly string[]): ScriptOutcome {
     case "false":
       return FAILED;
     case "exit":
-      return exit(rest);
+      return predictExit(rest);
     case "exec":
       if (rest.some(isPrefix)) return UNKNOWN;
       return rest.length > 0 ? { ...predict(rest), exits: true } : DONE;
     case "sleep":
-      return sleep(rest);
+      return predictSleep(rest);
     case "tail":
       return rest.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
     default:
@@ -85,7 +85,7 @@ function predict(words: readonly string[]): ScriptOutcome {
 }
 
 /** Predicts a shell with its arguments. The text of a script file is not known. */
-function shell(args: readonly string[], isBash: boolean): ScriptOutcome {
+function predictShell(args: readonly string[], isBash: boolean): ScriptOutcome {
   const script = inlineScriptOf(args);
   if (!script) return args.some((word) => !word.startsWith("-")) ? UNKNOWN : DONE;
   return scriptOutcome(script.text, isBash, predict, script.options.includes("e"));
@@ -93,7 +93,7 @@ function shell(args: readonly string[], isBash: boolean): ScriptOutcome {
 
 /** Whether the command is a shell without a script, which only reads its standard input. */
 export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
-  SHELLS.has(base(name)) && args.every((arg) => /^-[il]+$/.test(arg));
+  SHELLS.has(basename(name)) && args.every((arg) => /^-[il]+$/.test(arg));
 
 /** Predicts the outcome of a container's command and arguments. */
 export function readCommand(words: readonly string[]): ScriptOutcome {

@@ -8,8 +8,8 @@ import type { Informer, Informers } from "../client/client.js";
 
 export type StoredService = core.Service;
 
-export const servicesIn = (informers: Informers): Informer<StoredService> => informers.informer(SERVICES);
-export const slicesIn = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
+export const serviceInformer = (informers: Informers): Informer<StoredService> => informers.informer(SERVICES);
+export const sliceInformer = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
 
 /**
  * kube-proxy ignores Services with the first label and EndpointSlices with the second. Source:
@@ -21,14 +21,14 @@ const isLabelled = ({ metadata: { labels = {} } }: Pick<ApiObject, "metadata">, 
 export const isProxied = (service: Pick<ApiObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
 
 /** The service of a slice, as `namespace/name`. */
-export const serviceOf = ({ metadata }: EndpointSlice): string =>
+export const serviceKey = ({ metadata }: EndpointSlice): string =>
   `${metadata.namespace}/${metadata.labels?.["kubernetes.io/service-name"]}`;
 
 const BY_SERVICE = "proxy/service";
 
 /** Returns a function that finds the slices which kube-proxy uses for a service. */
 export function slicesByService(informers: Informers): (service: StoredService) => readonly EndpointSlice[] {
-  const slices = slicesIn(informers);
-  slices.addIndex(BY_SERVICE, (slice) => (isLabelled(slice, HEADLESS) ? [] : [serviceOf(slice)]));
+  const slices = sliceInformer(informers);
+  slices.addIndex(BY_SERVICE, (slice) => (isLabelled(slice, HEADLESS) ? [] : [serviceKey(slice)]));
   return ({ metadata }) => slices.byIndex(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);
 }

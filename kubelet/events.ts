@@ -49,7 +49,7 @@ const eventTarget = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodE
  * Events of an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
  * EnsureImageExists.
  */
-export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
+export function pulledEvents(c: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
   const { image, imagePullPolicy } = needed;
   const target = eventTarget(c, needed);
   if (present && !pullsAlways(image, imagePullPolicy)) {
@@ -77,7 +77,7 @@ export function pulled(c: ContainerRuntime, needed: NeededImage, present: boolea
 }
 
 /** Events of an image that cannot be pulled. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
-export const pullFailed = (c: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
+export const pullFailedEvents = (c: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
   { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...eventTarget(c, needed) },
   {
     type: "Warning",
@@ -89,7 +89,12 @@ export const pullFailed = (c: ContainerRuntime, needed: NeededImage, message: st
 ];
 
 /** Events of an image that the kubelet does not try to pull. Source: image_manager.go EnsureImageExists. */
-export const unusable = (c: ContainerRuntime, needed: NeededImage, reason: string, message: string): PodEvent[] => [
+export const unusableImageEvents = (
+  c: ContainerRuntime,
+  needed: NeededImage,
+  reason: string,
+  message: string,
+): PodEvent[] => [
   {
     type: "Warning",
     reason: reason === "InvalidImageName" ? "InspectFailed" : reason,
@@ -100,17 +105,17 @@ export const unusable = (c: ContainerRuntime, needed: NeededImage, reason: strin
 ];
 
 /** Events of the back-off between two image pulls. */
-export const pullBacksOff = (c: ContainerRuntime, needed: NeededImage): PodEvent[] => [
+export const pullBackOffEvents = (c: ContainerRuntime, needed: NeededImage): PodEvent[] => [
   { type: "Normal", reason: "BackOff", message: `Back-off pulling image "${needed.image}"`, ...eventTarget(c, needed) },
   warning(c, "Failed", "Error: ImagePullBackOff"),
 ];
 
 /** Source: kuberuntime_manager.go doBackOff. `pod` is `name_namespace(uid)`. */
-export const restartBacksOff = (c: ContainerRuntime, pod: string): PodEvent =>
+export const restartBackOffEvent = (c: ContainerRuntime, pod: string): PodEvent =>
   warning(c, "BackOff", `Back-off restarting failed container ${c.spec.name} in pod ${pod}`);
 
 /** Source: kuberuntime_container.go startContainer. */
-export const created = (c: ContainerRuntime): PodEvent[] => [
+export const startedEvents = (c: ContainerRuntime): PodEvent[] => [
   normal(c, "Created", "Container created"),
   normal(c, "Started", "Container started"),
 ];
@@ -119,17 +124,17 @@ export const created = (c: ContainerRuntime): PodEvent[] => [
  * Builds the Event for a container that was created but failed to start. Source: kuberuntime_container.go
  * startContainer.
  */
-export const notStarted = (c: ContainerRuntime, message: string): PodEvent[] => [
+export const startFailedEvents = (c: ContainerRuntime, message: string): PodEvent[] => [
   normal(c, "Created", "Container created"),
   warning(c, "Failed", `Error: ${message}`),
 ];
 
 /** Source: kuberuntime_container.go killContainer. */
-export const killing = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent =>
+export const killingEvent = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent =>
   normal(c, "Killing", message);
 
 /** Builds the Event for a failed probe. Source: prober.go probe. */
-export const unhealthy = (c: ContainerRuntime, what: string, output: string): PodEvent =>
+export const unhealthyEvent = (c: ContainerRuntime, what: string, output: string): PodEvent =>
   warning(c, "Unhealthy", `${what}: ${output}`);
 
 /** Builds the Event for a probe that passed with a warning. Source: prober.go probe. */
@@ -140,25 +145,25 @@ export const createProbeWarningEvent = (c: ContainerRuntime, probe: string, outp
  * Builds the Event for a failed lifecycle hook. Omits the hook's output, which may contain secrets. Source:
  * kuberuntime_container.go startContainer, executePreStopHook.
  */
-export const hookFailed = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
+export const hookFailedEvent = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
   warning(c, `Failed${hook}Hook`, `${hook}Hook failed`);
 
 /**
  * Builds the Event for a fallback from HTTPS to HTTP. `host` includes the port. Source: lifecycle/handlers.go
  * runHTTPHandler.
  */
-export const withoutTls = (host: string): PodEvent => ({
+export const httpFallbackEvent = (host: string): PodEvent => ({
   type: "Warning",
   reason: "LifecycleHTTPFallback",
   message: `request to HTTPS lifecycle hook ${host} got HTTP response, retry with HTTP succeeded`,
 });
 
 /** Builds the Event for a container that cannot be created. Source: kuberuntime_container.go startContainer. */
-export const creationFailed = (c: ContainerRuntime, message: string): PodEvent =>
+export const creationFailedEvent = (c: ContainerRuntime, message: string): PodEvent =>
   warning(c, "Failed", `Error: ${message}`);
 
 /** Source: operation_generator.go GenerateMountVolumeFunc. */
-export const notMounted = (volume: string, message: string): PodEvent => ({
+export const mountFailedEvent = (volume: string, message: string): PodEvent => ({
   type: "Warning",
   reason: "FailedMount",
   message: `MountVolume.SetUp failed for volume "${volume}" : ${message}`,

@@ -2,7 +2,7 @@
 import type { Pod } from "../client/api.js";
 import type { Behaviour } from "./behaviour.js";
 import { type Lookup, missingPullSecrets } from "./config.js";
-import { type NeededImage, type PodEvent, pulled, pullFailed, unusable } from "./events.js";
+import { type NeededImage, type PodEvent, pulledEvents, pullFailedEvents, unusableImageEvents } from "./events.js";
 import { resolveImage } from "./identity.js";
 import { PerNode } from "./per-node.js";
 import type { ContainerRuntime } from "./runtime-manager/runtime.js";
@@ -66,17 +66,17 @@ export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageMan
       const outcome = behaviour.pull(pod, spec, isPresent);
       if (outcome.ok) {
         images.add(full);
-        return { events: pulled(container, needed, isPresent || areAllPresent) };
+        return { events: pulledEvents(container, needed, isPresent || areAllPresent) };
       }
       const { message, reason } = outcome;
       if (reason)
         return {
-          events: unusable(container, needed, reason, message),
+          events: unusableImageEvents(container, needed, reason, message),
           fault: { reason, pull: { failures: 1, retryAt: now + SYNC_MS, message, needed } },
         };
       const failures = (container.pull?.failures ?? 0) + 1;
       return {
-        events: pullFailed(container, needed, message),
+        events: pullFailedEvents(container, needed, message),
         fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
       };
     },

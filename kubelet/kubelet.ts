@@ -50,7 +50,7 @@ interface NodePods extends RunningController {
 }
 
 /** The informers that the parts share. */
-function cachesOf({ informers }: ControllerContext) {
+function createCaches({ informers }: ControllerContext) {
   const pods = informers.informer<Pod>(PODS);
   const [configMaps, secrets] = ["configmaps", "secrets"].map((resource) =>
     informers.informer<ConfigObject>({ group: "", version: "v1", resource }),
@@ -69,7 +69,7 @@ function cachesOf({ informers }: ControllerContext) {
     lookup,
   };
 }
-type KubeletCaches = ReturnType<typeof cachesOf>;
+type KubeletCaches = ReturnType<typeof createCaches>;
 
 function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: KubeletCaches, options: NodePodsOptions) {
   const { network, pace, shortestStopMs, onEviction, inside } = options;
@@ -254,7 +254,7 @@ function watchNodes(
 
 /** Runs the pods of all nodes. */
 export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodePods {
-  const caches = cachesOf(ctx);
+  const caches = createCaches(ctx);
   const parts = createParts(ctx, caches, options);
   const { history, images, runtimes, volumes, workers } = parts;
   const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {

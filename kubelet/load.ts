@@ -2,7 +2,7 @@
 
 import type { Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
-import { type StoredService, serviceOf, servicesIn, slicesIn } from "./endpoints.js";
+import { type StoredService, serviceInformer, serviceKey, sliceInformer } from "./endpoints.js";
 
 const LOADED = "load/namespace";
 const BY_SERVICE = "load/service";
@@ -10,12 +10,14 @@ const BY_SERVICE = "load/service";
 /** Creates a function that returns a pod's share of its Services' load, or undefined if none of them sets a load. */
 export function createLoad(
   informers: Informers,
-  loadOf: (service: StoredService) => number | undefined,
+  readServiceLoad: (service: StoredService) => number | undefined,
 ): (pod: Pod) => number | undefined {
-  const services = servicesIn(informers);
-  const slices = slicesIn(informers);
-  services.addIndex(LOADED, (service) => (loadOf(service) === undefined ? [] : [service.metadata.namespace ?? ""]));
-  slices.addIndex(BY_SERVICE, (slice) => [serviceOf(slice)]);
+  const services = serviceInformer(informers);
+  const slices = sliceInformer(informers);
+  services.addIndex(LOADED, (service) =>
+    readServiceLoad(service) === undefined ? [] : [service.metadata.namespace ?? ""],
+  );
+  slices.addIndex(BY_SERVICE, (slice) => [serviceKey(slice)]);
   return ({ metadata: { namespace = "", uid } }) => {
     let sum: number | undefined;
     for (const service of services.byIndex(LOADED, namespace)) {
@@ -30,7 +32,7 @@ export function createLoad(
       const isReady = endpoints.get(uid);
       if (isReady === undefined) continue;
       const ready = [...endpoints.values()].filter(Boolean).length;
-      sum = (sum ?? 0) + (isReady ? Math.round((loadOf(service) ?? 0) / ready) : 0);
+      sum = (sum ?? 0) + (isReady ? Math.round((readServiceLoad(service) ?? 0) / ready) : 0);
     }
     return sum;
   };

@@ -75,7 +75,8 @@ export function createNetwork(services?: string): AddressAllocator {
     return undefined;
   };
   /** Returns the node's subnet at `index`, allocating a new subnet if there is none. */
-  const subnetOf = (node: string, index: number): string | undefined => subnets.get(node)?.[index] ?? nextSubnet(node);
+  const getOrAddSubnet = (node: string, index: number): string | undefined =>
+    subnets.get(node)?.[index] ?? nextSubnet(node);
   /**
    * Reserves a subnet and returns whether the node may use it. An external controller manager may assign pod CIDRs
    * outside mockube's ranges.
@@ -84,7 +85,7 @@ export function createNetwork(services?: string): AddressAllocator {
     const number = ranges.numberOf(prefix);
     return number === undefined ? !prefix.startsWith("10.") : freeSubnets.claim(number);
   };
-  const freeIn = (prefix: string): string | undefined => {
+  const findFreeAddress = (prefix: string): string | undefined => {
     const from = cursor.get(prefix) ?? FIRST_HOST;
     for (let i = 0; i < HOSTS; i++) {
       const host = FIRST_HOST + ((from - FIRST_HOST + i) % HOSTS);
@@ -98,8 +99,8 @@ export function createNetwork(services?: string): AddressAllocator {
 
   return {
     nodeIP(node) {
-      const known = nodeIPs.get(node);
-      if (known) return known;
+      const assigned = nodeIPs.get(node);
+      if (assigned) return assigned;
       const number = freeNodes.take();
       const ip = nodeAddress(number);
       if (number >= 256 * HOSTS) {
@@ -112,19 +113,19 @@ export function createNetwork(services?: string): AddressAllocator {
     podCIDR(node, wanted) {
       const prefix = wanted?.endsWith(".0/24") ? wanted.slice(0, -".0/24".length) : undefined;
       if (prefix !== undefined && !subnets.has(node) && claim(prefix)) addSubnet(node, prefix);
-      const first = subnetOf(node, 0);
-      return first && `${first}.0/24`;
+      const firstSubnet = getOrAddSubnet(node, 0);
+      return firstSubnet && `${firstSubnet}.0/24`;
     },
     allocate(node, podUID) {
-      const known = byPod.get(podUID);
-      if (known) return known;
+      const assigned = byPod.get(podUID);
+      if (assigned) return assigned;
       let ip: string | undefined;
       // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after
       // their node is deleted.
       for (let index = 0; ip === undefined; index++) {
-        const subnet = subnetOf(node, index);
+        const subnet = getOrAddSubnet(node, index);
         if (subnet === undefined) return undefined;
-        ip = freeIn(subnet);
+        ip = findFreeAddress(subnet);
       }
       byPod.set(podUID, ip);
       taken.set(ip, podUID);

@@ -1,18 +1,18 @@
 /** Keeps one value for each node, which is made when it is first needed. */
 export class PerNode<T> {
-  private readonly known = new Map<string, T>();
+  private readonly values = new Map<string, T>();
 
   constructor(private readonly create: (node: string) => T) {}
 
   of(node: string): T {
-    const known = this.known.get(node);
-    if (known !== undefined) return known;
+    const existing = this.values.get(node);
+    if (existing !== undefined) return existing;
     const created = this.create(node);
-    this.known.set(node, created);
+    this.values.set(node, created);
     return created;
   }
 
   forget(node: string): void {
-    this.known.delete(node);
+    this.values.delete(node);
   }
 }

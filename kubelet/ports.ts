@@ -38,16 +38,16 @@ export function isRefused(
   { spec }: Pod,
   container: ContainerSpec,
   probe: Probe,
-  listens: readonly number[] | undefined,
+  listeningPorts: readonly number[] | undefined,
 ): boolean {
-  if (!listens || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar))
+  if (!listeningPorts || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar))
     return false;
   const port = probe.grpc?.port ?? portOf(container, probe);
-  return port !== undefined && !listens.includes(port);
+  return port !== undefined && !listeningPorts.includes(port);
 }
 
 /** The probe's error message for a refused connection. Sources: pkg/probe/http, pkg/probe/tcp, pkg/probe/grpc. */
-export function refusal(container: ContainerSpec, probe: Probe, ip = ""): string {
+export function connectionRefusedMessage(container: ContainerSpec, probe: Probe, ip = ""): string {
   if (probe.grpc)
     return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
   const address = `${ip}:${portOf(container, probe) ?? 0}`;

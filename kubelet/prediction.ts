@@ -1,6 +1,6 @@
 /** Predicts how long a container runs and how it ends, from its command and its image. */
 import { isQuiet, isShell, readCommand } from "./command.js";
-import type { ImageFacts } from "./images/index.js";
+import type { ImageProfile } from "./images/index.js";
 import { hasDefaultConfig } from "./ports.js";
 import type { ContainerRuntime, ContainerSpec } from "./runtime-manager/runtime.js";
 
@@ -59,7 +59,7 @@ export const createErrorMessage = (why: string): string =>
 /**
  * Formats runc's error for a program that cannot be executed. Source: runc's standard_init_linux.go, os/exec LookPath.
  */
-function notExecuted(program: string, code = "ENOENT"): string {
+function describeExecFailure(program: string, code = "ENOENT"): string {
   const missing = program.includes("/")
     ? `stat ${program}: no such file or directory`
     : "executable file not found in $PATH";
@@ -68,35 +68,35 @@ function notExecuted(program: string, code = "ENOENT"): string {
 
 /** The error for a container whose program cannot start, as containerd passes it on. */
 export const startErrorMessage = (program: string, code?: string): string =>
-  createErrorMessage(notExecuted(program, code));
+  createErrorMessage(describeExecFailure(program, code));
 
 /**
  * Formats containerd's error for an exec command that cannot start. `id` is the exec ID. Source:
  * internal/cri/server/container_execsync.go execInternal.
  */
-export const notExecutable = (id: string, program: string, code?: string): string =>
-  `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: unable to start container process: ${notExecuted(program, code)}`;
+export const execErrorMessage = (id: string, program: string, code?: string): string =>
+  `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: unable to start container process: ${describeExecFailure(program, code)}`;
 
-const isSet = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
+const hasAnyEnvVar = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
   (envFrom?.length ?? 0) > 0 ||
   names.split(" ").some((name) => env?.some((e) => e.name === name || e.name === `${name}_FILE`));
 
 /** Predicts a container that runs the image's own command. */
 function predictEntrypoint(
   container: ContainerSpec,
-  facts: ImageFacts | undefined,
+  profile: ImageProfile | undefined,
   isBatch: boolean,
 ): ContainerPrediction {
   // In a batch pod, an unknown image succeeds immediately.
-  if (!facts) return isBatch ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
-  if (facts.requiredEnv && !isSet(container, facts.requiredEnv))
+  if (!profile) return isBatch ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
+  if (profile.requiredEnv && !hasAnyEnvVar(container, profile.requiredEnv))
     return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
-  if (facts.exitCode === "shell")
+  if (profile.exitCode === "shell")
     return container.stdin || container.tty
       ? { run: FOREVER, ...IGNORES_SIGTERM }
       : { run: SUCCESS, ...IGNORES_SIGTERM };
-  if (facts.exitCode !== undefined) return { run: { exitCode: facts.exitCode, seconds: 0 }, stopCode: KILLED };
-  return { run: FOREVER, stopCode: facts.stopCode ?? 0 };
+  if (profile.exitCode !== undefined) return { run: { exitCode: profile.exitCode, seconds: 0 }, stopCode: KILLED };
+  return { run: FOREVER, stopCode: profile.stopCode ?? 0 };
 }
 
 function predictCommand(words: readonly string[], isBatch: boolean): ContainerPrediction {
@@ -108,35 +108,38 @@ function predictCommand(words: readonly string[], isBatch: boolean): ContainerPr
   return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
 }
 
-/** Predicts a container's behaviour. `facts` is its entry in the image table, if it has one. */
+/** Predicts a container's behaviour. `profile` is its entry in the image table, if it has one. */
 export function predictContainer(
   container: ContainerSpec,
   role: ContainerRuntime["role"],
   isBatch: boolean,
-  facts: ImageFacts | undefined,
+  profile: ImageProfile | undefined,
 ): ContainerPrediction {
   const { command = [], args = [] } = container;
   const usesEntrypoint =
-    command.length === 0 && (args.length === 0 || facts?.hasEntrypoint === true || args[0].startsWith("-"));
+    command.length === 0 && (args.length === 0 || profile?.hasEntrypoint === true || args[0].startsWith("-"));
   const isMain = role === "main" && isBatch;
   const words = [...command, ...args];
   const isInteractiveShell = (container.stdin || container.tty) && isShell(words);
   const prediction = usesEntrypoint
-    ? predictEntrypoint(container, facts, isMain)
+    ? predictEntrypoint(container, profile, isMain)
     : isInteractiveShell
       ? { run: FOREVER, ...IGNORES_SIGTERM }
       : predictCommand(words, isMain);
-  if (!facts) return prediction;
+  if (!profile) return prediction;
   const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
   // Keep the spread last to save memory. Properties after a spread would give every container's prediction a separate
   // V8 hidden class.
-  return { user: facts.user ?? 0, ...(isPlain && facts.ports ? { ports: facts.ports } : {}), ...prediction };
+  return { user: profile.user ?? 0, ...(isPlain && profile.ports ? { ports: profile.ports } : {}), ...prediction };
 }
 
 /** The prediction for a placeholder, whose command does not run. Keeps the image's user and ports. */
-export const predictPlaceholder = (known: ContainerPrediction | undefined, isBatch: boolean): ContainerPrediction => ({
-  user: known?.user,
-  ports: known?.ports,
+export const predictPlaceholder = (
+  prediction: ContainerPrediction | undefined,
+  isBatch: boolean,
+): ContainerPrediction => ({
+  user: prediction?.user,
+  ports: prediction?.ports,
   run: isBatch ? SUCCESS : undefined,
   stopCode: isBatch ? KILLED : 0,
 });

@@ -4,11 +4,11 @@
  */
 import { milliseconds } from "../api/machinery/int64.js";
 import type { ProbeFailureWindow } from "./behaviour.js";
-import { createProbeWarningEvent, killing, type PodEvent, unhealthy } from "./events.js";
+import { createProbeWarningEvent, killingEvent, type PodEvent, unhealthyEvent } from "./events.js";
 import { atPace } from "./pace.js";
 import type { Interrupt } from "./pod-workers/interrupts.js";
 import type { PodView } from "./pod-workers/view.js";
-import { refusal } from "./ports.js";
+import { connectionRefusedMessage } from "./ports.js";
 import type { ProbeResult } from "./programs/run-probe.js";
 import {
   type ContainerRuntime,
@@ -52,14 +52,14 @@ const isDue = (c: ContainerRuntime, type: ProbeType): boolean =>
   c.state.kind === "running" && c.postStart === undefined && (type === "startup") !== c.started;
 
 /** The output of a failing probe. Sources: pkg/probe/http, tcp, grpc. Commands have no simulated output. */
-function outputOf(
+function formatFailureOutput(
   { runtime }: ProbedPod,
   { spec }: ContainerRuntime,
   probe: Probe,
   type: ProbeType,
   isRefused = false,
 ): string {
-  if (isRefused || probe.tcpSocket) return refusal(spec, probe, runtime.ip);
+  if (isRefused || probe.tcpSocket) return connectionRefusedMessage(spec, probe, runtime.ip);
   if (probe.httpGet) return `HTTP probe failed with statuscode: ${type === "liveness" ? 500 : 503}`;
   return probe.grpc ? 'service unhealthy (responded with "NOT_SERVING")' : "";
 }
@@ -79,17 +79,17 @@ export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined
   let isRoutine = true;
   for (const c of view.runtime.containers)
     for (const type of types) {
-      const round = isDue(c, type) ? roundOf(view, c, type) : undefined;
+      const round = isDue(c, type) ? scheduleProbe(view, c, type) : undefined;
       if (round && !round.isRoutine) isRoutine = false;
       if (round && (!next || round.at < next.at)) next = round;
     }
   return next && { ...next, isRoutine };
 }
 
-function roundOf(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
-  const span = failureWindowOf(view, c, type);
+function scheduleProbe(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
+  const failureWindow = failureWindowOf(view, c, type);
   // a readiness probe that passes from now on needs no more rounds
-  if (span) return type === "readiness" && c.ready ? undefined : simulatedRound(view, c, type, span);
+  if (failureWindow) return type === "readiness" && c.ready ? undefined : simulatedRound(view, c, type, failureWindow);
   return isHandledByProgram(view, c, type) ? realRound(view, c, type) : undefined;
 }
 
@@ -98,17 +98,17 @@ interface ProbeSchedule {
   /** When the container started, in milliseconds. */
   readonly start: number;
   /** The time of the first round, which is the start time plus the initial delay. */
-  readonly first: number;
+  readonly firstRoundAt: number;
   readonly period: number;
 }
 
-function roundsOf(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
+function probeSchedule(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
   const probe = c.spec[PROBES[type]] as Probe;
   const start = Date.parse((c.state as { startedAt: string }).startedAt);
   return {
     probe,
     start,
-    first: start + (probe.initialDelaySeconds ?? 0) * 1000,
+    firstRoundAt: start + (probe.initialDelaySeconds ?? 0) * 1000,
     period: (probe.periodSeconds ?? 10) * 1000,
   };
 }
@@ -117,32 +117,37 @@ function roundsOf(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
  * Returns the index of the first round at or after `at`. Callers truncate the current time to seconds, to match
  * container start times.
  */
-const nextRound = ({ first, period }: ProbeSchedule, at: number): number =>
+const nextRound = ({ firstRoundAt: first, period }: ProbeSchedule, at: number): number =>
   Math.max(0, Math.ceil((at - first) / period));
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** Schedules the next round of a probe with a simulated failure. Rounds before the failure window are skipped. */
-function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, span: ProbeFailureWindow): Interrupt {
-  const rounds = roundsOf(c, type);
-  const { probe, start, first, period } = rounds;
+function simulatedRound(
+  view: ProbedPod,
+  c: ContainerRuntime,
+  type: ProbeType,
+  failureWindow: ProbeFailureWindow,
+): Interrupt {
+  const schedule = probeSchedule(c, type);
+  const { probe, start, firstRoundAt: first, period } = schedule;
   c.probes ??= {};
   c.probes[type] ??= {
-    round: nextRound(rounds, Math.max(wholeSeconds(view.now), start + span.from * 1000)),
+    round: nextRound(schedule, Math.max(wholeSeconds(view.now), start + failureWindow.from * 1000)),
     successes: 0,
     failures: 0,
   };
   const probeState = c.probes[type];
   const at = first + probeState.round * period;
-  const fails = at >= start + span.from * 1000 && at < start + span.until * 1000;
+  const fails = at >= start + failureWindow.from * 1000 && at < start + failureWindow.until * 1000;
   return {
     at,
     // A probe error only records an Event.
-    ...(span.error && probeState.round > 0 ? { isRoutine: true } : {}),
+    ...(failureWindow.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {
       probeState.round++;
-      if (span.error) return applyResult(view, c, type, { result: "errored", output: span.error });
+      if (failureWindow.error) return applyResult(view, c, type, { result: "errored", output: failureWindow.error });
       const answer: ProbeResult = fails
-        ? { result: "failed", output: outputOf(view, c, probe, type, span.isRefused) }
+        ? { result: "failed", output: formatFailureOutput(view, c, probe, type, failureWindow.isRefused) }
         : { result: "passed", output: "" };
       return applyResult(view, c, type, answer);
     },
@@ -165,8 +170,8 @@ const EARLY = { brisk: 250, real: 0 };
 /** The next round of a probe that the container's program answers. */
 function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
-  const rounds = roundsOf(c, type);
-  const { probe, start, first, period } = rounds;
+  const schedule = probeSchedule(c, type);
+  const { probe, start, firstRoundAt: first, period } = schedule;
   c.probes ??= {};
   const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !hasLongInitialDelay(probe);
   // a container that was not probed since its start is probed at once
@@ -201,7 +206,7 @@ function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inter
     at: view.now,
     apply() {
       delete probeState.answer;
-      probeState.round = Math.max(round + 1, nextRound(rounds, wholeSeconds(view.now)));
+      probeState.round = Math.max(round + 1, nextRound(schedule, wholeSeconds(view.now)));
       return round < 0 && answer.result !== "passed"
         ? { events: [], silent: true }
         : applyResult(view, c, type, answer);
@@ -220,7 +225,7 @@ function applyResult(
   const probeState = c.probes?.[type] as ProbeState;
   if (result === "errored")
     return {
-      events: [unhealthy(c, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
+      events: [unhealthyEvent(c, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
       silent: true,
     };
   if (result !== "failed") {
@@ -233,7 +238,7 @@ function applyResult(
     return { events };
   }
   probeState.successes = 0;
-  const events: PodEvent[] = [unhealthy(c, `${PROBE_NAME[type]} probe failed`, output)];
+  const events: PodEvent[] = [unhealthyEvent(c, `${PROBE_NAME[type]} probe failed`, output)];
   if (++probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
   if (type === "readiness") {
     if (!c.ready) return { events, silent: true };
@@ -241,7 +246,7 @@ function applyResult(
     return { events };
   }
   const willRestart = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || c.role === "sidecar";
-  events.push(killing(c, killMessage(c, type, willRestart)));
+  events.push(killingEvent(c, killMessage(c, type, willRestart)));
   if (willRestart) c.forceRestart = true;
   if (c.program?.runsCommand && c.program.isRunning) {
     const seconds = probe.terminationGracePeriodSeconds ?? view.pod.spec?.terminationGracePeriodSeconds ?? 30;

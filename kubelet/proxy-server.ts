@@ -6,7 +6,7 @@
 import type { Node } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import type { Addresses } from "./addresses.js";
-import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
+import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { isStopped } from "./node/status.js";
 
 interface ProxyResponse {
@@ -72,7 +72,7 @@ function serviceHealth({ metadata: { namespace, name } }: StoredService, localEn
 }
 
 export function createProxyPorts({ informers, addresses, now }: ProxyServerOptions): ProxyPorts {
-  const services = servicesIn(informers);
+  const services = serviceInformer(informers);
   const slicesOf = slicesByService(informers);
   services.addIndex(BY_HEALTH_PORT, (service) => {
     const { type, externalTrafficPolicy, healthCheckNodePort } = service.spec ?? {};
@@ -82,13 +82,15 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
   });
 
   /** Counts the distinct addresses of ready endpoints on the node. */
-  const countOn = (node: Node, service: StoredService, isIPv6: boolean): number => {
+  const countLocalEndpoints = (node: Node, service: StoredService, isIPv6: boolean): number => {
     const slices = slicesOf(service).filter(({ addressType }) => (addressType === "IPv6") === isIPv6);
     const local = slices
       .flatMap(({ endpoints }) => endpoints ?? [])
       .filter(({ nodeName }) => nodeName === node.metadata.name);
     return new Set(
-      local.flatMap(({ conditions, addresses: own }) => (conditions?.ready === false ? [] : (own?.slice(0, 1) ?? []))),
+      local.flatMap(({ conditions, addresses: endpointIPs }) =>
+        conditions?.ready === false ? [] : (endpointIPs?.slice(0, 1) ?? []),
+      ),
     ).size;
   };
 
@@ -99,6 +101,6 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
     // this server listens on the node's loopback address only
     if (port === STATUS_PORT) return from === LOOPBACK ? proxyStatus : undefined;
     const [service] = services.byIndex(BY_HEALTH_PORT, `${port}`);
-    return service && (() => serviceHealth(service, countOn(node, service, address.includes(":"))));
+    return service && (() => serviceHealth(service, countLocalEndpoints(node, service, address.includes(":"))));
   };
 }

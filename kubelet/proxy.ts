@@ -9,7 +9,7 @@ import type { Informers } from "../client/client.js";
 import type { Place, Protocol, Route } from "../containers/container.js";
 import { type Addresses, internalAddress, isWithin } from "./addresses.js";
 import { createAffinity } from "./affinity.js";
-import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
+import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { createHostPorts } from "./host-ports.js";
 import { type ServiceEndpoint, selectEndpoints, type TrafficOrigin } from "./topology.js";
 
@@ -49,7 +49,7 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
 }
 
 export function createProxy({ informers, addresses, random, now }: ProxyOptions): ServiceProxy {
-  const services = servicesIn(informers);
+  const services = serviceInformer(informers);
   const slicesOf = slicesByService(informers);
   services.addIndex(BY_ADDRESS, (service) => [...(service.spec?.clusterIPs ?? []), ...externalAddresses(service)]);
   services.addIndex(BY_NODE_PORT, (service) =>
@@ -85,10 +85,10 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
     from: string,
     as?: string,
   ): Route | "lost" => {
-    const found = selectEndpoints(endpointsOf(service, port, from.includes(":")), origin);
-    if (found === "elsewhere") return "lost";
+    const selected = selectEndpoints(endpointsOf(service, port, from.includes(":")), origin);
+    if (selected === "elsewhere") return "lost";
     const places = shuffled(
-      found.map(({ place }) => place),
+      selected.map(({ place }) => place),
       random,
     );
     const { sessionAffinity, sessionAffinityConfig } = service.spec;

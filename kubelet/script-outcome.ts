@@ -21,36 +21,36 @@ export const DONE: ScriptOutcome = { exitCode: 0, seconds: 0 };
 export const UNKNOWN: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true };
 
 /** Predicts one simple command. */
-type ReadWords = (words: readonly string[]) => ScriptOutcome;
+type CommandPredictor = (words: readonly string[]) => ScriptOutcome;
 
 const ALWAYS_TRUE = /^(?:true|:|\[ 1 \]|\[ true \])$/;
 /** Commands that can leave a loop. */
-const LEAVES = /(?<![^\s;&|(])(?:break|exit|return|exec)(?![^\s;&|)])/;
+const LOOP_EXIT = /(?<![^\s;&|(])(?:break|exit|return|exec)(?![^\s;&|)])/;
 
 const wordsOf = (command: ShellCommand): string[] =>
   command.kind === "simple" ? command.words.map(({ plain }) => plain ?? "$") : [];
 
-function commandOutcome(command: ShellCommand, read: ReadWords): ScriptOutcome {
+function commandOutcome(command: ShellCommand, predictCommand: CommandPredictor): ScriptOutcome {
   if (command.redirections.some(({ operator }) => operator.startsWith("<<"))) return UNKNOWN;
   switch (command.kind) {
     case "simple":
-      return read(wordsOf(command));
+      return predictCommand(wordsOf(command));
     case "group":
-      return listOutcome(command.body, read);
+      return listOutcome(command.body, predictCommand);
     case "subshell":
-      return { ...listOutcome(command.body, read), exits: false };
+      return { ...listOutcome(command.body, predictCommand), exits: false };
     case "while": {
       const { isUntil, test, body } = command;
       const isEndless =
         !isUntil &&
         test.every(({ text }) => ALWAYS_TRUE.test(text.trim())) &&
-        !body.some(({ text }) => LEAVES.test(text));
+        !body.some(({ text }) => LOOP_EXIT.test(text));
       return isEndless ? { exitCode: 0, seconds: Number.POSITIVE_INFINITY } : UNKNOWN;
     }
     case "for": {
       const { words, body } = command;
       if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN;
-      const round = listOutcome(body, read);
+      const round = listOutcome(body, predictCommand);
       return words.length === 0 ? DONE : { ...round, seconds: round.seconds * (round.exits ? 1 : words.length) };
     }
     default:
@@ -59,8 +59,8 @@ function commandOutcome(command: ShellCommand, read: ReadWords): ScriptOutcome {
 }
 
 /** A pipeline takes as long as its slowest command, and has the exit code of the last one. */
-function pipelineOutcome({ commands, isNegated }: Pipeline, read: ReadWords): ScriptOutcome {
-  const outcomes = commands.map((command) => commandOutcome(command, read));
+function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: CommandPredictor): ScriptOutcome {
+  const outcomes = commands.map((command) => commandOutcome(command, predictCommand));
   const last = outcomes.at(-1) ?? DONE;
   const seconds = Math.max(0, ...outcomes.map((outcome) => outcome.seconds));
   if (isNegated) return { ...UNKNOWN, seconds };
@@ -69,7 +69,7 @@ function pipelineOutcome({ commands, isNegated }: Pipeline, read: ReadWords): Sc
     : { exitCode: last.exitCode, seconds, unknown: outcomes.some(({ unknown }) => unknown) };
 }
 
-function listOutcome(list: CommandList, read: ReadWords, hasErrexit = false): ScriptOutcome {
+function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErrexit = false): ScriptOutcome {
   let stopsAtFailure = hasErrexit;
   let total = DONE;
   /** When the last background command ends. */
@@ -82,7 +82,7 @@ function listOutcome(list: CommandList, read: ReadWords, hasErrexit = false): Sc
       const outcome =
         name === "wait"
           ? { ...DONE, seconds: Math.max(0, background - total.seconds) }
-          : pipelineOutcome(pipeline, read);
+          : pipelineOutcome(pipeline, predictCommand);
       const [seconds, unknown] = [total.seconds + outcome.seconds, total.unknown || outcome.unknown];
       if (isBackground) {
         background = Math.max(background, seconds);
@@ -97,7 +97,12 @@ function listOutcome(list: CommandList, read: ReadWords, hasErrexit = false): Sc
 }
 
 /** Predicts a script's outcome. With `hasErrexit` (`sh -e`), the first failure ends the script. */
-export function scriptOutcome(text: string, isBash: boolean, read: ReadWords, hasErrexit: boolean): ScriptOutcome {
+export function scriptOutcome(
+  text: string,
+  isBash: boolean,
+  predictCommand: CommandPredictor,
+  hasErrexit: boolean,
+): ScriptOutcome {
   const script = parseScript(text, isBash);
-  return script ? listOutcome(script, read, hasErrexit) : UNKNOWN;
+  return script ? listOutcome(script, predictCommand, hasErrexit) : UNKNOWN;
 }

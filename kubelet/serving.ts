@@ -8,7 +8,7 @@ import type { Pod } from "../client/api.js";
 import type { Containers, Execution, ProcessStreams, WindowSize } from "../containers/container.js";
 import { execID, networkPath, sandboxID } from "./identity.js";
 import type { ContainerLogs, LogChunks } from "./logs/index.js";
-import { notExecutable } from "./prediction.js";
+import { execErrorMessage } from "./prediction.js";
 import type { ContainerAccess } from "./programs/types.js";
 import { statusesOf } from "./runtime-manager/runtime.js";
 
@@ -29,18 +29,18 @@ export interface ServingOptions {
 
 /** The exit code of a shell that does not find the command. */
 const NOT_FOUND = 127;
-const NOT_RUN = 126;
+const NOT_EXECUTABLE = 126;
 
 /**
- * Builds the message for a failed port-forward. `isOfHost` is undefined if the pod no longer exists. Sources:
+ * Builds the message for a failed port-forward. `usesHostNetwork` is undefined if the pod no longer exists. Sources:
  * cri-streaming's portforward, containerd's portForward.
  */
-function portForwardError(uid: string, port: number, isOfHost: boolean | undefined): string {
+function portForwardError(uid: string, port: number, usesHostNetwork: boolean | undefined): string {
   const id = sandboxID(uid);
-  if (isOfHost === undefined)
+  if (usesHostNetwork === undefined)
     return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
   const [v4, v6] = ["4 127.0.0.1", "6 [::1]"].map((at) => `dial tcp${at}:${port}: connect: connection refused`);
-  const place = isOfHost ? "host" : networkPath(uid);
+  const place = usesHostNetwork ? "host" : networkPath(uid);
   return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${place}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
 }
 
@@ -53,7 +53,7 @@ const failedExecution = (code: number, refusal: string): Execution & { readonly 
 });
 
 export function createServing({ inside, logs, containers, pod: podOf, now }: ServingOptions) {
-  const running = async ({ uid, container: name }: ContainerKey) => {
+  const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
     const container = await inside.container(uid, name);
     if (!container) throw new Error(`container not found ("${name}")`);
     return container;
@@ -63,10 +63,11 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
       // Start a deferred program now, so that the log has its startup output.
       const awake = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
       awake?.markLogRead();
-      const found = podOf(namespace, pod);
-      const { restartCount = 0, state } = (found && statusesOf(found).find(({ name }) => name === container)) ?? {};
-      const isBefore = options.previous && !state?.waiting;
-      return logs.read({ uid, container, restarts: isBefore ? restartCount - 1 : restartCount }, options);
+      const currentPod = podOf(namespace, pod);
+      const { restartCount = 0, state } =
+        (currentPod && statusesOf(currentPod).find(({ name }) => name === container)) ?? {};
+      const readsPreviousRun = options.previous && !state?.waiting;
+      return logs.read({ uid, container, restarts: readsPreviousRun ? restartCount - 1 : restartCount }, options);
     },
     async exec(
       target: ContainerKey,
@@ -74,26 +75,29 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
       streams: ProcessStreams,
       terminal: WindowSize | undefined,
     ): Promise<Execution & { readonly refusal?: string }> {
-      const container = await running(target);
+      const container = await requireRunningContainer(target);
       try {
         return container.exec(command, streams, terminal);
       } catch (error) {
         const { code } = error as { readonly code?: string };
         if (code === undefined) throw error;
         const id = execID(`${target.uid}/${target.container}`, command, now());
-        return failedExecution(code === "ENOENT" ? NOT_FOUND : NOT_RUN, notExecutable(id, command[0] ?? "", code));
+        return failedExecution(
+          code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE,
+          execErrorMessage(id, command[0] ?? "", code),
+        );
       }
     },
     attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> =>
-      (await running(target)).attach(streams),
+      (await requireRunningContainer(target)).attach(streams),
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
-      const found = podOf(namespace, pod);
+      const currentPod = podOf(namespace, pod);
       // another pod can have the same name by now
-      if (found?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
+      if (currentPod?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
       try {
-        return await containers.connect(found.status?.podIP ?? "", port);
+        return await containers.connect(currentPod.status?.podIP ?? "", port);
       } catch {
-        throw new Error(portForwardError(uid, port, found.spec.hostNetwork === true));
+        throw new Error(portForwardError(uid, port, currentPod.spec.hostNetwork === true));
       }
     },
   };

@@ -27,7 +27,7 @@ const EXTERNAL_VERSION = "v1beta1";
 const WINDOW_SECONDS = 60;
 
 /** Resolves to the JSON response, or rejects with client-go's message. */
-export type AskServer = (question: AggregatedApiRequest) => Promise<string>;
+export type AskServer = (request: AggregatedApiRequest) => Promise<string>;
 
 interface MetricValue {
   readonly describedObject?: { readonly name?: string };
@@ -38,7 +38,13 @@ interface MetricValue {
   readonly value: string;
 }
 
-const readingOf = ({ describedObject, timestamp = "", windowSeconds, window, value }: MetricValue): MetricReading => ({
+const toMetricReading = ({
+  describedObject,
+  timestamp = "",
+  windowSeconds,
+  window,
+  value,
+}: MetricValue): MetricReading => ({
   name: describedObject?.name ?? "",
   value: quantityMilliValue(value),
   at: Date.parse(timestamp),
@@ -49,7 +55,7 @@ const readingOf = ({ describedObject, timestamp = "", windowSeconds, window, val
  * Parses a response. The custom metrics client requires it to have a `kind`; the external metrics client does not.
  * Source: apimachinery pkg/runtime/serializer/json Decode.
  */
-function valuesIn(text: string, requiresKind: boolean): readonly MetricReading[] {
+function parseMetricList(text: string, requiresKind: boolean): readonly MetricReading[] {
   const {
     kind,
     apiVersion,
@@ -61,13 +67,13 @@ function valuesIn(text: string, requiresKind: boolean): readonly MetricReading[]
   };
   if (requiresKind && !kind) throw new Error(`Object 'Kind' is missing in '${text}'`);
   if (requiresKind && !apiVersion) throw new Error(`Object 'apiVersion' is missing in '${text}'`);
-  return items.map(readingOf);
+  return items.map(toMetricReading);
 }
 
 interface AdaptersOptions {
   readonly client: Client;
   readonly served: ServedResources;
-  readonly ask: AskServer;
+  readonly fetchAggregatedApi: AskServer;
 }
 
 /** Fetches the current values of an autoscaler's metrics, given the selector of its pods. */
@@ -77,9 +83,9 @@ export type Adapters = (
   selector: string,
 ) => Promise<AdapterResponses>;
 
-export function createAdapters({ client, served, ask }: AdaptersOptions): Adapters {
+export function createAdapters({ client, served, fetchAggregatedApi: ask }: AdaptersOptions): Adapters {
   /** The versions of a group by their priority, as discovery lists them. */
-  const versionsOf = async (group: string): Promise<readonly string[]> => {
+  const listGroupVersions = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
     const groupServices = items
       .filter(({ spec }) => spec?.group === group)
@@ -88,13 +94,13 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   };
 
   /** The qualified resource name, such as `pods` or `ingresses.networking.k8s.io`. */
-  const resourceOf = ({ apiVersion = "", kind }: CrossVersionObjectReference): string => {
+  const resolveResourceName = ({ apiVersion = "", kind }: CrossVersionObjectReference): string => {
     const group = groupOf(apiVersion);
     const found = served.list().find((resource) => resource.group === group && resource.kind === kind);
-    const named = group === "" ? kind : `${kind}.${group}`;
+    const groupKind = group === "" ? kind : `${kind}.${group}`;
     if (!found)
       throw new Error(
-        `unable to map kind ${named} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`,
+        `unable to map kind ${groupKind} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`,
       );
     return group === "" ? found.resource : `${found.resource}.${group}`;
   };
@@ -102,14 +108,14 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   /**
    * Fetches a custom metric for the objects that match `labelSelector` or, without a selector, for one named object.
    */
-  async function custom(
+  async function fetchCustomMetric(
     version: string,
     namespace: string,
-    at: readonly [resource: string, name: string],
+    target: readonly [resource: string, name: string],
     metric: MetricIdentifier,
     labelSelector?: string,
   ): Promise<readonly MetricReading[]> {
-    const [resource, name] = at;
+    const [resource, name] = target;
     const isNamespace = resource === "namespaces";
     const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
@@ -118,7 +124,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
       ...{ group: CUSTOM, version, about, path: `namespaces/${namespace}/${subpath}` },
       query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
     });
-    const readings = valuesIn(text, true);
+    const readings = parseMetricList(text, true);
     if (labelSelector === undefined && readings.length !== 1)
       throw new Error(
         `the custom metrics API server returned ${readings.length} results when we asked for exactly one`,
@@ -126,10 +132,13 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     return readings;
   }
 
-  async function external({ name, selector }: MetricIdentifier, namespace: string): Promise<readonly MetricReading[]> {
+  async function fetchExternalMetric(
+    { name, selector }: MetricIdentifier,
+    namespace: string,
+  ): Promise<readonly MetricReading[]> {
     const labelSelector = String(labelSelectorAsSelector(selector));
     const about = `${name}.${EXTERNAL}`;
-    return valuesIn(
+    return parseMetricList(
       await ask({
         group: EXTERNAL,
         version: EXTERNAL_VERSION,
@@ -144,19 +153,24 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   return async (metrics, namespace, selector) => {
     const responses = new Map<MetricSpec, AdapterResponse>();
     const isCustom = metrics.some(({ pods, object }) => pods || object);
-    const versions = isCustom ? await versionsOf(CUSTOM) : [];
+    const versions = isCustom ? await listGroupVersions(CUSTOM) : [];
     const supportedVersion = versions.find((version) => CUSTOM_VERSIONS.includes(version));
     const fetchMetric = ({
       pods,
       object,
       external: source,
     }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
-      if (source) return external(source.metric, namespace);
+      if (source) return fetchExternalMetric(source.metric, namespace);
       if (versions.length === 0 || !(pods ?? object)) return undefined;
       if (!supportedVersion) throw new Error("no known available metric versions found");
-      if (pods) return custom(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);
+      if (pods) return fetchCustomMetric(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);
       const { describedObject, metric } = object as NonNullable<MetricSpec["object"]>;
-      return custom(supportedVersion, namespace, [resourceOf(describedObject), describedObject.name], metric);
+      return fetchCustomMetric(
+        supportedVersion,
+        namespace,
+        [resolveResourceName(describedObject), describedObject.name],
+        metric,
+      );
     };
     const storeResponse = async (spec: MetricSpec): Promise<void> => {
       try {

@@ -23,7 +23,7 @@ export interface Tolerances {
   readonly down: number;
 }
 
-const isWithin = ({ up, down }: Tolerances, usage: number): boolean => 1 - down <= usage && usage <= 1 + up;
+const isWithinTolerance = ({ up, down }: Tolerances, usage: number): boolean => 1 - down <= usage && usage <= 1 + up;
 
 /** The target's pods and their metrics. */
 export interface CalculatorInput {
@@ -51,21 +51,21 @@ interface GroupedPods {
   readonly samples: Samples;
 }
 
-const time = (text: string | null | undefined): number => Date.parse(text ?? "");
+const parseTimestamp = (text: string | null | undefined): number => Date.parse(text ?? "");
 
 /** Whether a pod's cpu usage does not count yet: the pod is starting, or was never ready. */
 function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   const condition = podCondition(pod, "Ready");
-  const started = time(pod.status?.startTime);
+  const started = parseTimestamp(pod.status?.startTime);
   if (!condition || Number.isNaN(started)) return true;
-  const since = time(condition.lastTransitionTime);
+  const since = parseTimestamp(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
   return started + INITIALIZATION_MS > now
     ? isUnready || sample.at < since + sample.window
     : isUnready && started + READINESS_DELAY_MS > since;
 }
 
-function group({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
+function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
   const counted = new Map(samples);
   const unready: string[] = [];
   const missing: string[] = [];
@@ -93,31 +93,35 @@ interface UsageRatio {
 interface UsageTarget {
   ratio(samples: Samples): UsageRatio;
   /** The usage assumed for a pod without metrics when the autoscaler may scale in. */
-  assumed(pod: string): number;
+  fallbackUsage(pod: string): number;
 }
 
 function propose(
-  measured: CalculatorInput,
+  input: CalculatorInput,
   { ready, unready, missing, samples }: GroupedPods,
   target: UsageTarget,
 ): ReplicaProposal {
-  const { replicas, tolerances } = measured;
+  const { replicas, tolerances } = input;
   const { usage, ...status } = target.ratio(samples);
   const unchanged: ReplicaProposal = { replicas, ...status };
   const withUnready = unready.length > 0 && usage > 1;
   if (!withUnready && missing.length === 0)
-    return isWithin(tolerances, usage) ? unchanged : { replicas: Math.ceil(usage * ready), ...status };
-  const all = new Map(samples);
+    return isWithinTolerance(tolerances, usage) ? unchanged : { replicas: Math.ceil(usage * ready), ...status };
+  const adjustedSamples = new Map(samples);
   const assume = (pods: readonly string[], value: (pod: string) => number): void => {
-    for (const pod of pods) all.set(pod, { value: value(pod), at: 0, window: 0 });
+    for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), at: 0, window: 0 });
   };
-  if (usage !== 1) assume(missing, usage < 1 ? target.assumed : () => 0);
+  if (usage !== 1) assume(missing, usage < 1 ? target.fallbackUsage : () => 0);
   if (withUnready) assume(unready, () => 0);
-  const adjustedUsage = target.ratio(all).usage;
+  const adjustedUsage = target.ratio(adjustedSamples).usage;
   // The usage assumed for missing and unready pods must not reverse the scaling direction.
-  if (isWithin(tolerances, adjustedUsage) || (usage < 1 && adjustedUsage > 1) || (usage > 1 && adjustedUsage < 1))
+  if (
+    isWithinTolerance(tolerances, adjustedUsage) ||
+    (usage < 1 && adjustedUsage > 1) ||
+    (usage > 1 && adjustedUsage < 1)
+  )
     return unchanged;
-  const wanted = Math.ceil(adjustedUsage * all.size);
+  const wanted = Math.ceil(adjustedUsage * adjustedSamples.size);
   return (adjustedUsage < 1 && wanted > replicas) || (adjustedUsage > 1 && wanted < replicas)
     ? unchanged
     : { replicas: wanted, ...status };
@@ -125,22 +129,22 @@ function propose(
 
 const NO_PODS = "no pods returned by selector while calculating replica count";
 
-function groupsOf(measured: CalculatorInput): GroupedPods {
-  if (measured.pods.length === 0) throw new Error(NO_PODS);
-  const groups = group(measured);
+function groupMeasuredPods(input: CalculatorInput): GroupedPods {
+  if (input.pods.length === 0) throw new Error(NO_PODS);
+  const groups = groupPods(input);
   if (groups.samples.size === 0) throw new Error("did not receive metrics for targeted pods (pods might be unready)");
   return groups;
 }
 
-/** Proposes replicas for a Utilization target. `requestsOf` throws if a pod has no resource request. */
-export function byUtilization(
-  measured: CalculatorInput,
+/** Proposes replicas for a Utilization target. `getRequests` throws if a pod has no resource request. */
+export function proposeForUtilization(
+  input: CalculatorInput,
   percent: number,
-  requestsOf: () => PodAmounts,
+  getRequests: () => PodAmounts,
 ): ReplicaProposal {
-  const groups = groupsOf(measured);
-  const requests = requestsOf();
-  return propose(measured, groups, {
+  const groups = groupMeasuredPods(input);
+  const requests = getRequests();
+  return propose(input, groups, {
     ratio(samples) {
       let [used, requested, count] = [0, 0, 0];
       for (const [pod, { value }] of samples) {
@@ -154,20 +158,20 @@ export function byUtilization(
       const utilization = Math.trunc((used * 100) / requested);
       return { usage: utilization / percent, utilization, average: Math.trunc(used / count) };
     },
-    assumed: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, percent)) / 100),
+    fallbackUsage: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, percent)) / 100),
   });
 }
 
 /** Proposes replicas for an AverageValue target, given in milli-units. */
-export function byAverage(measured: CalculatorInput, amount: number): ReplicaProposal {
-  return propose(measured, groupsOf(measured), {
+export function proposeForAverageValue(input: CalculatorInput, amount: number): ReplicaProposal {
+  return propose(input, groupMeasuredPods(input), {
     ratio(samples) {
       let used = 0;
       for (const { value } of samples.values()) used += value;
       const average = Math.trunc(used / samples.size);
       return { usage: average / amount, average };
     },
-    assumed: () => amount,
+    fallbackUsage: () => amount,
   });
 }
 
@@ -175,12 +179,12 @@ export function byAverage(measured: CalculatorInput, amount: number): ReplicaPro
  * Proposes replicas for a Value target, such as a queue length. Values are in milli-units. Source:
  * getUsageRatioReplicaCount.
  */
-export function byValue(
+export function proposeForValue(
   { replicas, pods, tolerances }: Pick<CalculatorInput, "replicas" | "pods" | "tolerances">,
   value: number,
   wanted: number,
 ): number {
-  if (isWithin(tolerances, value / wanted)) return replicas;
+  if (isWithinTolerance(tolerances, value / wanted)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
   return Math.ceil((value / wanted) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
 }
@@ -189,8 +193,15 @@ export function byValue(
  * Proposes replicas for an Object or External metric with an AverageValue target. `running` is the current number of
  * pods. Source: GetExternalPerPodMetricReplicas.
  */
-export function byShare(running: number, tolerances: Tolerances, value: number, targetPerPod: number): ReplicaProposal {
-  const replicas = isWithin(tolerances, value / (targetPerPod * running)) ? running : Math.ceil(value / targetPerPod);
+export function proposeForPerPodValue(
+  running: number,
+  tolerances: Tolerances,
+  value: number,
+  targetPerPod: number,
+): ReplicaProposal {
+  const replicas = isWithinTolerance(tolerances, value / (targetPerPod * running))
+    ? running
+    : Math.ceil(value / targetPerPod);
   return { replicas, average: running === 0 ? 0 : Math.ceil(value / running) };
 }
 
@@ -199,4 +210,4 @@ const SETTLING_MS = 45_000;
 
 /** Whether the pod became ready so recently that its metrics may only become usable at a later sync. */
 export const isSettling = (pod: Pod, now: number): boolean =>
-  isPodReady(pod) && time(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;
+  isPodReady(pod) && parseTimestamp(podCondition(pod, "Ready")?.lastTransitionTime) + SETTLING_MS > now;

@@ -7,7 +7,7 @@ import type { MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import { errorMessage } from "../../client/errors.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
-import { byAverage, byShare, byValue } from "./calculator.js";
+import { proposeForAverageValue, proposeForPerPodValue, proposeForValue } from "./calculator.js";
 import type { MetricFailure, MetricProposal, MetricsContext } from "./metrics.js";
 import type { AutoscalerSample } from "./samples.js";
 
@@ -24,13 +24,14 @@ export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
 type MetricOutcome = MetricProposal | MetricFailure;
 
 /** client-go's response for a path that is not served. */
-export const notServed = (resource: string): string =>
+export const notServedMessage = (resource: string): string =>
   `the server could not find the requested resource (get ${resource})`;
 
-const milli = (value: number): string => formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
+const formatMilliValue = (value: number): string =>
+  formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
 
 /** Returns the readings in an adapter's response. Throws if the response is an error or empty. */
-function readingsOf(response: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
+function requireReadings(response: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
   if (typeof response === "string") throw new Error(`unable to fetch metrics from ${api} metrics API: ${response}`);
   if (response.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
   return response;
@@ -48,7 +49,7 @@ function withErrorPrefix<T>(prefix: string, work: () => T): T {
 }
 
 /** Runs `propose`, and turns an error into a failure with this reason and message prefix. */
-function attempt(reason: string, prefix: string, propose: () => MetricProposal): MetricOutcome {
+function tryProposal(reason: string, prefix: string, propose: () => MetricProposal): MetricOutcome {
   try {
     return propose();
   } catch (error) {
@@ -61,20 +62,20 @@ export const proposeForPods = (
   response: AdapterResponse = NO_CUSTOM_METRICS,
   metricsContext: MetricsContext,
 ): MetricOutcome =>
-  attempt("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
+  tryProposal("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
     labelSelectorAsSelector(metric.selector);
     const samples = withErrorPrefix(
       `unable to get metric ${metric.name}: `,
-      () => new Map(readingsOf(response, "custom").map((reading) => [reading.name, reading])),
+      () => new Map(requireReadings(response, "custom").map((reading) => [reading.name, reading])),
     );
-    const { replicas, average } = byAverage(
+    const { replicas, average } = proposeForAverageValue(
       { ...metricsContext, resource: "", samples },
       quantityMilliValue(target.averageValue ?? "0"),
     );
     return {
       replicas,
       name: `pods metric ${metric.name}`,
-      status: { type: "Pods", pods: { metric, current: { averageValue: milli(average) } } },
+      status: { type: "Pods", pods: { metric, current: { averageValue: formatMilliValue(average) } } },
     };
   });
 
@@ -84,28 +85,28 @@ export function proposeForObject(
   metricsContext: MetricsContext,
 ): MetricOutcome {
   const { type, value, averageValue } = target;
-  const isShared = type === "AverageValue" && averageValue !== undefined;
-  const summary = `failed to get object metric value: ${isShared ? `failed to get ${metric.name} object metric: ` : ""}`;
-  return attempt("FailedGetObjectMetric", summary, () => {
+  const isPerPod = type === "AverageValue" && averageValue !== undefined;
+  const summary = `failed to get object metric value: ${isPerPod ? `failed to get ${metric.name} object metric: ` : ""}`;
+  return tryProposal("FailedGetObjectMetric", summary, () => {
     labelSelectorAsSelector(metric.selector);
-    if (!isShared && (type !== "Value" || value === undefined))
+    if (!isPerPod && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
     // The odd order of the namespace, name and slash matches upstream's message.
     const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
-    const [reading] = withErrorPrefix(context, () => readingsOf(response, "custom"));
-    const statusOf = (current: object): MetricProposal["status"] => ({
+    const [reading] = withErrorPrefix(context, () => requireReadings(response, "custom"));
+    const buildStatus = (current: object): MetricProposal["status"] => ({
       type: "Object",
       object: { describedObject, metric, current },
     });
-    if (!isShared) {
-      const replicas = byValue(metricsContext, reading.value, quantityMilliValue(value ?? "0"));
+    if (!isPerPod) {
+      const replicas = proposeForValue(metricsContext, reading.value, quantityMilliValue(value ?? "0"));
       return {
         replicas,
         name: `${describedObject.kind} metric ${metric.name}`,
-        status: statusOf({ value: milli(reading.value) }),
+        status: buildStatus({ value: formatMilliValue(reading.value) }),
       };
     }
-    const { replicas, average } = byShare(
+    const { replicas, average } = proposeForPerPodValue(
       metricsContext.running ?? metricsContext.replicas,
       metricsContext.tolerances,
       reading.value,
@@ -115,7 +116,7 @@ export function proposeForObject(
     return {
       replicas,
       name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`,
-      status: statusOf({ averageValue: milli(average) }),
+      status: buildStatus({ averageValue: formatMilliValue(average) }),
     };
   });
 }
@@ -133,32 +134,32 @@ export function proposeForExternal(
       : value !== undefined
         ? `failed to get external metric ${name}: `
         : "";
-  return attempt("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
+  return tryProposal("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
     if (errorPrefix === "")
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     labelSelectorAsSelector(selector);
     const readings = withErrorPrefix(
       `unable to get external metric ${metricsContext.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
-      () => readingsOf(response ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
+      () => requireReadings(response ?? notServedMessage(`${name}.external.metrics.k8s.io`), "external"),
     );
     const sum = readings.reduce((all, reading) => all + reading.value, 0);
     const description = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
-    const statusOf = (current: object): MetricProposal["status"] => ({
+    const buildStatus = (current: object): MetricProposal["status"] => ({
       type: "External",
       external: { metric, current },
     });
     if (averageValue === undefined)
       return {
-        replicas: byValue(metricsContext, sum, quantityMilliValue(value ?? "0")),
+        replicas: proposeForValue(metricsContext, sum, quantityMilliValue(value ?? "0")),
         name: description,
-        status: statusOf({ value: milli(sum) }),
+        status: buildStatus({ value: formatMilliValue(sum) }),
       };
-    const { replicas, average } = byShare(
+    const { replicas, average } = proposeForPerPodValue(
       metricsContext.running ?? metricsContext.replicas,
       metricsContext.tolerances,
       sum,
       quantityMilliValue(averageValue),
     );
-    return { replicas, name: description, status: statusOf({ averageValue: milli(average) }) };
+    return { replicas, name: description, status: buildStatus({ averageValue: formatMilliValue(average) }) };
   });
 }

@@ -14,8 +14,8 @@ export interface ScaleHistory {
   /** The recommended replica counts, before limits. */
   readonly recommendations: readonly ScaleRecord[];
   /** Recent scale-up and scale-down events, which only `spec.behavior` uses. */
-  readonly grown: readonly ScaleRecord[];
-  readonly shrunk: readonly ScaleRecord[];
+  readonly scaleUpEvents: readonly ScaleRecord[];
+  readonly scaleDownEvents: readonly ScaleRecord[];
 }
 
 interface ScalingRequest {
@@ -36,7 +36,7 @@ export interface NormalizedReplicas {
   readonly replicas: number;
   readonly history: ScaleHistory;
   /** The reason for the AbleToScale condition. */
-  readonly able: ScalingReason;
+  readonly ableToScale: ScalingReason;
   /** The reason for the ScalingLimited condition. */
   readonly limit: ScalingReason & { readonly isLimited: boolean };
   /** Whether the limit relaxes over time. */
@@ -82,17 +82,17 @@ const SCALE_DOWN_LIMIT: ScalingReason = {
 /** The first recommendation of a new autoscaler is the current size. */
 export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
   recommendations: [{ replicas, at: now }],
-  grown: [],
-  shrunk: [],
+  scaleUpEvents: [],
+  scaleDownEvents: [],
 });
 
 /**
  * Records an entry, overwriting the last one older than `since`. As upstream, other old entries remain, and a longer
  * period may still count them.
  */
-function withRecord(all: readonly ScaleRecord[], since: number, record: ScaleRecord): readonly ScaleRecord[] {
-  const old = all.findLastIndex(({ at }) => at < since);
-  return old < 0 ? [...all, record] : all.with(old, record);
+function withRecord(records: readonly ScaleRecord[], since: number, record: ScaleRecord): readonly ScaleRecord[] {
+  const expiredIndex = records.findLastIndex(({ at }) => at < since);
+  return expiredIndex < 0 ? [...records, record] : records.with(expiredIndex, record);
 }
 
 const replicasOf = ({ replicas }: ScaleRecord): number => replicas;
@@ -139,7 +139,7 @@ const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number,
 
 /** Returns the replica limit that the scaling policies allow. `sign` is 1 for scaling up and -1 for scaling down. */
 function policyLimit(
-  { grown, shrunk }: ScaleHistory,
+  { scaleUpEvents: grown, scaleDownEvents: shrunk }: ScaleHistory,
   { current, now }: ScalingRequest,
   { selectPolicy, policies = [] }: HPAScalingRules,
   sign: 1 | -1,
@@ -207,7 +207,7 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
   return {
     replicas,
     history: { ...history, recommendations },
-    able: held ?? READY,
+    ableToScale: held ?? READY,
     limit,
     waits: held !== undefined || isTooFast,
   };
@@ -222,11 +222,11 @@ export function recordScaleEvent(
   now: number,
 ): ScaleHistory {
   if (!behavior) return history;
-  const keep = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
+  const addEvent = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
     const longest = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
     return withRecord(changes, now - longest * 1000, { replicas: Math.abs(to - from), at: now });
   };
   return to > from
-    ? { ...history, grown: keep(history.grown, behavior.scaleUp) }
-    : { ...history, shrunk: keep(history.shrunk, behavior.scaleDown) };
+    ? { ...history, scaleUpEvents: addEvent(history.scaleUpEvents, behavior.scaleUp) }
+    : { ...history, scaleDownEvents: addEvent(history.scaleDownEvents, behavior.scaleDown) };
 }

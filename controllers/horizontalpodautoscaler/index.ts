@@ -13,15 +13,23 @@ import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
  * Scales the targets of HorizontalPodAutoscalers. As upstream, an autoscaler is first synced one period after its
  * creation.
  */
-export const horizontalPodAutoscalerController = (served: ServedResources, askServer: AskServer): Controller => ({
+export const horizontalPodAutoscalerController = (
+  served: ServedResources,
+  fetchAggregatedApi: AskServer,
+): Controller => ({
   name: "horizontal-pod-autoscaler",
   start(ctx) {
     const autoscalers = ctx.informers.informer<Autoscaler>(AUTOSCALERS);
     const pods = ctx.informers.informer(PODS);
     const client = controllerClient(ctx.client, "horizontal-pod-autoscaler");
-    const { reconcile, forget, ofPod, ofNamespace } = createReconcile({
+    const {
+      reconcile,
+      forget,
+      autoscalersForPod: ofPod,
+      autoscalersInNamespace: ofNamespace,
+    } = createReconcile({
       client,
-      adapters: createAdapters({ client, served, ask: askServer }),
+      adapters: createAdapters({ client, served, fetchAggregatedApi: fetchAggregatedApi }),
       autoscalers,
       pods,
       served,
@@ -31,7 +39,7 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
     // A change to an autoscaler takes effect at its next periodic sync, not immediately.
     const enqueueNextSync = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
-    const off = autoscalers.handle({
+    const unsubscribe = autoscalers.handle({
       add: enqueueNextSync,
       update: enqueueNextSync,
       delete: (hpa) => forget(keyOf(hpa)),
@@ -40,14 +48,14 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
     const scheduleSyncs = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };
-    const offPods = pods.handle({ update: (pod) => scheduleSyncs(ofPod(pod)) });
-    const offServices = ctx.informers
+    const unsubscribePods = pods.handle({ update: (pod) => scheduleSyncs(ofPod(pod)) });
+    const unsubscribeServices = ctx.informers
       .informer(SERVICES)
       .handle({ update: ({ metadata }) => scheduleSyncs(ofNamespace(metadata.namespace)) });
     const stopExplaining = ctx.journal.source(
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),
     );
-    return stoppable(stopExplaining, off, offPods, offServices, queue.stop);
+    return stoppable(stopExplaining, unsubscribe, unsubscribePods, unsubscribeServices, queue.stop);
   },
 });

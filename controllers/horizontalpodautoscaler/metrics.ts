@@ -8,9 +8,15 @@ import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
-import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
+import {
+  type CalculatorInput,
+  proposeForAverageValue,
+  proposeForUtilization,
+  type ReplicaProposal,
+  type Tolerances,
+} from "./calculator.js";
 import { type AdapterResponses, proposeForExternal, proposeForObject, proposeForPods } from "./custom-metrics.js";
-import { requestsOf, samplesOf } from "./samples.js";
+import { computePodRequests, extractSamples } from "./samples.js";
 
 /**
  * Describes why a metric is unavailable. `reason` and `message` are used for the Event and the ScalingActive condition.
@@ -45,7 +51,7 @@ export interface MetricsContext {
   readonly now: number;
 }
 
-function calculatorInput(
+function buildCalculatorInput(
   resource: string,
   container: string,
   { metrics, ...context }: MetricsContext,
@@ -56,36 +62,36 @@ function calculatorInput(
       : "no metrics returned from resource metrics API";
   if (typeof metrics === "string" || metrics.length === 0)
     throw new Error(`unable to get metrics for resource ${resource}: ${cause}`);
-  return { ...context, resource, samples: samplesOf(metrics, resource, container) };
+  return { ...context, resource, samples: extractSamples(metrics, resource, container) };
 }
 
 /** Formats a value in thousandths as a quantity. Memory is formatted as metrics-server does. */
-const amount = (resource: string, milli: number): string =>
+const formatResourceAmount = (resource: string, milli: number): string =>
   formatQuantity({ unscaled: BigInt(milli), scale: -3, format: resource === "memory" ? "BinarySI" : "DecimalSI" });
 
 /**
  * Proposes replicas from a container's resource usage, or the pod's if `container` is empty. Throws if the metric is
  * unavailable.
  */
-function resourceProposal(
+function computeResourceReplicas(
   { name, target }: ResourceMetricSource,
   container: string,
   context: MetricsContext,
-): { readonly proposal: ReplicaProposal; readonly text: string } {
+): { readonly proposal: ReplicaProposal; readonly description: string } {
   const { averageValue, averageUtilization } = target;
-  const withErrorContext = (what: string, propose: () => ReplicaProposal): ReplicaProposal => {
+  const withErrorContext = (measure: string, propose: () => ReplicaProposal): ReplicaProposal => {
     try {
       return propose();
     } catch (error) {
-      throw new Error(`failed to get ${name} ${what}: ${errorMessage(error)}`);
+      throw new Error(`failed to get ${name} ${measure}: ${errorMessage(error)}`);
     }
   };
   if (averageValue !== undefined)
     return {
       proposal: withErrorContext("usage", () =>
-        byAverage(calculatorInput(name, container, context), quantityMilliValue(averageValue)),
+        proposeForAverageValue(buildCalculatorInput(name, container, context), quantityMilliValue(averageValue)),
       ),
-      text: `${name} resource`,
+      description: `${name} resource`,
     };
   if (averageUtilization === undefined)
     throw new Error(
@@ -93,32 +99,32 @@ function resourceProposal(
     );
   return {
     proposal: withErrorContext("utilization", () =>
-      byUtilization(calculatorInput(name, container, context), averageUtilization, () =>
-        requestsOf(context.pods, name, container),
+      proposeForUtilization(buildCalculatorInput(name, container, context), averageUtilization, () =>
+        computePodRequests(context.pods, name, container),
       ),
     ),
-    text: `${name} ${container ? "container " : ""}resource utilization (percentage of request)`,
+    description: `${name} ${container ? "container " : ""}resource utilization (percentage of request)`,
   };
 }
 
 /** Builds the proposal for a Resource or ContainerResource metric, including its `status.currentMetrics` entry. */
-function ofResource(
+function proposeForResource(
   source: ResourceMetricSource,
   container: string,
   context: MetricsContext,
-  statusOf: (current: object) => MetricStatus,
+  buildStatus: (current: object) => MetricStatus,
 ): MetricProposal {
-  const { proposal, text } = resourceProposal(source, container, context);
+  const { proposal, description: text } = computeResourceReplicas(source, container, context);
   const { replicas, average, utilization } = proposal;
   const current = {
-    averageValue: amount(source.name, average),
+    averageValue: formatResourceAmount(source.name, average),
     ...(utilization === undefined ? {} : { averageUtilization: utilization }),
   };
-  return { replicas, name: text, status: statusOf(current) };
+  return { replicas, name: text, status: buildStatus(current) };
 }
 
 /** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */
-export function metricProposal(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
+export function proposeForMetric(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
   const response = context.answers?.get(spec);
   if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);
   if (spec.type === "Pods" && spec.pods) return proposeForPods(spec.pods, response, context);
@@ -126,7 +132,10 @@ export function metricProposal(spec: MetricSpec, context: MetricsContext): Metri
   if (spec.type === "Resource" && spec.resource) {
     const { name } = spec.resource;
     try {
-      return ofResource(spec.resource, "", context, (current) => ({ type: "Resource", resource: { name, current } }));
+      return proposeForResource(spec.resource, "", context, (current) => ({
+        type: "Resource",
+        resource: { name, current },
+      }));
     } catch (error) {
       const message = errorMessage(error);
       return {
@@ -139,7 +148,7 @@ export function metricProposal(spec: MetricSpec, context: MetricsContext): Metri
   if (spec.type === "ContainerResource" && spec.containerResource) {
     const { name, container } = spec.containerResource;
     try {
-      return ofResource(spec.containerResource, container, context, (current) => ({
+      return proposeForResource(spec.containerResource, container, context, (current) => ({
         type: "ContainerResource",
         containerResource: { name, container, current },
       }));

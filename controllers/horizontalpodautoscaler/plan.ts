@@ -13,7 +13,7 @@ import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
 import { beginHistory, normalizeDesiredReplicas, recordScaleEvent, type ScaleHistory } from "./history.js";
-import { type MetricFailure, type MetricProposal, type MetricsContext, metricProposal } from "./metrics.js";
+import { type MetricFailure, type MetricProposal, type MetricsContext, proposeForMetric } from "./metrics.js";
 
 export type Autoscaler = HorizontalPodAutoscaler;
 export type AutoscalerStatus = HorizontalPodAutoscalerStatus;
@@ -32,7 +32,7 @@ export interface ScaleTarget {
   readonly selectorFault?: { readonly reason: "AmbiguousSelector" | "InvalidSelector"; readonly message: string };
   /** The pods that the selector matches. */
   readonly pods: readonly Pod[];
-  /** The pods' resource usage, or an error message. Fetched only if `asksForMetrics` is true. */
+  /** The pods' resource usage, or an error message. Fetched only if `needsMetrics` is true. */
   readonly metrics: MetricsContext["metrics"];
   /** The adapters' responses. */
   readonly answers?: MetricsContext["answers"];
@@ -77,11 +77,11 @@ function setCondition(
 }
 
 const warning = (reason: string, message: string): AutoscalerEvent => ({ type: "Warning", reason, message });
-const without = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
+const removeCondition = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
   conditions.filter((c) => c.type !== type);
 
 /** The new status. As in upstream's setStatus, observedGeneration is not kept. */
-function statusOf(
+function buildStatus(
   hpa: Autoscaler,
   currentReplicas: number,
   desiredReplicas: number,
@@ -113,7 +113,7 @@ export function planWithoutScale(hpa: Autoscaler, error: string, now: number): A
 }
 
 /** The rescale that is needed if the replica count is outside minReplicas and maxReplicas. */
-function boundOf({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale"] {
+function rescaleIntoBounds({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale"] {
   const { maxReplicas, minReplicas = 1 } = spec;
   if (current > maxReplicas)
     return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
@@ -123,42 +123,42 @@ function boundOf({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale
 }
 
 /** Whether the decision depends on metrics. */
-export const asksForMetrics = (
+export const needsMetrics = (
   hpa: Autoscaler,
   { replicas, selector, selectorFault }: Pick<ScaleTarget, "replicas" | "selector" | "selectorFault">,
-): boolean => replicas !== 0 && !boundOf(hpa, replicas) && selector !== "" && !selectorFault;
+): boolean => replicas !== 0 && !rescaleIntoBounds(hpa, replicas) && selector !== "" && !selectorFault;
 
 /** Plans one sync. The replica bounds are checked first, as they need no metrics. */
 export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?: ScaleHistory): AutoscalerPlan {
   const current = target.replicas;
   const history = before ?? beginHistory(current, now);
-  const able = setCondition(
+  const baseConditions = setCondition(
     hpa.status?.conditions ?? [],
     ["AbleToScale", "True", "SucceededGetScale", "the HPA controller was able to get the target's current scale"],
     now,
   );
   if (current === 0) {
     const message = "scaling is disabled since the replica count of the target is zero";
-    const conditions = without(
-      setCondition(able, ["ScalingActive", "False", "ScalingDisabled", message], now),
+    const conditions = removeCondition(
+      setCondition(baseConditions, ["ScalingActive", "False", "ScalingDisabled", message], now),
       "ScaledToZero",
     );
-    return { status: statusOf(hpa, 0, 0, conditions), events: [], history };
+    return { status: buildStatus(hpa, 0, 0, conditions), events: [], history };
   }
-  const bound = boundOf(hpa, current);
+  const bound = rescaleIntoBounds(hpa, current);
   if (bound)
     return {
-      status: statusOf(hpa, current, hpa.status?.desiredReplicas ?? 0, able),
+      status: buildStatus(hpa, current, hpa.status?.desiredReplicas ?? 0, baseConditions),
       events: [],
       rescale: bound,
       history,
     };
-  const invalidSelectorPlan = planInvalidSelector(hpa, target, able, now);
-  return { history, ...(invalidSelectorPlan ?? planMetrics(hpa, target, able, now, history)) };
+  const invalidSelectorPlan = planInvalidSelector(hpa, target, baseConditions, now);
+  return { history, ...(invalidSelectorPlan ?? planMetrics(hpa, target, baseConditions, now, history)) };
 }
 
 /** The plan after a failure: keeps the replica count and adds a warning Event. */
-const failed = (
+const planFailure = (
   hpa: Autoscaler,
   status: AutoscalerStatus,
   events: readonly AutoscalerEvent[],
@@ -172,34 +172,38 @@ const failed = (
 function planInvalidSelector(
   hpa: Autoscaler,
   target: ScaleTarget,
-  able: AutoscalerConditions,
+  baseConditions: AutoscalerConditions,
   now: number,
 ): AutoscalerPlan | undefined {
   const inactive = (reason: string, message: string): AutoscalerConditions =>
-    setCondition(able, ["ScalingActive", "False", reason, message], now);
+    setCondition(baseConditions, ["ScalingActive", "False", reason, message], now);
   const fault = target.selectorFault;
   if (target.selector === "") {
     const conditions = inactive("InvalidSelector", "the HPA target's scale is missing a selector");
-    return failed(
+    return planFailure(
       hpa,
-      statusOf(hpa, target.replicas, 0, conditions),
+      buildStatus(hpa, target.replicas, 0, conditions),
       [warning("SelectorRequired", "selector is required")],
       "selector is required",
     );
   }
   if (!fault) return undefined;
   const conditions = inactive(fault.reason, fault.message);
-  return failed(
+  return planFailure(
     hpa,
-    statusOf(hpa, target.replicas, 0, conditions),
+    buildStatus(hpa, target.replicas, 0, conditions),
     [warning(fault.reason, fault.message)],
     fault.message,
   );
 }
 
-function tolerancesOf({ spec }: Autoscaler): Tolerances {
-  const toleranceOf = (own: string | undefined): number => (own === undefined ? TOLERANCE : scaledValue(own, -9) / 1e9);
-  return { up: toleranceOf(spec.behavior?.scaleUp?.tolerance), down: toleranceOf(spec.behavior?.scaleDown?.tolerance) };
+function readTolerances({ spec }: Autoscaler): Tolerances {
+  const parseTolerance = (configured: string | undefined): number =>
+    configured === undefined ? TOLERANCE : scaledValue(configured, -9) / 1e9;
+  return {
+    up: parseTolerance(spec.behavior?.scaleUp?.tolerance),
+    down: parseTolerance(spec.behavior?.scaleDown?.tolerance),
+  };
 }
 
 /**
@@ -209,7 +213,7 @@ function tolerancesOf({ spec }: Autoscaler): Tolerances {
 function planMetrics(
   hpa: Autoscaler,
   target: ScaleTarget,
-  able: AutoscalerConditions,
+  baseConditions: AutoscalerConditions,
   now: number,
   before: ScaleHistory,
 ): AutoscalerPlan {
@@ -221,25 +225,27 @@ function planMetrics(
     pods,
     metrics,
     answers,
-    tolerances: tolerancesOf(hpa),
+    tolerances: readTolerances(hpa),
     now,
   };
-  const found = (hpa.spec.metrics ?? []).map((spec) => metricProposal(spec, context));
-  const failures = found.filter((result): result is MetricFailure => "error" in result);
-  const proposals = found.filter((result): result is MetricProposal => "status" in result);
+  const outcomes = (hpa.spec.metrics ?? []).map((spec) => proposeForMetric(spec, context));
+  const failures = outcomes.filter((result): result is MetricFailure => "error" in result);
+  const proposals = outcomes.filter((result): result is MetricProposal => "status" in result);
   const highest = proposals.reduce<MetricProposal | undefined>(
     (a, b) => (!a || a.replicas === 0 || b.replicas > a.replicas ? b : a),
     undefined,
   );
-  const statuses = found.map((result) => ("status" in result ? result.status : { type: "" }));
+  const statuses = outcomes.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const waits = pods.some((pod) => isSettling(pod, now));
-  const [first] = failures;
-  if (!highest || (first && highest.replicas < current)) {
-    const message = `the HPA was unable to compute the replica count: ${first?.message}`;
-    const conditions = first ? setCondition(able, ["ScalingActive", "False", first.reason, message], now) : able;
-    const error = `invalid metrics (${failures.length} invalid out of ${found.length}), first error is: ${first?.error}`;
-    return { ...failed(hpa, statusOf(hpa, current, 0, conditions, statuses), events, error), waits };
+  const [firstFailure] = failures;
+  if (!highest || (firstFailure && highest.replicas < current)) {
+    const message = `the HPA was unable to compute the replica count: ${firstFailure?.message}`;
+    const conditions = firstFailure
+      ? setCondition(baseConditions, ["ScalingActive", "False", firstFailure.reason, message], now)
+      : baseConditions;
+    const error = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${firstFailure?.error}`;
+    return { ...planFailure(hpa, buildStatus(hpa, current, 0, conditions, statuses), events, error), waits };
   }
   const active = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
   const allowed = normalizeDesiredReplicas(before, {
@@ -250,8 +256,8 @@ function planMetrics(
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
   });
-  const { replicas, able: ableToScale, limit } = allowed;
-  let conditions = setCondition(able, ["ScalingActive", "True", "ValidMetricFound", active], now);
+  const { replicas, ableToScale, limit } = allowed;
+  let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", active], now);
   conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
   conditions = setCondition(
     conditions,
@@ -265,7 +271,7 @@ function planMetrics(
         ? "All metrics below target"
         : "";
   return {
-    status: statusOf(hpa, current, current, conditions, statuses),
+    status: buildStatus(hpa, current, current, conditions, statuses),
     events,
     ...(replicas === current ? {} : { rescale: { replicas, reason } }),
     history: allowed.history,
@@ -291,17 +297,17 @@ export function planAfterRescale(
     const unable = setCondition(conditions ?? [], ["AbleToScale", "False", "FailedUpdateScale", message], now);
     return {
       ...before,
-      status: statusOf(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, unable, currentMetrics),
+      status: buildStatus(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, unable, currentMetrics),
       events: withEvent("Warning", "FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${error}`),
     };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
-  const rescaled = without(
+  const rescaled = removeCondition(
     setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now),
     "ScaledToZero",
   );
   return {
-    status: { ...statusOf(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
+    status: { ...buildStatus(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
     history: before.history && recordScaleEvent(before.history, hpa.spec.behavior, currentReplicas, replicas, now),
   };

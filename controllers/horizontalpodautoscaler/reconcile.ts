@@ -14,13 +14,13 @@ import type { Clock, EventRecorder, ReconcileResult } from "../../client/compone
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
 import type { Adapters } from "./adapters.js";
-import { notServed } from "./custom-metrics.js";
+import { notServedMessage } from "./custom-metrics.js";
 import type { ScaleHistory } from "./history.js";
 import {
   type Autoscaler,
   type AutoscalerPlan,
   type AutoscalerStatus,
-  asksForMetrics,
+  needsMetrics,
   plan,
   planAfterRescale,
   planWithoutScale,
@@ -54,9 +54,9 @@ interface AutoscalerReconciler {
   reconcile(key: string): Promise<ReconcileResult>;
   forget(key: string): void;
   /** The keys of the autoscalers that may select a pod. */
-  ofPod(pod: Pod): readonly string[];
+  autoscalersForPod(pod: Pod): readonly string[];
   /** Returns the keys of the autoscalers in a namespace. */
-  ofNamespace(namespace?: string): readonly string[];
+  autoscalersInNamespace(namespace?: string): readonly string[];
 }
 
 /** Creates the reconciler. It requeues every autoscaler after the sync period, even after an error. */
@@ -67,21 +67,21 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
   const histories = new Map<string, ScaleHistory>();
 
-  async function scaleOf(hpa: Autoscaler): Promise<ResourceScale> {
+  async function fetchScale(hpa: Autoscaler): Promise<ResourceScale> {
     const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
     const group = groupOf(apiVersion);
     const mappings = served.list().filter((r) => r.group === group && r.kind === kind);
     if (mappings.length === 0)
       throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
-    let first: unknown;
+    let firstError: unknown;
     for (const resource of mappings) {
       try {
         return { resource, scale: await client.resource(resource).getScale(hpa.metadata.namespace ?? "", name) };
       } catch (error) {
-        first ??= error;
+        firstError ??= error;
       }
     }
-    throw first;
+    throw firstError;
   }
 
   /** Remembers the selector, and finds out whether another autoscaler selects the same pods. */
@@ -97,10 +97,10 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     }
     const { namespace = "" } = hpa.metadata;
     selectors.set(keyOf(hpa), selector);
-    const others = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
-    if (others.length < 2) return undefined;
+    const namespaceSelectors = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
+    if (namespaceSelectors.length < 2) return undefined;
     const selectedPods = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
-    const overlapping = others
+    const overlapping = namespaceSelectors
       .filter(([, other]) => selectedPods.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
@@ -138,11 +138,11 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     }
   }
 
-  const ofNamespace = (namespace?: string): readonly string[] =>
+  const autoscalersInNamespace = (namespace?: string): readonly string[] =>
     [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
   /** The pods' resource usage, or client-go's error message. */
-  async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
+  async function fetchPodMetrics(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
       return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;
     } catch (error) {
@@ -156,35 +156,35 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       .catch(() => false);
     return isRegistered
       ? "the server is currently unable to handle the request (get pods.metrics.k8s.io)"
-      : notServed("pods.metrics.k8s.io");
+      : notServedMessage("pods.metrics.k8s.io");
   }
 
   async function planFor(hpa: Autoscaler): Promise<AutoscalerPlan> {
-    let found: ResourceScale;
+    let target: ResourceScale;
     try {
-      found = await scaleOf(hpa);
+      target = await fetchScale(hpa);
     } catch (error) {
       return planWithoutScale(hpa, errorMessage(error), clock.now());
     }
-    const selector: string = found.scale.status?.selector ?? "";
+    const selector: string = target.scale.status?.selector ?? "";
     const { namespace = "" } = hpa.metadata;
     const key = keyOf(hpa);
     const scale = {
-      replicas: found.scale.spec?.replicas ?? 0,
+      replicas: target.scale.spec?.replicas ?? 0,
       selector,
       selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
     };
-    const wanted = asksForMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
+    const wanted = needsMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
     const metrics = wanted.some(({ resource, containerResource }) => resource ?? containerResource)
-      ? await metricsOf(namespace, selector)
+      ? await fetchPodMetrics(namespace, selector)
       : [];
     const answers = await adapters(wanted, namespace, selector);
-    const running = found.scale.status?.replicas ?? 0;
+    const running = target.scale.status?.replicas ?? 0;
     const parsed = selectors.get(key);
     const selected = parsed ? pods.list(namespace).filter((pod) => parsed.matches(pod.metadata.labels ?? {})) : [];
     const planned = plan(hpa, { ...scale, metrics, answers, running, pods: selected }, clock.now(), histories.get(key));
     if (!planned.rescale) return planned;
-    return planAfterRescale(hpa, planned, await resize(found, planned.rescale.replicas), clock.now());
+    return planAfterRescale(hpa, planned, await resize(target, planned.rescale.replicas), clock.now());
   }
 
   return {
@@ -202,8 +202,8 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       selectors.delete(key);
       histories.delete(key);
     },
-    ofPod: ({ metadata: { namespace, labels = {} } }) =>
-      ofNamespace(namespace).filter((key) => selectors.get(key)?.matches(labels)),
-    ofNamespace,
+    autoscalersForPod: ({ metadata: { namespace, labels = {} } }) =>
+      autoscalersInNamespace(namespace).filter((key) => selectors.get(key)?.matches(labels)),
+    autoscalersInNamespace,
   };
 }

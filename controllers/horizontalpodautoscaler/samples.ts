@@ -27,7 +27,7 @@ export type Samples = ReadonlyMap<string, AutoscalerSample>;
  * Extracts a container's usage samples, or the pod's if `container` is empty. Skips pods in which a container lacks the
  * metric.
  */
-export function samplesOf(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
+export function extractSamples(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
     const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) =>
@@ -40,12 +40,12 @@ export function samplesOf(metrics: readonly PodMetrics[], resource: string, cont
   return samples;
 }
 
-function requestOf(pod: Pod, resource: string, container: string): number {
+function computePodRequest(pod: Pod, resource: string, container: string): number {
   const { name = "" } = pod.metadata;
-  const own = Object.keys(pod.spec?.resources?.requests ?? {});
+  const podLevelRequests = Object.keys(pod.spec?.resources?.requests ?? {});
   if (
     container === "" &&
-    own.some(
+    podLevelRequests.some(
       (resourceName) => resourceName === "cpu" || resourceName === "memory" || resourceName.startsWith("hugepages-"),
     )
   ) {
@@ -53,8 +53,8 @@ function requestOf(pod: Pod, resource: string, container: string): number {
     if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`);
     return quantityMilliValue(request);
   }
-  const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
-  const selected = container ? all.filter((candidate) => candidate.name === container) : all;
+  const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
+  const selected = container ? containers.filter((candidate) => candidate.name === container) : containers;
   if (container && selected.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
   return selected.reduce((sum, candidate) => {
     const request = amountOf(candidate.resources?.requests, resource);
@@ -65,5 +65,5 @@ function requestOf(pod: Pod, resource: string, container: string): number {
 }
 
 /** Returns each pod's resource request. Throws if a request is missing, because utilization is then undefined. */
-export const requestsOf = (pods: readonly Pod[], resource: string, container: string): PodAmounts =>
-  new Map(pods.map((pod) => [pod.metadata.name ?? "", requestOf(pod, resource, container)]));
+export const computePodRequests = (pods: readonly Pod[], resource: string, container: string): PodAmounts =>
+  new Map(pods.map((pod) => [pod.metadata.name ?? "", computePodRequest(pod, resource, container)]));

@@ -43,7 +43,7 @@ function checkResources(
   capacity: NodeCapacity,
 ): PodRejection | undefined {
   const { uid = "" } = metadata;
-  const allocatable = capacity.capacity(allocatableOf(node));
+  const allocatable = capacity.parseCapacity(allocatableOf(node));
   const checkResource = (name: string, requested: number, used: number): PodRejection | undefined =>
     allocatable[name] === undefined || requested <= allocatable[name] - used
       ? undefined

@@ -1,7 +1,7 @@
 /** The resources that nodes have allocated to their pods. Source: pkg/kubelet/allocation/allocation_manager.go. */
 import type { Node, Pod } from "../../client/api.js";
 import { findRejection, type PodRejection } from "./admission.js";
-import { demandOf, NodeCapacity } from "./node-capacity.js";
+import { computePodDemand, NodeCapacity } from "./node-capacity.js";
 import { readAllocationFromStatus, withAllocation } from "./resources.js";
 
 interface AllocationsOptions {
@@ -30,16 +30,19 @@ export function createAllocations({ podsOn, isAdmitted, onCapacityFreed }: Alloc
       capacity = new NodeCapacity();
       for (const pod of podsOn(name))
         if (isAdmitted(pod))
-          capacity.take(pod.metadata.uid ?? "", demandOf(withAllocation(pod, readAllocationFromStatus(pod))));
+          capacity.reserve(
+            pod.metadata.uid ?? "",
+            computePodDemand(withAllocation(pod, readAllocationFromStatus(pod))),
+          );
       capacities.set(name, capacity);
     }
     return capacity;
   };
   const allocate = (pod: Pod, node: Node): PodRejection | undefined => {
     const capacity = capacityOf(node.metadata.name ?? "");
-    const demand = demandOf(pod);
+    const demand = computePodDemand(pod);
     const rejection = findRejection(pod, demand, node, capacity);
-    if (!rejection) capacity.take(pod.metadata.uid ?? "", demand);
+    if (!rejection) capacity.reserve(pod.metadata.uid ?? "", demand);
     return rejection;
   };
   return {
@@ -51,7 +54,7 @@ export function createAllocations({ podsOn, isAdmitted, onCapacityFreed }: Alloc
     },
     release(pod) {
       const node = pod.spec?.nodeName ?? "";
-      if (capacities.get(node)?.free(pod.metadata.uid ?? "")) onCapacityFreed(node);
+      if (capacities.get(node)?.release(pod.metadata.uid ?? "")) onCapacityFreed(node);
     },
     forgetNode: (name) => void capacities.delete(name),
   };

@@ -28,7 +28,7 @@ export interface PodDemand {
 /** Shared by the many pods that request nothing. */
 const NO_DEMAND: PodDemand = { requests: {}, ports: [] };
 
-const amountsOf = (list: Readonly<Record<string, unknown>> | undefined): ResourceTotals =>
+const parseTotals = (list: Readonly<Record<string, unknown>> | undefined): ResourceTotals =>
   Object.fromEntries(
     Object.entries(list ?? {}).map(([name, q]) => [
       name,
@@ -58,13 +58,13 @@ export function hostPorts({ spec }: Pod): HostPortMapping[] {
   );
 }
 
-export function demandOf(pod: Pod): PodDemand {
+export function computePodDemand(pod: Pod): PodDemand {
   const { containers, initContainers, overhead, resources }: PodSpec = pod.spec;
   // Most pods have one container, and need no sum.
   const isSingleContainer = containers.length === 1 && !initContainers?.length && !overhead && !resources;
   const requests = isSingleContainer ? containers[0].resources?.requests : podRequirements(pod, "requests");
   const ports = hostPorts(pod);
-  return !requests && ports.length === 0 ? NO_DEMAND : { requests: amountsOf(requests), ports };
+  return !requests && ports.length === 0 ? NO_DEMAND : { requests: parseTotals(requests), ports };
 }
 
 /** Source: pkg/scheduler/framework HostPortInfo.CheckConflict. */
@@ -78,26 +78,28 @@ export class NodeCapacity {
   private cachedCapacity?: { readonly list: object; readonly amounts: ResourceTotals };
 
   /** Parses a resource list from a node's status into numeric totals. */
-  capacity(list: Readonly<Record<string, string>>): ResourceTotals {
-    if (this.cachedCapacity?.list !== list) this.cachedCapacity = { list, amounts: amountsOf(list) };
+  parseCapacity(list: Readonly<Record<string, string>>): ResourceTotals {
+    if (this.cachedCapacity?.list !== list) this.cachedCapacity = { list, amounts: parseTotals(list) };
     return this.cachedCapacity.amounts;
   }
 
   /** Reserves resources for a pod, replacing its previous reservation. */
-  take(uid: string, demand: PodDemand): void {
-    this.free(uid);
+  reserve(uid: string, demand: PodDemand): void {
+    this.release(uid);
     this.demands.set(uid, demand);
     if (demand.ports.length > 0) this.withPorts.set(uid, demand.ports);
-    for (const [name, amount] of Object.entries(demand.requests)) this.used.set(name, this.usedOf(name) + amount);
+    for (const [name, amount] of Object.entries(demand.requests))
+      this.used.set(name, this.totalRequested(name) + amount);
   }
 
   /** Removes a pod. Returns whether it was counted. */
-  free(uid: string): boolean {
+  release(uid: string): boolean {
     const demand = this.demands.get(uid);
     if (!demand) return false;
     this.demands.delete(uid);
     this.withPorts.delete(uid);
-    for (const [name, amount] of Object.entries(demand.requests)) this.used.set(name, this.usedOf(name) - amount);
+    for (const [name, amount] of Object.entries(demand.requests))
+      this.used.set(name, this.totalRequested(name) - amount);
     return true;
   }
 
@@ -108,7 +110,7 @@ export class NodeCapacity {
 
   /** Returns the amount of a resource requested by the node's other pods. */
   usedByOtherPods(uid: string, name: string): number {
-    return this.usedOf(name) - (this.demands.get(uid)?.requests[name] ?? 0);
+    return this.totalRequested(name) - (this.demands.get(uid)?.requests[name] ?? 0);
   }
 
   /** Whether no other pod uses any of the ports. */
@@ -119,7 +121,7 @@ export class NodeCapacity {
     );
   }
 
-  private usedOf(name: string): number {
+  private totalRequested(name: string): number {
     return this.used.get(name) ?? 0;
   }
 }

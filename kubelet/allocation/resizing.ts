@@ -13,7 +13,7 @@ import type {
 import type { Pod } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
-import { killing, type PodEvent } from "../events.js";
+import { killingEvent, type PodEvent } from "../events.js";
 import { atPace, type Pace } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
 import type { Runner } from "../programs/runner.js";
@@ -106,7 +106,7 @@ function restartForResize(c: ContainerRuntime, now: string): PodEvent[] {
   if (c.state === before || c.state.kind !== "terminated") return [];
   rememberExit(c);
   c.state = { kind: "waiting", reason: "ContainerCreating" };
-  return [killing(c, `Container ${c.spec.name} resize requires restart`)];
+  return [killingEvent(c, `Container ${c.spec.name} resize requires restart`)];
 }
 
 /** Source: sortPendingResizes. The QoS class is not compared. */
@@ -126,7 +126,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
   const waiting = new Map<string, PendingResize>();
 
   /** Source: handlePodResourcesResize. */
-  const decide = (pod: Pod, resize: Resize): PodEvent[] => {
+  const allocateOrDefer = (pod: Pod, resize: Resize): PodEvent[] => {
     const generation = pod.metadata.generation ?? 0;
     const rejection = allocate(pod);
     waiting.delete(pod.metadata.uid ?? "");
@@ -208,7 +208,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
         return { pod: withAllocation(pod, allocated), events: [] };
       const next = resize ?? { allocated, actual: allocated };
       resizes.set(runtime, next);
-      const events = decide(pod, next);
+      const events = allocateOrDefer(pod, next);
       if (events.length > 0) runtime.dirty = true;
       return { pod: withAllocation(pod, next.actual), events };
     },
@@ -239,13 +239,15 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
     podForStatus(pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize) return pod;
-      const others = (pod.status?.conditions ?? []).filter((c) => c.type !== PENDING && c.type !== IN_PROGRESS);
+      const otherConditions = (pod.status?.conditions ?? []).filter(
+        (c) => c.type !== PENDING && c.type !== IN_PROGRESS,
+      );
       const resizeConditions = runtime.terminated
         ? []
         : [resize.pending, resize.progress && toCondition(resize.progress)].filter((c) => c !== undefined);
       return {
         ...withAllocation(pod, resize.allocated),
-        status: { ...pod.status, conditions: [...others, ...resizeConditions] },
+        status: { ...pod.status, conditions: [...otherConditions, ...resizeConditions] },
       };
     },
     complete(status, pod, runtime) {

@@ -16,16 +16,16 @@ export type ClaimLookup = (name: string) => ResourceClaim | undefined;
  * Finds the devices allocated to each of a container's claims. If the container names a request, only that request's
  * devices are included.
  */
-function devicesOf(
+function findClaimedDevices(
   pod: Pod,
   container: Container,
-  claimOf: ClaimLookup,
+  findClaim: ClaimLookup,
 ): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
   return (container.resources?.claims ?? []).map(({ name, request }) => {
     const entry = pod.spec.resourceClaims?.find((podClaim) => podClaim.name === name);
     const reference = entry && resolvePodClaim(pod, entry);
     const results =
-      (typeof reference === "object" && claimOf(reference.name)?.status?.allocation?.devices?.results) || [];
+      (typeof reference === "object" && findClaim(reference.name)?.status?.allocation?.devices?.results) || [];
     const [base] = (request ?? "").split("/");
     return [
       request ? `${name}/${request}` : name,
@@ -38,19 +38,21 @@ function devicesOf(
  * Adds the devices of claims to the status of the containers; no driver here reports their health. Source:
  * UpdateAllocatedResourcesStatus.
  */
-export function withClaimedDevices(status: PodStatus, pod: Pod, claimOf: ClaimLookup): PodStatus {
+export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: ClaimLookup): PodStatus {
   if (!pod.spec.resourceClaims?.length) return status;
-  const allocated = (containerStatus: ContainerStatus): ContainerStatus => {
+  const addDevices = (containerStatus: ContainerStatus): ContainerStatus => {
     const container = pod.spec.containers.find(({ name }) => name === containerStatus.name);
-    const found = (container ? devicesOf(pod, container, claimOf) : []).flatMap(([name, devices]): ResourceStatus[] => {
-      const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
-      return ids.size > 0
-        ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }]
-        : [];
-    });
+    const found = (container ? findClaimedDevices(pod, container, findClaim) : []).flatMap(
+      ([name, devices]): ResourceStatus[] => {
+        const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
+        return ids.size > 0
+          ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }]
+          : [];
+      },
+    );
     return found.length > 0 ? { ...containerStatus, allocatedResourcesStatus: found } : containerStatus;
   };
-  return { ...status, containerStatuses: status.containerStatuses?.map(allocated) };
+  return { ...status, containerStatuses: status.containerStatuses?.map(addDevices) };
 }
 
 /**
@@ -60,7 +62,7 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, claimOf: ClaimLo
 function extendedDevices(
   { status }: Pod,
   container: Container,
-  claimOf: ClaimLookup,
+  findClaim: ClaimLookup,
 ): readonly DeviceRequestAllocationResult[] | undefined {
   const { resourceClaimName = "", requestMappings } = status?.extendedResourceClaimStatus ?? {};
   const requests = requestMappings
@@ -68,7 +70,7 @@ function extendedDevices(
     .map(({ requestName }) => requestName);
   return (
     requests &&
-    (claimOf(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) =>
+    (findClaim(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) =>
       requests.includes(request),
     )
   );
@@ -82,17 +84,17 @@ export function containerGPUs(
   pod: Pod,
   container: Container,
   node: Node | undefined,
-  claimOf: ClaimLookup,
+  findClaim: ClaimLookup,
 ): readonly ContainerGPU[] {
   const { claims, limits } = container.resources ?? {};
   const limit = amountOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];
   const present = nodeGPUs(node);
-  const extended = extendedDevices(pod, container, claimOf);
-  const devices = [...devicesOf(pod, container, claimOf).flatMap(([, found]) => found), ...(extended ?? [])];
+  const extended = extendedDevices(pod, container, findClaim);
+  const devices = [...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found), ...(extended ?? [])];
   const names = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
-  const counted = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
+  const fromLimit = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
     makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, present[0]?.model),
   );
-  return [...present.filter((_, i) => names.has(`gpu-${i}`)), ...counted];
+  return [...present.filter((_, i) => names.has(`gpu-${i}`)), ...fromLimit];
 }

@@ -12,13 +12,13 @@ import type { ClaimLookup } from "./claimed.js";
 const BACK_OFF_MS = 10_000;
 
 /** Why the pod cannot have its devices; undefined when it can. */
-export function validateResourceClaims({ metadata, spec, status }: Pod, claimOf: ClaimLookup): string | undefined {
+export function validateResourceClaims({ metadata, spec, status }: Pod, findClaim: ClaimLookup): string | undefined {
   const { namespace, name, uid } = metadata;
   for (const entry of spec.resourceClaims ?? []) {
     const reference = resolvePodClaim({ metadata, spec, status }, entry);
     if (reference === "unneeded") continue;
     if (reference === "missing") return `pod "${namespace}/${name}": ResourceClaim not created yet`;
-    const claim = claimOf(reference.name);
+    const claim = findClaim(reference.name);
     if (!claim)
       return `fetch ResourceClaim ${reference.name}: resourceclaims.resource.k8s.io "${reference.name}" not found`;
     if (reference.own && !isClaimForPod({ metadata, spec }, claim))

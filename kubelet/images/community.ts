@@ -1,11 +1,11 @@
-import type { ImageFacts } from "./facts.js";
+import type { ImageProfile } from "./facts.js";
 
 const SHELL = { exitCode: "shell" } as const;
 /** All Bitnami images run as the same non-root user. */
 const BITNAMI = { user: 1001 } as const;
 
 /** Popular images on Docker Hub that are not official: `docker.io/NAME`. Their versions are not listed. */
-export const COMMUNITY: Readonly<Record<string, ImageFacts>> = {
+export const COMMUNITY: Readonly<Record<string, ImageProfile>> = {
   "bitnami/kafka": { ...BITNAMI, stopCode: 143, ports: [9092] },
   "bitnami/mariadb": { ...BITNAMI, ports: [3306] },
   "bitnami/memcached": { ...BITNAMI, ports: [11211] },

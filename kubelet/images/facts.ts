@@ -1,5 +1,5 @@
 /** An entry in the table of well-known images. */
-export interface ImageFacts {
+export interface ImageProfile {
   /**
    * The existing versions, separated by spaces: `1.7-40` means 1.7 to 1.40. Patch releases are not checked. The upper
    * ends leave room for later releases. Without `versions` every tag exists.
@@ -34,5 +34,5 @@ export interface ImageFacts {
   /** The ports that the image listens on by default. */
   readonly ports?: readonly number[];
   /** Overrides for tags that contain the given variant name. */
-  readonly variants?: Readonly<Record<string, Partial<ImageFacts>>>;
+  readonly variants?: Readonly<Record<string, Partial<ImageProfile>>>;
 }

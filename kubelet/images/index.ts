@@ -1,16 +1,16 @@
 /** What the kubelet knows of images: which tags exist, and how a container without a command behaves. */
 import { COMMUNITY } from "./community.js";
-import type { ImageFacts } from "./facts.js";
+import type { ImageProfile } from "./facts.js";
 import { KUBERNETES, MIRRORS } from "./kubernetes.js";
 import { MISSPELT } from "./misspelt.js";
 import { OFFICIAL } from "./official.js";
 import type { ImageReference } from "./reference.js";
 import { hasTag } from "./tags.js";
 
-export type { ImageFacts } from "./facts.js";
+export type { ImageProfile } from "./facts.js";
 
 const OFFICIAL_PATH = /^library\/([^/]+)$/;
-const lookup = (table: Readonly<Record<string, ImageFacts>>, name: string): ImageFacts | undefined =>
+const lookup = (table: Readonly<Record<string, ImageProfile>>, name: string): ImageProfile | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
 /** Maps an image on a mirror registry to the name under which the image tables list it. */
@@ -23,18 +23,18 @@ function resolveMirror({ domain, path }: ImageReference): { domain: string; path
 }
 
 /** Applies a tag's variant overrides to an image's entry. */
-function withVariant(facts: ImageFacts, tag: string): ImageFacts {
-  const { variants = {} } = facts;
+function withVariant(profile: ImageProfile, tag: string): ImageProfile {
+  const { variants = {} } = profile;
   const variant = tag.split("-").find((word) => Object.hasOwn(variants, word));
-  return variant ? { ...facts, ...variants[variant] } : facts;
+  return variant ? { ...profile, ...variants[variant] } : profile;
 }
 
 /** Looks up an image in the table of well-known images. */
-export function factsOf(reference: ImageReference): ImageFacts | undefined {
+export function findImageProfile(reference: ImageReference): ImageProfile | undefined {
   const { domain, path } = resolveMirror(reference);
   const official = domain === "docker.io" ? OFFICIAL_PATH.exec(path)?.[1] : undefined;
-  const facts = official ? lookup(OFFICIAL, official) : domain === "docker.io" ? lookup(COMMUNITY, path) : undefined;
-  const found = facts ?? lookup(KUBERNETES, `${domain}/${path}`);
+  const profile = official ? lookup(OFFICIAL, official) : domain === "docker.io" ? lookup(COMMUNITY, path) : undefined;
+  const found = profile ?? lookup(KUBERNETES, `${domain}/${path}`);
   return found && withVariant(found, reference.tag ?? "latest");
 }
 
@@ -46,6 +46,6 @@ export function findMissingPart(reference: ImageReference): "registry" | "reposi
   const { domain, path, tag = "latest", digest } = reference;
   if (domain === "localhost") return "registry";
   if (domain === "docker.io" && MISSPELT.has(OFFICIAL_PATH.exec(path)?.[1] ?? "")) return "repository";
-  const facts = digest === undefined ? factsOf(reference) : undefined;
-  return facts && !hasTag(facts, tag) ? "tag" : undefined;
+  const profile = digest === undefined ? findImageProfile(reference) : undefined;
+  return profile && !hasTag(profile, tag) ? "tag" : undefined;
 }

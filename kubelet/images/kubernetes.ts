@@ -1,4 +1,4 @@
-import type { ImageFacts } from "./facts.js";
+import type { ImageProfile } from "./facts.js";
 
 const SHELL = { exitCode: "shell" } as const;
 /** Tags are full versions, and the pod's arguments go to the image's program. */
@@ -10,7 +10,7 @@ const SAMPLES = "gcr.io/google-samples";
  * Images of the Kubernetes project, and those of kubernetes.io's tutorials. Source: registry.k8s.io/images in
  * github.com/kubernetes/k8s.io, test/images in kubernetes.
  */
-export const KUBERNETES: Readonly<Record<string, ImageFacts>> = {
+export const KUBERNETES: Readonly<Record<string, ImageProfile>> = {
   "registry.k8s.io/busybox": SHELL,
   "registry.k8s.io/coredns/coredns": { ...COMPONENT, versions: "v1.6-40", ports: [53] },
   "registry.k8s.io/echoserver": { versions: "1.0-10", needsFullVersion: true, ports: [8080, 8443] },

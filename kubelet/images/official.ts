@@ -1,4 +1,4 @@
-import type { ImageFacts } from "./facts.js";
+import type { ImageProfile } from "./facts.js";
 
 const ALPINE = "alpine";
 const DEBIAN = "wheezy jessie stretch buster bullseye bookworm trixie forky duke";
@@ -24,7 +24,7 @@ const JAVA = { stopCode: 143 } as const;
  * Docker's official images, `docker.io/library/NAME`. Source: their tags in github.com/docker-library/official-images,
  * and their Dockerfiles.
  */
-export const OFFICIAL: Readonly<Record<string, ImageFacts>> = {
+export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
   // systems
   almalinux: { ...SHELL, versions: "8-15", namedTags: "minimal", suffixes: "kitten minimal beta 0" },
   alpine: {

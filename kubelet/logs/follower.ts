@@ -17,12 +17,12 @@ export class LogFollower {
     this.wake?.();
   };
 
-  readonly reads = (segment: number): void => {
+  readonly setSegment = (segment: number): void => {
     this.segment = segment;
   };
 
   /** Resolves to false when no more output will come. */
-  readonly more = async (): Promise<boolean> => {
+  readonly waitForOutput = async (): Promise<boolean> => {
     if (!this.hasData && !this.hasEnded)
       await new Promise<void>((resolve) => {
         this.wake = resolve;

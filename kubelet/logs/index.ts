@@ -5,9 +5,9 @@ import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { Sink } from "../../containers/container.js";
 import type { ContainerAttempt, LogWriter } from "../programs/types.js";
 import { LogFollower } from "./follower.js";
-import { createFilter, type OutputName, Splitter, stampOf } from "./lines.js";
+import { createFilter, formatLogTime, type OutputName, Splitter } from "./lines.js";
 import { readLog } from "./reading.js";
-import { fileOf, Segments, segmentsIn } from "./segments.js";
+import { listSegments, Segments, segmentPath } from "./segments.js";
 import { createSkippedCommands, type SkippedCommands } from "./skipped.js";
 
 /** Chunks of a log. They share a buffer, so each is valid only until the next one is read. */
@@ -55,8 +55,8 @@ const START_MS = 200;
 
 /** A log that is being written. */
 class OpenLog implements LogWriter {
-  readonly stdout = this.sinkOf("stdout");
-  readonly stderr = this.sinkOf("stderr");
+  readonly stdout = this.createSink("stdout");
+  readonly stderr = this.createSink("stderr");
   private readonly splitters: Splitter[] = [];
   private buffered: Uint8Array[] = [];
   private size = 0;
@@ -75,7 +75,7 @@ class OpenLog implements LogWriter {
     private readonly onEnd: () => void,
     private backdateTo?: number,
   ) {
-    this.isResumed = backdateTo !== undefined && segmentsIn(folder).length > 0;
+    this.isResumed = backdateTo !== undefined && listSegments(folder).length > 0;
     this.segments = new Segments(folder, () => Math.min(...[...this.followers].map(({ segment }) => segment)));
   }
 
@@ -102,7 +102,7 @@ class OpenLog implements LogWriter {
 
   end(): void {
     if (this.hasEnded) return;
-    for (const splitter of this.splitters) this.add(splitter.rest(this.now()));
+    for (const splitter of this.splitters) this.add(splitter.flushPartial(this.now()));
     this.flush();
     this.hasEnded = true;
     this.segments.close();
@@ -124,7 +124,7 @@ class OpenLog implements LogWriter {
     for (const follower of this.followers) follower.notify();
   }
 
-  private sinkOf(stream: OutputName): Sink {
+  private createSink(stream: OutputName): Sink {
     let splitter: Splitter | undefined;
     return {
       put: (bytes, done) => {
@@ -161,7 +161,7 @@ class OpenLog implements LogWriter {
   }
 }
 
-const streamOf = (stream: string | undefined): OutputName | undefined =>
+const parseStreamName = (stream: string | undefined): OutputName | undefined =>
   stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined;
 
 /**
@@ -178,79 +178,79 @@ function remove(folder: string): void {
 
 export function createLogs(options: LogsOptions): ContainerLogs {
   const { folder, now, isFolderLost } = options;
-  const open = new Map<string, OpenLog>();
+  const openLogs = new Map<string, OpenLog>();
   const folderOf = ({ uid, container, restarts }: ContainerAttempt): string =>
     path.join(folder, uid, container, String(restarts));
   return {
     skipped: createSkippedCommands(folder, isFolderLost),
     writer(attempt, startedAt) {
       const logFolder = folderOf(attempt);
-      open.get(logFolder)?.end();
-      const log = new OpenLog(logFolder, options, () => open.delete(logFolder), startedAt);
-      open.set(logFolder, log);
+      openLogs.get(logFolder)?.end();
+      const log = new OpenLog(logFolder, options, () => openLogs.delete(logFolder), startedAt);
+      openLogs.set(logFolder, log);
       // a kubelet keeps the logs of one earlier run
       if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },
     read(attempt, { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream }) {
       const logFolder = folderOf(attempt);
-      const log = open.get(logFolder);
+      const log = openLogs.get(logFolder);
       log?.flush();
       const since = sinceSeconds === undefined ? sinceTime && Date.parse(sinceTime) : now() - sinceSeconds * 1000;
       const reading = {
         timestamps,
         tail: tailLines,
         limitBytes,
-        stream: streamOf(stream),
-        since: since ? stampOf(since) : undefined,
+        stream: parseStreamName(stream),
+        since: since ? formatLogTime(since) : undefined,
       };
       const follower = follow ? log?.follow() : undefined;
       const unfollow = (): void => {
         if (follower) log?.unfollow(follower);
       };
-      async function* text(): AsyncGenerator<Uint8Array> {
+      async function* readChunks(): AsyncGenerator<Uint8Array> {
         try {
-          yield* readLog(logFolder, { ...reading, more: follower?.more, reads: follower?.reads });
+          yield* readLog(logFolder, { ...reading, more: follower?.waitForOutput, reads: follower?.setSegment });
         } finally {
           unfollow();
         }
       }
-      return { [Symbol.asyncIterator]: text, end: unfollow };
+      return { [Symbol.asyncIterator]: readChunks, end: unfollow };
     },
     file(attempt) {
       const logFolder = folderOf(attempt);
-      open.get(logFolder)?.flush();
+      openLogs.get(logFolder)?.flush();
       return Object.assign(readLog(logFolder, { timestamps: true, isRaw: true }), { end: () => {} });
     },
     size(attempt) {
       const logFolder = folderOf(attempt);
-      open.get(logFolder)?.flush();
-      return segmentsIn(logFolder).reduce(
-        (bytes, segment) => bytes + (statSync(fileOf(logFolder, segment), { throwIfNoEntry: false })?.size ?? 0),
+      openLogs.get(logFolder)?.flush();
+      return listSegments(logFolder).reduce(
+        (bytes, segment) => bytes + (statSync(segmentPath(logFolder, segment), { throwIfNoEntry: false })?.size ?? 0),
         0,
       );
     },
     tail(attempt, lines, bytes) {
       const logFolder = folderOf(attempt);
-      open.get(logFolder)?.flush();
-      const newest = segmentsIn(logFolder).at(-1);
+      openLogs.get(logFolder)?.flush();
+      const newest = listSegments(logFolder).at(-1);
       if (newest === undefined) return "";
-      const text = createFilter({ timestamps: false })(readFileSync(fileOf(logFolder, newest))).toString();
-      const last = text
+      const readChunks = createFilter({ timestamps: false })(readFileSync(segmentPath(logFolder, newest))).toString();
+      const last = readChunks
         .split(/(?<=\n)/)
         .slice(-lines)
         .join("");
       return Buffer.from(last).subarray(-bytes).toString();
     },
     flush() {
-      for (const log of open.values()) log.flush();
+      for (const log of openLogs.values()) log.flush();
     },
     forget(uid) {
-      for (const [logFolder, log] of open) if (logFolder.startsWith(path.join(folder, uid) + path.sep)) log.end();
+      for (const [logFolder, log] of openLogs) if (logFolder.startsWith(path.join(folder, uid) + path.sep)) log.end();
       if (!isFolderLost?.()) remove(path.join(folder, uid));
     },
     stop() {
-      for (const log of open.values()) log.end();
+      for (const log of openLogs.values()) log.end();
     },
   };
 }

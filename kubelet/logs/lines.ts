@@ -6,7 +6,7 @@
 export type OutputName = "stdout" | "stderr";
 
 /** The time at the start of a line, with nanoseconds. Source: RFC3339NanoFixed in apimachinery. */
-export const stampOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, -1)}000000Z`;
+export const formatLogTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, -1)}000000Z`;
 const STAMP_LENGTH = 30;
 /** Where the text of a line begins: after the time, `stdout` or `stderr`, and the tag. */
 const TEXT_AT = STAMP_LENGTH + " stdout F ".length;
@@ -19,30 +19,30 @@ const MAX_LINE_BYTES = 16_384;
 const END = Buffer.from("\n");
 
 /** Prepends `prefix` to each line without allocating per line. Returns undefined if a line is too long. */
-function wholeLines(bytes: Uint8Array, head: string): Uint8Array | undefined {
+function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined {
   let count = 0;
   for (let from = 0; from < bytes.length; count++) {
     const end = bytes.indexOf(NEWLINE, from);
     if (end - from > MAX_LINE_BYTES) return undefined;
     from = end + 1;
   }
-  const start = Buffer.from(head);
-  const all = Buffer.allocUnsafe(bytes.length + count * start.length);
+  const start = Buffer.from(prefix);
+  const output = Buffer.allocUnsafe(bytes.length + count * start.length);
   // Copy the input to the end of the buffer and move each line towards the start, so that no unread line is
   // overwritten.
   let from = count * start.length;
-  all.set(bytes, from);
-  let at = 0;
-  while (from < all.length) {
-    const end = all.indexOf(NEWLINE, from);
-    const last = end > from && all[end - 1] === RETURN ? end - 1 : end;
-    all.copyWithin(at + start.length, from, last);
-    all.set(start, at);
-    at += start.length + last - from;
-    all[at++] = NEWLINE;
+  output.set(bytes, from);
+  let offset = 0;
+  while (from < output.length) {
+    const end = output.indexOf(NEWLINE, from);
+    const last = end > from && output[end - 1] === RETURN ? end - 1 : end;
+    output.copyWithin(offset + start.length, from, last);
+    output.set(start, offset);
+    offset += start.length + last - from;
+    output[offset++] = NEWLINE;
     from = end + 1;
   }
-  return all.subarray(0, at);
+  return output.subarray(0, offset);
 }
 
 /** Splits the output of one stream into lines. An unfinished line waits for its end. */
@@ -58,7 +58,8 @@ export class Splitter {
     // line.
     const from = this.size > 0 ? bytes.indexOf(NEWLINE) + 1 : 0;
     const to = this.size > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
-    const whole = to > from ? wholeLines(bytes.subarray(from, to), `${stampOf(now)} ${this.stream} F `) : undefined;
+    const whole =
+      to > from ? prefixLines(bytes.subarray(from, to), `${formatLogTime(now)} ${this.stream} F `) : undefined;
     const parts = whole
       ? [
           Buffer.concat(this.splitEachLine(bytes.subarray(0, from), now)),
@@ -73,26 +74,26 @@ export class Splitter {
   private splitEachLine(bytes: Uint8Array, now: number): Uint8Array[] {
     if (bytes.length === 0) return [];
     const lines: Uint8Array[] = [];
-    const stamp = stampOf(now);
+    const stamp = formatLogTime(now);
     const whole = Buffer.from(`${stamp} ${this.stream} F `);
     let from = 0;
     for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, from)) {
       const hasCarriageReturn = end > from && bytes[end - 1] === RETURN;
       if (end === from) this.dropReturn();
-      this.keep(bytes.subarray(from, hasCarriageReturn ? end - 1 : end), stamp, lines);
+      this.appendPartial(bytes.subarray(from, hasCarriageReturn ? end - 1 : end), stamp, lines);
       lines.push(whole, ...this.partial, END);
       this.partial = [];
       this.size = 0;
       from = end + 1;
     }
     // Copy the bytes, because the program may reuse its buffer.
-    if (from < bytes.length) this.keep(bytes.slice(from), stamp, lines);
+    if (from < bytes.length) this.appendPartial(bytes.slice(from), stamp, lines);
     return lines;
   }
 
   /** The unfinished line at the end of the output. */
-  rest(now: number): Uint8Array[] {
-    return this.size > 0 ? [this.partialPrefix(stampOf(now)), ...this.partial.splice(0), END] : [];
+  flushPartial(now: number): Uint8Array[] {
+    return this.size > 0 ? [this.partialPrefix(formatLogTime(now)), ...this.partial.splice(0), END] : [];
   }
 
   /** Removes the carriage return of a CRLF that was split across two writes. */
@@ -107,7 +108,7 @@ export class Splitter {
     return Buffer.from(`${stamp} ${this.stream} P `);
   }
 
-  private keep(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
+  private appendPartial(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
     let rest = text;
     while (this.size + rest.length > MAX_LINE_BYTES) {
       const room = MAX_LINE_BYTES - this.size;
@@ -144,7 +145,7 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
   let isContinuation = false;
   return (bytes) => {
     let size = 0;
-    const show = (from: number, to: number): void => {
+    const emit = (from: number, to: number): void => {
       bytes.copyWithin(size, from, to);
       size += to - from;
     };
@@ -154,9 +155,9 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
       if (stream && (bytes[from + STREAM_AT] === STDERR_LETTER) !== (stream === "stderr")) continue;
       const isPartial = bytes[from + TAG_AT] === PARTIAL_TAG;
       // A line that was split into parts shows only the timestamp of its first part.
-      if (timestamps && !isContinuation) show(from, from + STAMP_LENGTH + 1);
+      if (timestamps && !isContinuation) emit(from, from + STAMP_LENGTH + 1);
       isContinuation = isPartial;
-      show(from + TEXT_AT, isPartial ? end : end + 1);
+      emit(from + TEXT_AT, isPartial ? end : end + 1);
     }
     return bytes.subarray(0, size);
   };

@@ -1,7 +1,7 @@
 /** Streams a log from its files, optionally following new output. Never loads the entire log into memory. */
 import { type FileHandle, open } from "node:fs/promises";
 import { createFilter, type LogLineOptions } from "./lines.js";
-import { fileOf, segmentsIn } from "./segments.js";
+import { listSegments, segmentPath } from "./segments.js";
 
 const CHUNK = 65_536;
 const NEWLINE = 10;
@@ -31,7 +31,7 @@ async function withSegment<T>(
 ): Promise<T | undefined> {
   let file: FileHandle | undefined;
   try {
-    file = await open(fileOf(folder, segment), "r");
+    file = await open(segmentPath(folder, segment), "r");
   } catch {
     // a rotation has deleted the file
     return undefined;
@@ -44,7 +44,7 @@ async function withSegment<T>(
 }
 
 /** Finds the start of the last lines, from the end backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
-async function lastLines(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
+async function findTailStart(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
   let left = count + 1;
   const chunk = Buffer.allocUnsafe(CHUNK);
   for (const segment of segments.toReversed()) {
@@ -84,8 +84,8 @@ function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; r
  * Finds the current end of the log. Without `follow`, reading stops there, because it might never catch up with a
  * container that keeps writing.
  */
-async function endOfLog(folder: string): Promise<LogPosition> {
-  const segment = segmentsIn(folder).at(-1) ?? 0;
+async function findLogEnd(folder: string): Promise<LogPosition> {
+  const segment = listSegments(folder).at(-1) ?? 0;
   return { segment, position: (await withSegment(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
 }
 
@@ -93,24 +93,26 @@ async function endOfLog(folder: string): Promise<LogPosition> {
 export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
   const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = options;
   const filter = createFilter(options);
-  const first = segmentsIn(folder);
+  const initialSegments = listSegments(folder);
   let { segment, position } =
-    tail === undefined ? { segment: first[0] ?? 0, position: 0 } : await lastLines(folder, first, tail);
+    tail === undefined
+      ? { segment: initialSegments[0] ?? 0, position: 0 }
+      : await findTailStart(folder, initialSegments, tail);
   let remainingBytes = limitBytes;
   // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
   let lines = more || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (lines === 0) return;
-  let last: LogPosition | undefined;
+  let stopAt: LogPosition | undefined;
   const chunk = Buffer.allocUnsafeSlow(CHUNK);
   for (;;) {
-    if (last && segment > last.segment) return;
+    if (stopAt && segment > stopAt.segment) return;
     let file: FileHandle | undefined;
     reads?.(segment);
     try {
-      file = await open(fileOf(folder, segment), "r");
-      if (!more) last ??= await endOfLog(folder);
+      file = await open(segmentPath(folder, segment), "r");
+      if (!more) stopAt ??= await findLogEnd(folder);
       for (;;) {
-        if (segment === last?.segment && position >= last.position) return;
+        if (segment === stopAt?.segment && position >= stopAt.position) return;
         const { bytesRead } = await file.read(chunk, 0, CHUNK, position);
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {
@@ -126,16 +128,16 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
           if (remainingBytes <= 0 || lines === 0) return;
           continue;
         }
-        if (segmentsIn(folder).some((other) => other > segment)) break;
+        if (listSegments(folder).some((other) => other > segment)) break;
         if (!more || !(await more())) return;
       }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-      if (!segmentsIn(folder).some((other) => other > segment) && !(await more?.())) return;
+      if (!listSegments(folder).some((other) => other > segment) && !(await more?.())) return;
     } finally {
       await file?.close();
     }
-    const next = segmentsIn(folder).find((other) => other > segment);
+    const next = listSegments(folder).find((other) => other > segment);
     if (next !== undefined) [segment, position] = [next, 0];
   }
 }

@@ -9,7 +9,7 @@ const KEPT_SEGMENTS = 2;
 /** The maximum number of segments kept for a follower that has fallen behind. */
 const KEPT_FOR_READERS = 12;
 
-export const segmentsIn = (folder: string): number[] => {
+export const listSegments = (folder: string): number[] => {
   try {
     return readdirSync(folder)
       .map((name) => Number.parseInt(name, 10))
@@ -18,7 +18,7 @@ export const segmentsIn = (folder: string): number[] => {
     return [];
   }
 };
-export const fileOf = (folder: string, segment: number): string => path.join(folder, `${segment}.log`);
+export const segmentPath = (folder: string, segment: number): string => path.join(folder, `${segment}.log`);
 
 export class Segments {
   private newest = 0;
@@ -49,8 +49,8 @@ export class Segments {
   /** Opens the newest segment for appending. An earlier process may have created it. */
   private open(): void {
     mkdirSync(this.folder, { recursive: true });
-    this.newest = segmentsIn(this.folder).at(-1) ?? 0;
-    const name = fileOf(this.folder, this.newest);
+    this.newest = listSegments(this.folder).at(-1) ?? 0;
+    const name = segmentPath(this.folder, this.newest);
     this.file = openSync(name, "a", 0o600);
     this.size = statSync(name).size;
   }
@@ -58,7 +58,7 @@ export class Segments {
   private rotate(): void {
     this.close();
     this.newest++;
-    this.file = openSync(fileOf(this.folder, this.newest), "a", 0o600);
+    this.file = openSync(segmentPath(this.folder, this.newest), "a", 0o600);
     this.size = 0;
     this.prune();
   }
@@ -69,7 +69,7 @@ export class Segments {
       this.newest - KEPT_FOR_READERS,
       Math.min(this.newest - KEPT_SEGMENTS, this.oldestRead() - 1),
     );
-    for (const segment of segmentsIn(this.folder))
-      if (segment <= oldest) rmSync(fileOf(this.folder, segment), { force: true });
+    for (const segment of listSegments(this.folder))
+      if (segment <= oldest) rmSync(segmentPath(this.folder, segment), { force: true });
   }
 }

@@ -29,7 +29,7 @@ export interface Skip {
 }
 
 /** Whether the container's own command was affected, and not only a probe or hook. */
-export const isOfCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
+export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
 
 /** Limits for the record of one container. */
 const MAX_SKIPS_PER_SOURCE = 5;
@@ -61,11 +61,11 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
   return {
     list,
     add(uid, container, skip) {
-      const known = list(uid, container).filter(({ source }) => source === skip.source);
+      const recorded = list(uid, container).filter(({ source }) => source === skip.source);
       const line = formatSkip(skip);
       if (
-        known.map(formatSkip).includes(line) ||
-        (skip.missing && known.length >= MAX_SKIPS_PER_SOURCE) ||
+        recorded.map(formatSkip).includes(line) ||
+        (skip.missing && recorded.length >= MAX_SKIPS_PER_SOURCE) ||
         isFolderLost?.()
       )
         return;

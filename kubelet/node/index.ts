@@ -72,23 +72,23 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   };
 
   /** Takes over the addresses that the node has already. */
-  const adopt = ({ metadata: { name = "" }, spec, status }: Node): void => {
+  const adoptAddresses = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
     // Processes that share a cluster do not know each other's addresses. So use the gateway of the node's pod CIDR,
     // which is unique.
-    const known = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
-    if (known) network.adoptNode(name, known);
+    const nodeIP = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
+    if (nodeIP) network.adoptNode(name, nodeIP);
   };
 
   const report = async (node: Node): Promise<void> => {
     const name = node.metadata.name ?? "";
-    adopt(node);
+    adoptAddresses(node);
     await syncAllocatable(node);
     const endpoint = reach?.(name);
-    const due = (current: Node): boolean =>
+    const needsReport = (current: Node): boolean =>
       !isStopped(current) && (starting.has(name) || needsStatus(current, endpoint, options.release));
-    if (!due(node)) return;
-    const facts = {
+    if (!needsReport(node)) return;
+    const machine = {
       ip: network.nodeIP(name),
       reach: endpoint,
       now: timestamp(ctx.clock.now()),
@@ -97,9 +97,14 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     };
     await clients
       .of(name)
-      .modify("", name, (current) => (due(current) ? { ...current, status: nodeStatus(current, facts) } : undefined), {
-        subresource: "status",
-      });
+      .modify(
+        "",
+        name,
+        (current) => (needsReport(current) ? { ...current, status: nodeStatus(current, machine) } : undefined),
+        {
+          subresource: "status",
+        },
+      );
     starting.delete(name);
     // Moving to another process does not count as a kubelet start.
     if (!reach || !isNodeReady(node)) recordStartEvents(node);
@@ -117,7 +122,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const stop = nodes.handle({
     add: (node) => {
       // Do this before any pod starts, or the node could be given addresses that belong to another node.
-      if (reach || internalAddress(node)) adopt(node);
+      if (reach || internalAddress(node)) adoptAddresses(node);
       // The condition is from before a restart, and the new kubelet sees no memory pressure.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
         starting.add(node.metadata.name ?? "");

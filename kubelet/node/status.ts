@@ -42,7 +42,7 @@ export interface KubeletEndpoint {
   readonly port: number;
 }
 
-interface MachineFacts {
+interface MachineInfo {
   /** The node's InternalIP. */
   readonly ip: string;
   /** The kubelet's endpoint, if it is not at the node's address. */
@@ -77,9 +77,9 @@ export function changedAllocatable({
     (name) => allocatable[name] !== capacity[name] && isExtendedResource(name),
   );
   if (names.length === 0) return undefined;
-  const others = Object.entries(allocatable).filter(([name]) => !names.includes(name));
+  const unchanged = Object.entries(allocatable).filter(([name]) => !names.includes(name));
   return Object.fromEntries([
-    ...others,
+    ...unchanged,
     ...names.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]])),
   ]);
 }
@@ -91,7 +91,7 @@ const internal = (address: string): NodeAddress => ({ type: "InternalIP", addres
  * The addresses of a remote cluster's node, the reachable one first. There is no Hostname, because the API server would
  * prefer it and fail to resolve it.
  */
-const reachable = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [internal(address), internal(ip)];
+const remoteAddresses = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [internal(address), internal(ip)];
 
 /**
  * Whether the node's kubelet has a different endpoint than in its status, for example after a move to another process.
@@ -106,18 +106,18 @@ const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletEndpoint | und
  */
 export function nodeStatus(
   node: Pick<Node, "metadata" | "status">,
-  facts: MachineFacts,
+  machine: MachineInfo,
 ): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
   const old = node.status ?? {};
   const before: NodeCondition[] = old.conditions ?? [];
-  const ours = new Set(HEALTHY.map(([type]) => type));
+  const kubeletTypes = new Set(HEALTHY.map(([type]) => type));
   const conditions = HEALTHY.map(([type, status, reason, message]) => {
-    const was = before.find((c) => c.type === type);
+    const previous = before.find((c) => c.type === type);
     return {
       type,
       status,
-      lastHeartbeatTime: facts.now,
-      lastTransitionTime: was?.status === status ? (was.lastTransitionTime ?? facts.now) : facts.now,
+      lastHeartbeatTime: machine.now,
+      lastTransitionTime: previous?.status === status ? (previous.lastTransitionTime ?? machine.now) : machine.now,
       reason,
       message,
     };
@@ -128,21 +128,21 @@ export function nodeStatus(
     ...old,
     capacity,
     allocatable: allocatableOf(node),
-    conditions: [...before.filter((c) => !ours.has(c.type)), ...conditions],
-    addresses: facts.reach
-      ? reachable(facts.reach, facts.ip)
+    conditions: [...before.filter((c) => !kubeletTypes.has(c.type)), ...conditions],
+    addresses: machine.reach
+      ? remoteAddresses(machine.reach, machine.ip)
       : isNonEmpty(old.addresses)
         ? old.addresses
-        : [internal(facts.ip), { type: "Hostname", address: hostname ?? "" }],
-    daemonEndpoints: { kubeletEndpoint: { Port: facts.reach?.port ?? KUBELET_PORT } },
+        : [internal(machine.ip), { type: "Hostname", address: hostname ?? "" }],
+    daemonEndpoints: { kubeletEndpoint: { Port: machine.reach?.port ?? KUBELET_PORT } },
     nodeInfo: {
-      machineID: facts.seed.slice(0, 32),
-      systemUUID: uuid(facts.seed),
-      bootID: uuid(facts.seed.slice(32)),
+      machineID: machine.seed.slice(0, 32),
+      systemUUID: uuid(machine.seed),
+      bootID: uuid(machine.seed.slice(32)),
       kernelVersion: "6.12.0",
       osImage: OS_IMAGE,
       containerRuntimeVersion: "containerd://2.2.1",
-      kubeletVersion: facts.version,
+      kubeletVersion: machine.version,
       kubeProxyVersion: "",
       operatingSystem: node.metadata.labels?.["kubernetes.io/os"] ?? "linux",
       architecture: node.metadata.labels?.["kubernetes.io/arch"] ?? "amd64",
@@ -192,12 +192,12 @@ const UNDER_PRESSURE = {
   message: "kubelet has insufficient memory available",
 } as const;
 
-const memoryOf = (node: Node): NodeCondition | undefined =>
+const findMemoryCondition = (node: Node): NodeCondition | undefined =>
   node.status?.conditions?.find((c) => c.type === "MemoryPressure");
 
 /** Whether the kubelet has reported memory pressure. */
 export const isUnderPressure = (node: Node): boolean => {
-  const memory = memoryOf(node);
+  const memory = findMemoryCondition(node);
   return memory?.status === UNDER_PRESSURE.status && memory.reason === UNDER_PRESSURE.reason;
 };
 
@@ -220,9 +220,9 @@ export const overwrittenConditions = (node: Node, hasMemoryPressure: boolean): R
 export function withConditions(node: Node, states: readonly ReportedCondition[], now: string): Node {
   const conditions: NodeCondition[] = [...(node.status?.conditions ?? [])];
   for (const state of states) {
-    const at = conditions.findIndex((c) => c.type === state.type);
-    const since = conditions[at]?.status === state.status ? (conditions[at].lastTransitionTime ?? now) : now;
-    conditions[at < 0 ? conditions.length : at] = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
+    const index = conditions.findIndex((c) => c.type === state.type);
+    const since = conditions[index]?.status === state.status ? (conditions[index].lastTransitionTime ?? now) : now;
+    conditions[index < 0 ? conditions.length : index] = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
   }
   return { ...node, status: { ...node.status, conditions } };
 }

@@ -72,7 +72,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   const waiting = new WaitingPods();
   const repeated = createEventRepeater();
 
-  const viewOf = (pod: Pod, runtime: PodRuntime): PodView => {
+  const createView = (pod: Pod, runtime: PodRuntime): PodView => {
     const behaviour = options.behaviourOn(runtime.node);
     return {
       pod,
@@ -106,7 +106,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       // Let short commands finish, so that the status reports them as terminated instead of running.
       const idle = runner?.whenIdle(runtime);
       if (idle) await idle;
-      const view = viewOf(pod, runtime);
+      const view = createView(pod, runtime);
       const next = nextStep(
         view,
         sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner)),
@@ -169,7 +169,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   return {
     update: queue.add,
     retry(what, namespace = "") {
-      for (const key of waiting.of(what, namespace)) {
+      for (const key of waiting.list(what, namespace)) {
         const pod = what === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
         const runtime = pod && runtimes.find(pod.metadata.uid ?? "");
         if (runtime) retryNow(runtime, ctx.clock.now());
@@ -178,7 +178,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     },
     due(pod) {
       const runtime = runtimes.find(pod.metadata.uid ?? "");
-      return runtime && endOfStage(viewOf(pod, runtime));
+      return runtime && endOfStage(createView(pod, runtime));
     },
     forget: (pod) => waiting.delete(keyOf(pod)),
     stop: queue.stop,

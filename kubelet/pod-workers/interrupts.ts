@@ -1,8 +1,8 @@
 /** Timed actions that can interrupt any stage of a pod's lifecycle: probes, the active deadline and eviction. */
-import { killing, type PodEvent } from "../events.js";
+import { killingEvent, type PodEvent } from "../events.js";
 import { atPace, type PacedDuration } from "../pace.js";
 import { nextProbe } from "../prober.js";
-import { isLimited } from "../programs/storage.js";
+import { hasStorageLimit } from "../programs/storage.js";
 import { allContainers, inStopOrder, type PodRuntime } from "../runtime-manager/runtime.js";
 import { endPod } from "../runtime-manager/stopping.js";
 import type { PodView } from "./view.js";
@@ -24,7 +24,7 @@ function failPod(view: PodView, failure: NonNullable<PodRuntime["failure"]>): Po
   const running = inStopOrder(view.runtime);
   endPod(view);
   view.runtime.failure = failure;
-  return running.map((c) => killing(c));
+  return running.map((c) => killingEvent(c));
 }
 
 const DEADLINE = {
@@ -83,7 +83,7 @@ const MONITORING_PERIOD: PacedDuration = { instant: 1000, brisk: 1000, real: 10_
 function storageEviction(view: PodView): Interrupt | undefined {
   const { runtime, pod, pace, now } = view;
   const programs = allContainers(runtime).flatMap(({ program }) => (program?.needsUsageCheck ? program : []));
-  if (programs.length === 0 || !isLimited(pod)) {
+  if (programs.length === 0 || !hasStorageLimit(pod)) {
     delete runtime.usageCheckAt;
     return undefined;
   }

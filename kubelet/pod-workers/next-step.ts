@@ -2,7 +2,7 @@
 import type { PodEvent } from "../events.js";
 import { atPace } from "../pace.js";
 import type { Interrupt } from "./interrupts.js";
-import { type PodStage, stageOf } from "./stages.js";
+import { findCurrentStage, type PodStage } from "./stages.js";
 import type { PodView } from "./view.js";
 
 export interface PodStep {
@@ -25,7 +25,7 @@ const stageDueTime = (stage: PodStage, view: PodView): number =>
 
 /** When the pod's current stage ends; undefined if it is in none. */
 export function endOfStage(view: PodView): number | undefined {
-  const stage = stageOf(view);
+  const stage = findCurrentStage(view);
   return stage && stage.name === view.runtime.waitingFor ? stageDueTime(stage, view) : undefined;
 }
 
@@ -36,21 +36,21 @@ export function nextStep(
   repeated: Interrupt | undefined,
 ): PodStep | undefined {
   const { pod, runtime, now } = view;
-  const stage = stageOf(view);
-  const first = sooner(interrupt, repeated);
-  if (!stage && !first) return undefined;
+  const stage = findCurrentStage(view);
+  const earliestInterrupt = sooner(interrupt, repeated);
+  if (!stage && !earliestInterrupt) return undefined;
   if (stage && runtime.waitingFor !== stage.name) {
     runtime.waitingFor = stage.name;
     runtime.since = now;
   }
-  const end = stage ? stageDueTime(stage, view) : Number.POSITIVE_INFINITY;
+  const stageEnd = stage ? stageDueTime(stage, view) : Number.POSITIVE_INFINITY;
   // at equal times the stage comes before the interrupt
-  const interrupting = first && first.at < end ? first : undefined;
+  const interrupting = earliestInterrupt && earliestInterrupt.at < stageEnd ? earliestInterrupt : undefined;
   return {
-    at: interrupting?.at ?? end,
+    at: interrupting?.at ?? stageEnd,
     isRoutine: () =>
       (!interrupt || interrupt.isRoutine === true) &&
-      (end === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true),
+      (stageEnd === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true),
     apply() {
       const { events, silent } = interrupting
         ? interrupting.apply()

@@ -9,7 +9,7 @@ import { RESTART_ALL } from "../runtime-manager/restart-all.js";
 import { RETRYING } from "../runtime-manager/retrying.js";
 import { RUNNING } from "../runtime-manager/running.js";
 import { SANDBOX } from "../runtime-manager/sandbox.js";
-import { backedOff, startable } from "../runtime-manager/start-order.js";
+import { isBackingOff, startableContainers } from "../runtime-manager/start-order.js";
 import { startPodContainer } from "../runtime-manager/starting.js";
 import { STOPPING } from "../runtime-manager/stopping.js";
 import { MOUNTING } from "../volume-manager/mounting.js";
@@ -51,11 +51,11 @@ const STARTING: readonly PodStage[] = [
   RESTART_ALL,
   {
     name: "containers started",
-    match: ({ runtime }) => startable(runtime).some((c) => !backedOff(c)),
+    match: ({ runtime }) => startableContainers(runtime).some((c) => !isBackingOff(c)),
     duration: () => ({ brisk: 400, real: 1500 }),
     apply: (view) =>
-      startable(view.runtime)
-        .filter((c) => !backedOff(c))
+      startableContainers(view.runtime)
+        .filter((c) => !isBackingOff(c))
         .flatMap((c) => startPodContainer(view, c)),
   },
   ...REPLACING,
@@ -68,16 +68,16 @@ const STARTING: readonly PodStage[] = [
  * Finds the first matching stage, skipping stages that yield and are not due yet. If all matches are skipped, returns
  * the match that is due soonest.
  */
-export function stageOf(view: PodView): PodStage | undefined {
+export function findCurrentStage(view: PodView): PodStage | undefined {
   let next: PodStage | undefined;
   let soonest = Number.POSITIVE_INFINITY;
   for (const stage of view.pod.metadata.deletionTimestamp ? STOPPING : STARTING) {
     if (!stage.match(view)) continue;
-    const at = stage.yields ? (stage.notBefore?.(view) ?? 0) : 0;
-    if (at <= view.now) return stage;
-    if (at < soonest) {
+    const dueAt = stage.yields ? (stage.notBefore?.(view) ?? 0) : 0;
+    if (dueAt <= view.now) return stage;
+    if (dueAt < soonest) {
       next = stage;
-      soonest = at;
+      soonest = dueAt;
     }
   }
   return next;

@@ -19,7 +19,7 @@ export class WaitingPods {
   }
 
   /** The pods that wait for a claim, or for a ConfigMap or Secret. */
-  of(what: "volumes" | "config", namespace = ""): string[] {
+  list(what: "volumes" | "config", namespace = ""): string[] {
     return [...this.lists[what]].filter((key) => key.startsWith(`${namespace}/`));
   }
 }

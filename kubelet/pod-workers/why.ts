@@ -26,17 +26,21 @@ interface PodDiagnostics {
   readonly due?: number;
 }
 
-const refOf = (pod: Pod): NamedObject => ({
+const podRef = (pod: Pod): NamedObject => ({
   kind: "Pod",
   namespace: pod.metadata.namespace,
   name: pod.metadata.name ?? "",
 });
-const aboutPod = (pod: Pod, state: Phrase, details: Omit<DecisionStatement, "about" | "state">): DecisionStatement => ({
-  about: refOf(pod),
+const podStatement = (
+  pod: Pod,
+  state: Phrase,
+  details: Omit<DecisionStatement, "about" | "state">,
+): DecisionStatement => ({
+  about: podRef(pod),
   state,
   ...details,
 });
-const policyOf = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy ?? "Always"}`;
+const describeRestartPolicy = ({ spec }: Pod): string => `restartPolicy ${spec.restartPolicy ?? "Always"}`;
 const exitPhrase = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =>
   say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
@@ -50,7 +54,7 @@ function containerPhrase(c: ContainerRuntime, runtime: PodRuntime): Phrase {
 type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
 
 /** What the user can do about a fault. */
-const remedy = (message: string): Phrase =>
+const suggestRemedy = (message: string): Phrase =>
   /not found|non-existent|couldn't find/.test(message)
     ? say`the missing object is created`
     : /^(Mount|Map)Volume\./.test(message)
@@ -87,19 +91,19 @@ function explainContainer(
     if (c.configRetryAt !== undefined && c.state.message)
       return {
         because: say`${because}: ${c.state.message}`,
-        unblocks: remedy(c.state.message),
+        unblocks: suggestRemedy(c.state.message),
         next: { what: say`next try`, at: c.configRetryAt },
       };
     if (c.retryAt !== undefined) {
       const unblocks = say`the container stays up${c.last ? say` (${exitPhrase(say`it`, c.last)})` : ""}`;
-      return { because, rule: policyOf(pod), unblocks, next: { what: say`next try`, at: c.retryAt } };
+      return { because, rule: describeRestartPolicy(pod), unblocks, next: { what: say`next try`, at: c.retryAt } };
     }
     return { because, ...soon };
   }
   if (c.state.kind === "terminated") {
     if (c.role === "init" && c.ready) return undefined;
     const next = c.retryAt === undefined ? soon : { next: { what: say`next try`, at: c.retryAt } };
-    return { because: exitPhrase(name, c.state), rule: policyOf(pod), ...next };
+    return { because: exitPhrase(name, c.state), rule: describeRestartPolicy(pod), ...next };
   }
   if (c.role === "init")
     return {
@@ -122,9 +126,9 @@ function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStateme
   const at = parseTime(pod.metadata.deletionTimestamp);
   if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const grace = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
-  if (node && isStopped(node)) return [unreachable(pod, node, say`is not gone`)];
+  if (node && isStopped(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
   return [
-    aboutPod(pod, say`is not gone`, {
+    podStatement(pod, say`is not gone`, {
       because: say`its containers have been told to stop`,
       rule: `terminationGracePeriodSeconds ${grace}`,
       unblocks: say`they have stopped`,
@@ -133,10 +137,10 @@ function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStateme
   ];
 }
 
-function unreachable(pod: Pod, node: Node, state: Phrase): DecisionStatement {
+function explainUnreachableNode(pod: Pod, node: Node, state: Phrase): DecisionStatement {
   const name = node.metadata.name ?? "";
   const unblocks = say`the node is started again (mockube node start ${name}), or the pod is deleted with --force`;
-  return aboutPod(pod, state, {
+  return podStatement(pod, state, {
     because: say`its node ${name} is not responding`,
     waitsFor: [{ kind: "Node", name }],
     unblocks,
@@ -160,25 +164,31 @@ export function whyNode(node: Node): DecisionStatement[] {
 }
 
 /** The readiness gates of the pod that are not true. */
-const closedGates = (pod: Pod): string[] =>
+const unmetReadinessGates = (pod: Pod): string[] =>
   (pod.spec.readinessGates ?? [])
     .map((gate) => gate.conditionType)
     .filter((type) => podCondition(pod, type)?.status !== "True");
 
 /** Explains why a running pod does not have the resources of its spec yet. */
-function notResized(pod: Pod): DecisionStatement[] {
+function explainPendingResize(pod: Pod): DecisionStatement[] {
   const pending = podCondition(pod, "PodResizePending");
   const unblocks = say`other pods leave its node, or it requests less`;
   return pending
-    ? [aboutPod(pod, say`is not resized`, { because: verbatim(pending.message ?? ""), rule: pending.reason, unblocks })]
+    ? [
+        podStatement(pod, say`is not resized`, {
+          because: verbatim(pending.message ?? ""),
+          rule: pending.reason,
+          unblocks,
+        }),
+      ]
     : [];
 }
 
 /** Explains why a scheduled pod is not Ready, or not deleted yet. */
-export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
-  const { pod, runtime, node, unbound } = facts;
-  const about = refOf(pod);
-  if (pod.metadata.deletionTimestamp) return whyTerminating(facts);
+export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
+  const { pod, runtime, node, unbound } = diagnostics;
+  const about = podRef(pod);
+  if (pod.metadata.deletionTimestamp) return whyTerminating(diagnostics);
   if (pod.status?.phase === "Succeeded") return [];
   const state = say`is not Ready`;
   if (pod.status?.phase === "Failed") {
@@ -192,7 +202,7 @@ export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
     const unblocks = pod.metadata.ownerReferences?.length
       ? say`its controller creates another`
       : say`it is deleted and created again`;
-    return [aboutPod(pod, say`has terminated`, { because, rule: policyOf(pod), unblocks })];
+    return [podStatement(pod, say`has terminated`, { because, rule: describeRestartPolicy(pod), unblocks })];
   }
   if (!node) {
     const name = pod.spec?.nodeName ?? "";
@@ -206,7 +216,7 @@ export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
       },
     ];
   }
-  if (isStopped(node)) return [unreachable(pod, node, state)];
+  if (isStopped(node)) return [explainUnreachableNode(pod, node, state)];
   if (!runtime) return [];
   if (!runtime.mounted && unbound.length > 0) {
     const waitsFor = unbound.map((name) => ({ kind: "PersistentVolumeClaim", namespace: about.namespace, name }));
@@ -221,23 +231,23 @@ export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
       },
     ];
   }
-  if (!runtime.mounted && facts.unattached?.length) {
-    const waitsFor = facts.unattached.map((name) => ({ kind: "PersistentVolume", name }));
-    const because = say`its volumes are not attached to ${node.metadata.name}: ${facts.unattached.join(", ")}`;
+  if (!runtime.mounted && diagnostics.unattached?.length) {
+    const waitsFor = diagnostics.unattached.map((name) => ({ kind: "PersistentVolume", name }));
+    const because = say`its volumes are not attached to ${node.metadata.name}: ${diagnostics.unattached.join(", ")}`;
     return [
       { about, state, because, rule: say`volumes are attached first`, waitsFor, unblocks: say`they are attached` },
     ];
   }
   const since = runtime.since;
-  if (!runtime.mounted && facts.faults?.length)
-    return facts.faults.map(({ volume, message }) => {
+  if (!runtime.mounted && diagnostics.faults?.length)
+    return diagnostics.faults.map(({ volume, message }) => {
       const next = runtime.mounting && { what: say`next try`, at: runtime.mounting.retryAt };
       return {
         about,
         state,
         since,
         because: say`its volume ${volume} cannot be mounted: ${message}`,
-        unblocks: remedy(message),
+        unblocks: suggestRemedy(message),
         ...(next ? { next } : {}),
       };
     });
@@ -256,9 +266,9 @@ export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
   const inits = runtime.containers.filter((c) => c.role !== "main");
   const blockingInit = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
   const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((c) => c.role !== "init");
-  const causes = relevant.flatMap((c) => explainContainer(c, { ...facts, runtime }) ?? []);
+  const causes = relevant.flatMap((c) => explainContainer(c, { ...diagnostics, runtime }) ?? []);
   if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
-  const gates = closedGates(pod);
+  const gates = unmetReadinessGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;
   if (gates.length > 0)
     return [
@@ -270,7 +280,7 @@ export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
         unblocks,
       },
     ];
-  if (isPodReady(pod)) return notResized(pod);
+  if (isPodReady(pod)) return explainPendingResize(pod);
   return [
     {
       about,

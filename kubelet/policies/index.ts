@@ -44,12 +44,12 @@ interface TrackedConnection {
   readonly since: number;
 }
 
-function portOf({ spec }: Pod, name: string, protocol: PolicyProtocol): number | undefined {
+function findNamedPort({ spec }: Pod, name: string, protocol: PolicyProtocol): number | undefined {
   const ports = [...(spec.initContainers ?? []), ...spec.containers].flatMap((container) => container.ports ?? []);
   return ports.find((port) => port.name === name && (port.protocol ?? "TCP") === protocol)?.containerPort;
 }
 
-const listed = (names: readonly string[]): Phrase =>
+const formatNames = (names: readonly string[]): Phrase =>
   names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 
 /** Explains a blocked connection for one of its two pods. */
@@ -75,7 +75,7 @@ function explainBlockedConnection(
       : say`cannot be reached by ${peerName(from)} on ${port}`,
     because:
       policies.length > 1
-        ? say`none of the policies ${listed(policies)} allows this ${traffic}`
+        ? say`none of the policies ${formatNames(policies)} allows this ${traffic}`
         : say`the policy ${policies[0]} does not allow this ${traffic}`,
     rule: "NetworkPolicy",
     unblocks: say`a policy that selects ${pod.name} has an ${direction.toLowerCase()} rule that allows it`,
@@ -87,7 +87,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   const policies = informers.informer<NetworkPolicy>(NETWORK_POLICIES);
   const namespaces = informers.informer(NAMESPACES);
   policies.addIndex(BY_NAMESPACE, ({ metadata }) => [metadata.namespace ?? ""]);
-  let count = 0;
+  let policyCount = 0;
   const blocked = new Map<string, TrackedConnection>();
 
   const toPolicyPod = (pod: Pod): PolicyPod => ({
@@ -96,7 +96,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     labels: pod.metadata.labels ?? {},
     namespaceLabels: namespaces.get("", pod.metadata.namespace ?? "")?.metadata.labels ?? {},
     nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
-    port: (name, protocol) => portOf(pod, name, protocol),
+    port: (name, protocol) => findNamedPort(pod, name, protocol),
   });
   const nameServer = (): PolicyPod => ({
     namespace: "kube-system",
@@ -126,7 +126,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   };
 
   const stops = [
-    policies.handle({ add: () => void count++, delete: () => void count-- }),
+    policies.handle({ add: () => void policyCount++, delete: () => void policyCount-- }),
     journal.source("network", (about) => {
       if (about.kind !== "Pod") return [];
       return [...blocked.values()].flatMap((connection) => {
@@ -140,7 +140,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   ];
   return {
     lets(from, to, protocol, as) {
-      if (count === 0) return true;
+      if (policyCount === 0) return true;
       const { why } = evaluate({ from, to, protocol, as });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
       if (!why) blocked.delete(key);

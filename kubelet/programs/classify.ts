@@ -39,7 +39,7 @@ export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy:
 };
 
 /** The security settings that can prevent the container from writing files; undefined for most containers. */
-function restrictionOf(
+function findWriteRestriction(
   pod: Pick<PodSpec, "securityContext" | "volumes">,
   { securityContext, volumeMounts = [] }: ContainerSpec,
 ): CommandContext["restriction"] {
@@ -80,7 +80,7 @@ export function classifyContainer(
   const { spec } = c;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? launchConfig() : spec;
-  const where = { places: spec.volumeMounts, restriction: restrictionOf(pod, spec) };
+  const where = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
   const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, where);
   if (activity === "none") return activity;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);

@@ -52,7 +52,7 @@ export const isPodFolder = (name: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}
 /** Names of folders that are being removed, such as `.worker.gone`. */
 const TRASH_NAME = /^\..+\.gone$/;
 /** Removes a directory asynchronously. If that fails, the removal is retried at the next start. */
-const sweep = (path: string): void => void rm(path, { recursive: true, force: true }).catch(() => {});
+const removeInBackground = (path: string): void => void rm(path, { recursive: true, force: true }).catch(() => {});
 
 /**
  * Manages the pod and node directories in the state folder. The `volumes` directory is managed by the provisioners
@@ -66,7 +66,7 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
   for (const group of ["pods", "nodes", "volumes"]) {
     const folder = join(state, group);
     if (existsSync(folder))
-      for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) sweep(join(folder, name));
+      for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) removeInBackground(join(folder, name));
   }
   const onNode: Folders["onNode"] = (node, file) => {
     let at = path("node", node);
@@ -129,7 +129,7 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
       const trash = join(state, `${owner}s`, `.${name}.gone`);
       rmSync(trash, { recursive: true, force: true });
       renameSync(folder, trash);
-      sweep(trash);
+      removeInBackground(trash);
       // Also remove the record of file ownership (containers/files/disk.ts).
       rmSync(join(state, `${owner}s`, `.${name}.owners`), { force: true });
     },

@@ -1,6 +1,6 @@
 import type { Pod } from "../../client/api.js";
 import { configReferences } from "../../client/helpers/config-references.js";
-import { isOfCommand, type SkippedCommands } from "../logs/skipped.js";
+import { affectsCommand, type SkippedCommands } from "../logs/skipped.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { normalizePath } from "./launch-config/folders.js";
 
@@ -22,7 +22,7 @@ export function isForeignVolume(
     if (other === container || !other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly))
       return false;
     // After a restart of mockube, the flag must be restored from the record on disk.
-    other.hasSkipped ??= skipped.list(uid, other.spec.name).some(isOfCommand);
+    other.hasSkipped ??= skipped.list(uid, other.spec.name).some(affectsCommand);
     return other.hasSkipped || other.program?.runsCommand === false;
   });
 }

@@ -11,7 +11,7 @@ const UNIMPLEMENTED = 12;
 const CODES = ["OK", "Canceled", "Unknown", "InvalidArgument", "DeadlineExceeded", "NotFound"];
 
 /** Prepends the five-byte gRPC header, which holds the message length. */
-function framed(message: Uint8Array): Buffer {
+function frameMessage(message: Uint8Array): Buffer {
   const frame = Buffer.alloc(5 + message.length);
   frame.writeUInt32BE(message.length, 1);
   frame.set(message, 5);
@@ -22,7 +22,7 @@ function framed(message: Uint8Array): Buffer {
 const encodeRequest = (service: string): Buffer => {
   const name = Buffer.from(service);
   const size = name.length < 128 ? [name.length] : [(name.length & 127) | 128, name.length >> 7];
-  return framed(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
+  return frameMessage(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
 };
 
 /** Decodes the status, which is the first field of a HealthCheckResponse. Protobuf omits the field if it is 0. */
@@ -30,15 +30,15 @@ const decodeStatus = (response: Buffer): string =>
   STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
 
 /** Sends a health check for a service. Rejects if there is no response. */
-export function isServing(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
+export function checkHealth(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const session = connect("http://pod", { createConnection: () => connection });
-    const end = (): void => {
+    const close = (): void => {
       session.destroy();
       connection.destroy();
     };
     const fail = (error: unknown): void => {
-      end();
+      close();
       reject(error);
     };
     session.on("error", fail);
@@ -52,16 +52,16 @@ export function isServing(connection: Duplex, service: string, signal: AbortSign
     });
     const chunks: Buffer[] = [];
     let [code, text] = [0, ""];
-    const read = (headers: Record<string, unknown>): void => {
+    const readStatus = (headers: Record<string, unknown>): void => {
       code = Number(headers["grpc-status"] ?? code);
       text = String(headers["grpc-message"] ?? text);
     };
-    stream.on("response", read);
-    stream.on("trailers", read);
+    stream.on("response", readStatus);
+    stream.on("trailers", readStatus);
     stream.on("data", (chunk: Buffer) => chunks.push(chunk));
     stream.on("error", fail);
     stream.on("end", () => {
-      end();
+      close();
       const state = decodeStatus(Buffer.concat(chunks));
       if (code === UNIMPLEMENTED) {
         const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;

@@ -4,7 +4,7 @@ import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped } from "../../containers/container.js";
-import { type PodEvent, withoutTls } from "../events.js";
+import { httpFallbackEvent, type PodEvent } from "../events.js";
 import { portOf } from "../ports.js";
 import type { ContainerRuntime } from "../runtime-manager/runtime.js";
 import { run } from "./exec.js";
@@ -51,7 +51,7 @@ async function runHttpHook(
         isSecure: false,
         headers: headers.filter(({ name }) => name.toLowerCase() !== "authorization"),
       });
-      recordEvent(withoutTls(`${host}:${port}`));
+      recordEvent(httpFallbackEvent(`${host}:${port}`));
     });
     return true;
   } catch {

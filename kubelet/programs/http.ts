@@ -40,19 +40,23 @@ export class NotTlsError extends Error {
 }
 
 /** Whether a byte is the type of a TLS record. Source: RFC 8446, 5.1. */
-const isRecord = (type = 0): boolean => type >= 20 && type <= 24;
+const isTlsRecordType = (type = 0): boolean => type >= 20 && type <= 24;
 
 /** Starts TLS on a connection. Rejects with NotTlsError if the server does not speak it. */
 function startTls(connection: Duplex): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const socket = connectTls({ socket: connection, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
-    let first: Buffer | undefined;
+    let firstBytes: Buffer | undefined;
     connection.once("data", (bytes: Buffer) => {
-      first = bytes;
+      firstBytes = bytes;
     });
     const fail = (error: Error): void => {
       connection.destroy();
-      reject(first && !isRecord(first[0]) ? new NotTlsError(first.toString("latin1", 0, 5) === "HTTP/") : error);
+      reject(
+        firstBytes && !isTlsRecordType(firstBytes[0])
+          ? new NotTlsError(firstBytes.toString("latin1", 0, 5) === "HTTP/")
+          : error,
+      );
     };
     socket.once("error", fail);
     socket.once("close", () => fail(new Error("EOF")));

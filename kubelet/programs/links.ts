@@ -24,7 +24,7 @@ export function kindOf(path: string): FileKind | undefined {
 
 const MAX_SYMLINKS = 40;
 
-const segmentsOf = (path: string, isFromLink = false) =>
+const toSegmentStack = (path: string, isFromLink = false) =>
   path
     .split("/")
     .filter((name) => name !== "" && name !== ".")
@@ -44,7 +44,10 @@ function resolvePath(
   hostPath: HostPathOf,
 ): readonly string[] | undefined {
   const resolved: string[] = [];
-  const pending = [...segmentsOf(path), ...from.map((name) => ({ name, isOfLink: false, isStored: true })).reverse()];
+  const pending = [
+    ...toSegmentStack(path),
+    ...from.map((name) => ({ name, isOfLink: false, isStored: true })).reverse(),
+  ];
   let kind = kindOf(root);
   let links = 0;
   for (let segment = pending.pop(); segment; segment = pending.pop()) {
@@ -54,18 +57,18 @@ function resolvePath(
       continue;
     }
     if (kind === "file" || kind === "link") return undefined;
-    const at = (segment.isStored ? join : hostPath)(join(root, ...resolved), segment.name);
-    const next = kind && kindOf(at);
+    const entryPath = (segment.isStored ? join : hostPath)(join(root, ...resolved), segment.name);
+    const next = kind && kindOf(entryPath);
     if (next === undefined && segment.isOfLink) return undefined;
     if (next !== "link") {
-      resolved.push(basename(at));
+      resolved.push(basename(entryPath));
       kind = next;
       continue;
     }
-    const target = readlinkSync(at);
+    const target = readlinkSync(entryPath);
     if (++links > MAX_SYMLINKS || (target.startsWith("/") && !isNode)) return undefined;
     if (target.startsWith("/")) resolved.length = 0;
-    pending.push(...segmentsOf(target, true));
+    pending.push(...toSegmentStack(target, true));
   }
   return resolved;
 }
@@ -81,6 +84,6 @@ export function isWithinFolder(state: string, folder: string, path: string, host
   const volume = resolvePath(root, rest, "", group === "nodes", hostPath);
   // A broken path to the volume itself is reported separately.
   if (!volume) return true;
-  const part = resolvePath(root, volume, path, false, hostPath);
-  return part !== undefined && volume.every((segment, i) => segment === part[i]);
+  const target = resolvePath(root, volume, path, false, hostPath);
+  return target !== undefined && volume.every((segment, i) => segment === target[i]);
 }

@@ -19,9 +19,9 @@ export class PodWork {
   private readonly watched = new Set<PodRuntime>();
 
   begin(runtime: PodRuntime, ...work: (Promise<unknown> | undefined)[]): void {
-    const known = this.pending.get(runtime) ?? [];
-    this.pending.set(runtime, known);
-    for (const promise of work) if (promise) known.push(promise);
+    const promises = this.pending.get(runtime) ?? [];
+    this.pending.set(runtime, promises);
+    for (const promise of work) if (promise) promises.push(promise);
   }
 
   /** Whether the kubelet is already waiting for the pod's work, and will sync the pod afterwards. */

@@ -4,8 +4,8 @@ import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { execID } from "../identity.js";
-import { portOf, refusal } from "../ports.js";
-import { notExecutable } from "../prediction.js";
+import { connectionRefusedMessage, portOf } from "../ports.js";
+import { execErrorMessage } from "../prediction.js";
 import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
 import { run } from "./exec.js";
 import { gatewayOf, get, NotTlsError, type ProbeResponse } from "./http.js";
@@ -45,7 +45,7 @@ async function execProbe(
   } catch (error) {
     // A constant ID lets repeated Events be aggregated.
     const id = execID(spec.name, argv, 0);
-    const output = `rpc error: code = Unknown desc = ${notExecutable(id, argv[0] ?? "", (error as { code?: string }).code)}`;
+    const output = `rpc error: code = Unknown desc = ${execErrorMessage(id, argv[0] ?? "", (error as { code?: string }).code)}`;
     return { result: "errored", output };
   }
 }
@@ -95,11 +95,11 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
     // Import lazily, because HTTP/2 is slow to load and few probes need it.
     const grpc = probe.grpc && (await import("./grpc.js"));
     const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
-    if (grpc) return await grpc.isServing(connection, probe.grpc?.service ?? "", timeout.signal);
+    if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", timeout.signal);
     connection.destroy();
     return PASSED;
   } catch (error) {
-    const refused = refusal(probed.spec, probe, probed.ip);
+    const refused = connectionRefusedMessage(probed.spec, probe, probed.ip);
     if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refused);
     const cause = error instanceof NotTlsError ? error.message : "EOF";
     const why = timeout.signal.aborted

@@ -3,10 +3,10 @@
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import type { Clock } from "../../client/component/types.js";
-import { containerModeOf } from "../annotations.js";
+import { readContainerMode } from "../annotations.js";
 import type { PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
-import { isOfCommand, type Skip } from "../logs/skipped.js";
+import { affectsCommand, type Skip } from "../logs/skipped.js";
 import { portOf } from "../ports.js";
 import { FOREVER, KILLED, predictPlaceholder, startErrorMessage } from "../prediction.js";
 import {
@@ -95,7 +95,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     logs,
     launchConfigOf: helper.launchConfigOf,
     record(runtime, c, skip) {
-      if (isOfCommand(skip)) c.hasSkipped = true;
+      if (affectsCommand(skip)) c.hasSkipped = true;
       logs.skipped.add(runtime.uid, c.spec.name, skip);
       options.onSkip?.(helper.podOf(runtime), c.spec.name, skip);
     },
@@ -126,7 +126,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
 const isOpaque = ({ containers, containerMode }: RunnerOptions, pod: Pod, { spec, role }: ContainerRuntime): boolean =>
   // Ephemeral containers are never opaque, because `kubectl debug` must work just as `kubectl exec` does.
   role !== "ephemeral" &&
-  (containerModeOf(pod, spec) ?? containerMode) === "opaque" &&
+  (readContainerMode(pod, spec) ?? containerMode) === "opaque" &&
   !containers.isOwn(resolveImage(spec.image ?? "").full);
 
 function canProbe(
@@ -262,7 +262,7 @@ export function createRunner(options: RunnerOptions): Runner {
       } catch (error) {
         delete c.program;
         const { code, place, message } = error as { code?: string; place?: string; message: string };
-        if (place !== undefined) return helper.notMounted(pod, c, place, message);
+        if (place !== undefined) return helper.mountPointErrorMessage(pod, c, place, message);
         const { command, args } = launchConfig();
         return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
       }

@@ -15,12 +15,12 @@ import type { ControllerContext } from "../../client/component/types.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import type { Containers } from "../../containers/container.js";
 import type { ConfigKind, ConfigObject } from "../config.js";
-import { type StoredService, servicesIn } from "../endpoints.js";
+import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { lastSync } from "./config-history.js";
 import { launchConfigOf } from "./launch-config/index.js";
-import { notMounted, validateMountpoints } from "./launch-config/mount-point.js";
+import { mountPointErrorMessage, validateMountpoints } from "./launch-config/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
 import { validateContainerStart } from "./launch-config/validate.js";
 import { createPodTokens } from "./tokens.js";
@@ -29,11 +29,11 @@ import type { KubeletEnvironment, LaunchConfig, PodEnvironment } from "./types.j
 export interface RuntimeHelper {
   podOf(runtime: PodRuntime): Pod;
   /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
-  faultOf(pod: Pod, c: ContainerRuntime): string | undefined;
+  validateStart(pod: Pod, c: ContainerRuntime): string | undefined;
   /** Why a mount does not fit the files of the container's image. */
-  mountFault(pod: Pod, c: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
+  validateMounts(pod: Pod, c: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
   /** The error for a container whose mount point cannot be created. */
-  notMounted(pod: Pod, c: ContainerRuntime, place: string, why: string): string;
+  mountPointErrorMessage(pod: Pod, c: ContainerRuntime, place: string, why: string): string;
   /** Saves what is fixed at a container's start, and may change in the API later. */
   takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
   /**
@@ -73,7 +73,7 @@ export function createRuntimeHelper(
 ): RuntimeHelper {
   const nodes = ctx.informers.informer<Node>(NODES);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
-  const services = servicesIn(ctx.informers);
+  const services = serviceInformer(ctx.informers);
   const pods = ctx.informers.informer<Pod>(PODS);
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
@@ -83,7 +83,7 @@ export function createRuntimeHelper(
    * The snapshot shared by all containers that use no ConfigMaps or Secrets. It is discarded when a Service changes.
    */
   let sharedSnapshot: StartSnapshot | undefined;
-  const changed = (): void => {
+  const invalidateServices = (): void => {
     cachedServices = undefined;
     sharedSnapshot = undefined;
   };
@@ -92,7 +92,7 @@ export function createRuntimeHelper(
   if (orphaned.size > 0) for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
   for (const uid of orphaned) place.folders.remove("pod", uid);
   const stops = [
-    services.handle({ add: changed, update: changed, delete: changed }, CHANGES_ONLY),
+    services.handle({ add: invalidateServices, update: invalidateServices, delete: invalidateServices }, CHANGES_ONLY),
     nodes.handle({ delete: ({ metadata }) => place.folders.remove("node", metadata.name ?? "") }),
   ];
 
@@ -167,9 +167,9 @@ export function createRuntimeHelper(
   const podEnv = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
     new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
-    faultOf: (pod, c) => validateContainerStart(pod, c.spec, podEnv(pod)),
-    mountFault: (pod, c, containers) => validateMountpoints(pod, c.spec, podEnv(pod), containers),
-    notMounted: (pod, c, place, why) => notMounted(pod, c.spec, podEnv(pod), place, why),
+    validateStart: (pod, c) => validateContainerStart(pod, c.spec, podEnv(pod)),
+    validateMounts: (pod, c, containers) => validateMountpoints(pod, c.spec, podEnv(pod), containers),
+    mountPointErrorMessage: (pod, c, place, why) => mountPointErrorMessage(pod, c.spec, podEnv(pod), place, why),
     takeSnapshot(pod, c) {
       const snapshot = takeStartSnapshot(pod, c.spec, podEnv(pod));
       if (snapshot.objects || snapshot.fileValues || snapshot.metadata) return snapshot;

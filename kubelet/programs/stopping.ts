@@ -3,7 +3,7 @@
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import { succeedsWithin } from "../command.js";
-import { hookFailed, type PodEvent } from "../events.js";
+import { hookFailedEvent, type PodEvent } from "../events.js";
 import { KILLED } from "../prediction.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import type { PodWork } from "./pod-work.js";
@@ -64,7 +64,8 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
   /** Runs a container's preStop hook. A hook that only waits needs no program. */
   const runPreStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
     const handler = c.spec.lifecycle?.preStop;
-    if (handler && !(await hook(runtime, c, handler, "preStop"))) recordEvents(runtime, [hookFailed(c, "PreStop")]);
+    if (handler && !(await hook(runtime, c, handler, "preStop")))
+      recordEvents(runtime, [hookFailedEvent(c, "PreStop")]);
   };
 
   const terminate = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
@@ -93,16 +94,16 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
       if (c.program) c.program.stopping = { since, graceMs, isBusy: true };
       if (graceMs > 0 && hasHook(c)) hooks.set(c, grace.wait(runPreStop(runtime, c)));
     }
-    const end = async (c: ContainerRuntime): Promise<void> => {
+    const terminateAfterHook = async (c: ContainerRuntime): Promise<void> => {
       await hooks.get(c);
       await terminate(runtime, c);
     };
     const stopInOrder = async (): Promise<void> => {
       if (starts.length > 0) await grace.wait(Promise.all(starts));
-      const [first, last] = [toStop.filter((c) => !isSidecar(c)), toStop.filter(isSidecar)];
-      const ended = Promise.all(first.map(end));
-      if (last.length > 0) await grace.wait(ended);
-      for (const c of last) await grace.wait(end(c));
+      const [regularContainers, sidecars] = [toStop.filter((c) => !isSidecar(c)), toStop.filter(isSidecar)];
+      const ended = Promise.all(regularContainers.map(terminateAfterHook));
+      if (sidecars.length > 0) await grace.wait(ended);
+      for (const c of sidecars) await grace.wait(terminateAfterHook(c));
       await ended;
       grace.end();
     };

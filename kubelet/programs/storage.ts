@@ -25,7 +25,7 @@ const exceeds = (used: number, limit: string | undefined): limit is string =>
   limit !== undefined && quantityValue(limit) > 0 && used > quantityValue(limit);
 
 /** Whether the pod has any limit for local storage. Most pods have none. */
-export function isLimited({ spec }: Pod): boolean {
+export function hasStorageLimit({ spec }: Pod): boolean {
   const { volumes = [], containers, initContainers = [], priority = 0 }: PodSpec = spec;
   return (
     priority < CRITICAL_PRIORITY &&

@@ -24,10 +24,11 @@ export function createPodTokens(issue: IssueToken, now: () => number): PodTokens
     of(pod, audience = "", seconds) {
       const { uid = "" } = pod.metadata;
       const key = `${seconds}/${audience}`;
-      const known = pods.get(uid)?.get(key);
-      if (known && now() - known.since <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS)) return known.token;
+      const cached = pods.get(uid)?.get(key);
+      if (cached && now() - cached.since <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS))
+        return cached.token;
       const token = issue(pod, audience || undefined, seconds);
-      if (token === undefined) return known?.token;
+      if (token === undefined) return cached?.token;
       pods.set(uid, (pods.get(uid) ?? new Map()).set(key, { token, since: now() }));
       return token;
     },

@@ -1,5 +1,5 @@
 /** Ends a pod when none of its containers will run again. Source: kuberuntime_termination_order.go. */
-import { killing, type PodEvent } from "../events.js";
+import { killingEvent, type PodEvent } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
@@ -14,7 +14,7 @@ const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinis
 function finish(view: PodView): PodEvent[] {
   const toKill = inStopOrder(view.runtime).filter((c) => !c.program?.stopping);
   endPod(view);
-  return toKill.map((c) => killing(c));
+  return toKill.map((c) => killingEvent(c));
 }
 
 export const ENDING: readonly PodStage[] = [
@@ -25,7 +25,7 @@ export const ENDING: readonly PodStage[] = [
     apply: (view) => {
       const sidecars = containersToSignal(view);
       view.runner?.stop(view.runtime, sidecars, gracePeriodMs(view.pod));
-      return sidecars.map((c) => killing(c));
+      return sidecars.map((c) => killingEvent(c));
     },
     silent: true,
   },

@@ -85,8 +85,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     runner,
     of(pod) {
       const uid = pod.metadata.uid ?? "";
-      const known = runtimes.get(uid);
-      if (known) return known;
+      const existing = runtimes.get(uid);
+      if (existing) return existing;
       const runtime = recoverRuntime(pod, ctx.clock.now());
       options.recovered(pod, runtime);
       runtimes.set(uid, runtime);
@@ -96,7 +96,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     find,
     sandboxFault: (pod) => validateHostname(pod, inside?.place.dns.domain ?? "cluster.local"),
     environmentFault: (pod, c) =>
-      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? helper.faultOf(pod, c),
+      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? helper.validateStart(pod, c),
     creationFault: (pod, c) =>
       inside &&
       validateSeccompProfile(
@@ -104,7 +104,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
         c.spec,
         (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
       ),
-    mountFault: (pod, c) => inside && helper.mountFault(pod, c, inside.containers),
+    mountFault: (pod, c) => inside && helper.validateMounts(pod, c, inside.containers),
     excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
     address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),

@@ -11,13 +11,13 @@ import { allContainers, type ContainerExit, isJobPod, newRuntime, type PodRuntim
 const notAfter = (now: number, time: string | null | undefined): string | null =>
   time && Date.parse(time) > now ? timestamp(now) : (time ?? null);
 
-const exitOf = (t: core.ContainerStateTerminated, now: number): ContainerExit => ({
-  exitCode: t.exitCode,
-  reason: t.reason ?? "",
-  ...(t.message ? { message: t.message } : {}),
-  startedAt: notAfter(now, t.startedAt),
-  finishedAt: notAfter(now, t.finishedAt),
-  containerID: t.containerID ?? "",
+const toContainerExit = (terminated: core.ContainerStateTerminated, now: number): ContainerExit => ({
+  exitCode: terminated.exitCode,
+  reason: terminated.reason ?? "",
+  ...(terminated.message ? { message: terminated.message } : {}),
+  startedAt: notAfter(now, terminated.startedAt),
+  finishedAt: notAfter(now, terminated.finishedAt),
+  containerID: terminated.containerID ?? "",
 });
 
 /** Restores a pod's runtime from its status, after a restart of the process or from a snapshot of the cluster. */
@@ -35,27 +35,30 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     runtime.killed = true;
     runtime.terminated = true;
   }
-  const known = new Map<string, core.ContainerStatus>();
-  for (const s of statusesOf(pod)) known.set(s.name, s);
+  const statusByName = new Map<string, core.ContainerStatus>();
+  for (const containerStatus of statusesOf(pod)) statusByName.set(containerStatus.name, containerStatus);
   for (const c of allContainers(runtime)) {
-    const s = known.get(c.spec.name);
-    if (!s) continue;
-    c.restarts = s.restartCount ?? 0;
-    c.ready = s.ready ?? false;
-    c.started = s.started ?? false;
-    if (s.containerID) {
-      c.id = s.containerID;
+    const containerStatus = statusByName.get(c.spec.name);
+    if (!containerStatus) continue;
+    c.restarts = containerStatus.restartCount ?? 0;
+    c.ready = containerStatus.ready ?? false;
+    c.started = containerStatus.started ?? false;
+    if (containerStatus.containerID) {
+      c.id = containerStatus.containerID;
       c.image = resolveImage(c.spec.image ?? "");
     }
     // Earlier versions of mockube never let containers outside Jobs exit. Keep that behaviour for containers that such
     // a version started.
     if (c.id && !isJobPod(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.prediction = { stopCode: 0 };
-    const last = s.lastState?.terminated && exitOf(s.lastState.terminated, now);
+    const last = containerStatus.lastState?.terminated && toContainerExit(containerStatus.lastState.terminated, now);
     if (last) c.last = last;
-    if (s.state?.running) c.state = { kind: "running", startedAt: notAfter(now, s.state.running.startedAt) ?? "" };
-    else if (s.state?.terminated) c.state = { kind: "terminated", ...exitOf(s.state.terminated, now) };
+    if (containerStatus.state?.running)
+      c.state = { kind: "running", startedAt: notAfter(now, containerStatus.state.running.startedAt) ?? "" };
+    else if (containerStatus.state?.terminated)
+      c.state = { kind: "terminated", ...toContainerExit(containerStatus.state.terminated, now) };
     // the status does not contain the end of the back-off, so that the container restarts at once
-    else if (s.state?.waiting?.reason === "CrashLoopBackOff" && last) c.state = { kind: "terminated", ...last };
+    else if (containerStatus.state?.waiting?.reason === "CrashLoopBackOff" && last)
+      c.state = { kind: "terminated", ...last };
   }
   return runtime;
 }

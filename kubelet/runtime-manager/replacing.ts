@@ -1,5 +1,5 @@
 /** Restarts containers whose image has changed. Source: kuberuntime_manager.go containerChanged, computePodActions. */
-import { killing, type PodEvent } from "../events.js";
+import { killingEvent, type PodEvent } from "../events.js";
 import { NO_DELAY, type Pace } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
@@ -10,7 +10,7 @@ import { startPodContainer } from "./starting.js";
 import { endContainer, gracePeriodMs, needsStopSignal, stopMs } from "./stopping.js";
 
 /** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
-const isChanged = (c: ContainerRuntime): boolean =>
+const hasNewImage = (c: ContainerRuntime): boolean =>
   c.state.kind === "running" && c.role !== "init" && c.image?.name !== c.spec.image;
 
 /**
@@ -18,7 +18,7 @@ const isChanged = (c: ContainerRuntime): boolean =>
  * computePodActions.
  */
 function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
-  const events = [killing(c, `Container ${c.spec.name} definition changed, will be restarted`)];
+  const events = [killingEvent(c, `Container ${c.spec.name} definition changed, will be restarted`)];
   endContainer(view, c);
   if (c.state.kind !== "terminated") return events;
   const { last, state } = c;
@@ -36,7 +36,7 @@ function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
 }
 
 const needsStopForNewImage = (c: ContainerRuntime): boolean =>
-  isChanged(c) && (needsStopSignal(c) || c.program?.isDeferred === true);
+  hasNewImage(c) && (needsStopSignal(c) || c.program?.isDeferred === true);
 
 export const REPLACING: readonly PodStage[] = [
   {
@@ -51,14 +51,18 @@ export const REPLACING: readonly PodStage[] = [
   },
   {
     name: "image changed",
-    match: ({ runtime }) => runtime.containers.some(isChanged),
+    match: ({ runtime }) => runtime.containers.some(hasNewImage),
     duration: (view) => {
       const grace = gracePeriodMs(view.pod);
-      const changed = view.runtime.containers.filter(isChanged);
-      const at = (pace: Pace, ms: number): number =>
+      const changed = view.runtime.containers.filter(hasNewImage);
+      const slowestStopMs = (pace: Pace, ms: number): number =>
         changed.reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
-      return { instant: at("instant", 0), brisk: at("brisk", 300) + 400, real: at("real", 1500) + 1500 };
+      return {
+        instant: slowestStopMs("instant", 0),
+        brisk: slowestStopMs("brisk", 300) + 400,
+        real: slowestStopMs("real", 1500) + 1500,
+      };
     },
-    apply: (view) => view.runtime.containers.filter(isChanged).flatMap((c) => replace(view, c)),
+    apply: (view) => view.runtime.containers.filter(hasNewImage).flatMap((c) => replace(view, c)),
   },
 ];

@@ -3,7 +3,7 @@
  * RestartAllContainersOnContainerExits (on in 1.36), in kuberuntime_manager.go computePodActions.
  */
 import { timestamp } from "../../client/helpers/time.js";
-import { killing, type PodEvent } from "../events.js";
+import { killingEvent, type PodEvent } from "../events.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import { KILLED } from "../prediction.js";
 import { needsPodRestart, RESTARTING_ALL, restartsAll } from "./restart-policy.js";
@@ -49,6 +49,6 @@ export const RESTART_ALL: PodStage = {
     const running = started.filter((c) => c.state.kind === "running");
     for (const c of running) stopContainer(c, KILLED, timestamp(now));
     for (const c of started) resetContainer(c);
-    return running.map((c) => killing(c, "killing"));
+    return running.map((c) => killingEvent(c, "killing"));
   },
 };

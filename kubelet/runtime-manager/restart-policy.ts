@@ -7,19 +7,21 @@ import type { ContainerRuntime, PodRuntime } from "./runtime.js";
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
 export const RESTARTING_ALL = "RestartingAllContainers";
 
-const covers = ({ exitCodes: { operator, values = [] } = {} }: ContainerRestartRule, exitCode: number): boolean =>
-  operator === "In" ? values.includes(exitCode) : operator === "NotIn" && !values.includes(exitCode);
+const matchesExitCode = (
+  { exitCodes: { operator, values = [] } = {} }: ContainerRestartRule,
+  exitCode: number,
+): boolean => (operator === "In" ? values.includes(exitCode) : operator === "NotIn" && !values.includes(exitCode));
 
 /**
  * The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go
  * FindMatchingContainerRestartRule.
  */
-const ruleFor = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
-  spec.restartPolicyRules?.find((rule) => covers(rule, exitCode));
+const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): ContainerRestartRule | undefined =>
+  spec.restartPolicyRules?.find((rule) => matchesExitCode(rule, exitCode));
 
 /** Source: ContainerShouldRestart. */
 export const shouldRestartContainer = (c: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
-  if (ruleFor(c, exitCode)) return true;
+  if (findRestartRule(c, exitCode)) return true;
   // an init container that has succeeded does not run again, whatever the policy
   if (c.role === "init" && exitCode === 0) return false;
   const policy = c.spec.restartPolicy ?? podPolicy;
@@ -28,7 +30,9 @@ export const shouldRestartContainer = (c: ContainerRuntime, podPolicy: string, e
 
 /** Whether a rule restarts the whole pod because this container has ended. */
 export const restartsAll = (c: ContainerRuntime): boolean =>
-  c.state.kind === "terminated" && !c.forceRestart && ruleFor(c, c.state.exitCode)?.action === "RestartAllContainers";
+  c.state.kind === "terminated" &&
+  !c.forceRestart &&
+  findRestartRule(c, c.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */
 export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean =>

@@ -1,7 +1,7 @@
 /**
  * Restarts containers that have ended, with a back-off. Source: kuberuntime_manager.go computePodActions, doBackOff.
  */
-import { type PodEvent, restartBacksOff } from "../events.js";
+import { type PodEvent, restartBackOffEvent } from "../events.js";
 import { atPace, type PacedDuration } from "../pace.js";
 import type { PodView } from "../pod-workers/view.js";
 import { shouldRestartContainer } from "./restart-policy.js";
@@ -58,7 +58,7 @@ export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
   c.crashes = (c.crashes ?? 0) + 1;
   // If the kubelet stopped the container, it restarts it in the same sync, without the PLEG delay.
   c.retryAt = view.now + (backOffMs(c) || (c.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
-  return c.crashes === 1 ? [] : [restartBacksOff(c, podName(view))];
+  return c.crashes === 1 ? [] : [restartBackOffEvent(c, podName(view))];
 }
 
 /**

@@ -1,11 +1,11 @@
 /** Retries containers that have failed. Sources: kuberuntime_manager.go doBackOff, images/image_manager.go. */
-import { pullBacksOff } from "../events.js";
+import { pullBackOffEvents } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { backOff, crashLoopsAt, findContainersToRestart, rememberExit, showCrashLoop } from "./restarts.js";
 import type { ContainerRuntime } from "./runtime.js";
-import { earliest, startable } from "./start-order.js";
+import { earliest, startableContainers } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
 
 /**
@@ -13,17 +13,17 @@ import { startPodContainer } from "./starting.js";
  */
 const retryStage = (
   name: string,
-  at: (c: ContainerRuntime) => number | undefined,
+  retryTime: (c: ContainerRuntime) => number | undefined,
   prepare?: (c: ContainerRuntime, now: number) => void,
 ): PodStage => ({
   name,
   yields: true,
-  match: ({ runtime }) => startable(runtime).some((c) => at(c) !== undefined),
+  match: ({ runtime }) => startableContainers(runtime).some((c) => retryTime(c) !== undefined),
   duration: () => NO_DELAY,
-  notBefore: ({ runtime }) => earliest(startable(runtime), at),
+  notBefore: ({ runtime }) => earliest(startableContainers(runtime), retryTime),
   apply: (view) =>
-    startable(view.runtime)
-      .filter((c) => (at(c) ?? Number.POSITIVE_INFINITY) <= view.now)
+    startableContainers(view.runtime)
+      .filter((c) => (retryTime(c) ?? Number.POSITIVE_INFINITY) <= view.now)
       .flatMap((c) => {
         prepare?.(c, view.now);
         return startPodContainer(view, c);
@@ -65,10 +65,10 @@ export const RETRYING: readonly PodStage[] = [
   {
     name: "pull backs off",
     match: ({ runtime }) =>
-      startable(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
+      startableContainers(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
     duration: () => ({ brisk: 1000, real: 10_000 }),
     apply: ({ runtime }) =>
-      startable(runtime).flatMap((c) => {
+      startableContainers(runtime).flatMap((c) => {
         if (c.state.kind !== "waiting" || c.state.reason !== "ErrImagePull" || !c.pull) return [];
         const { needed, message } = c.pull;
         c.state = {
@@ -76,7 +76,7 @@ export const RETRYING: readonly PodStage[] = [
           reason: "ImagePullBackOff",
           message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}`,
         };
-        return pullBacksOff(c, needed);
+        return pullBackOffEvents(c, needed);
       }),
   },
   retryStage("pull again", (c) => c.pull?.retryAt),

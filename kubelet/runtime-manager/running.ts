@@ -1,6 +1,6 @@
 /** The stages of running containers: how they become ready, and how they end by themselves. */
 import { timestamp } from "../../client/helpers/time.js";
-import { hookFailed, killing } from "../events.js";
+import { hookFailedEvent, killingEvent } from "../events.js";
 import { longest, NO_DELAY, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
@@ -94,7 +94,7 @@ export const RUNNING: readonly PodStage[] = [
       const failing = runtime.containers.filter((c) => c.postStart === "failed");
       for (const c of failing) delete c.postStart;
       runner?.stop(runtime, failing, gracePeriodMs(pod));
-      return failing.flatMap((c) => [hookFailed(c, "PostStart"), killing(c, "FailedPostStartHook")]);
+      return failing.flatMap((c) => [hookFailedEvent(c, "PostStart"), killingEvent(c, "FailedPostStartHook")]);
     },
   },
   {

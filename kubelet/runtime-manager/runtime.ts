@@ -168,7 +168,7 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
 
 /** The runtime of a pod that has not started yet. */
 export function newRuntime(pod: Pod, now: number): PodRuntime {
-  const of = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] =>
+  const createContainers = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] =>
     specs.map((spec) => newContainer(pod, spec, role));
   const inits: ContainerSpec[] = pod.spec?.initContainers ?? [];
   return {
@@ -180,8 +180,8 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     // Use concat, because a spread would allocate room for sixteen extra elements.
     containers: inits
       .map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init"))
-      .concat(of("main", pod.spec?.containers)),
-    ephemeral: of("ephemeral", pod.spec?.ephemeralContainers),
+      .concat(createContainers("main", pod.spec?.containers)),
+    ephemeral: createContainers("ephemeral", pod.spec?.ephemeralContainers),
     since: now,
     dirty: false,
     ...(pod.metadata.generation !== undefined ? { generation: pod.metadata.generation } : {}),

@@ -9,23 +9,25 @@ const isInit = (c: ContainerRuntime): boolean => c.role !== "main";
 const initDone = (c: ContainerRuntime): boolean => (c.role === "sidecar" ? c.started : c.ready);
 
 /** The init container that runs now or comes next; undefined when all are done. */
-export const currentInit = (r: PodRuntime): ContainerRuntime | undefined =>
-  r.containers.find((c) => isInit(c) && !initDone(c));
+export const currentInit = (runtime: PodRuntime): ContainerRuntime | undefined =>
+  runtime.containers.find((c) => isInit(c) && !initDone(c));
 
 /** Containers that may start now, unless a back-off delays them. */
-export const startable = (r: PodRuntime): ContainerRuntime[] => {
-  if (!r.sandbox?.running) return [];
-  const init = currentInit(r);
+export const startableContainers = (runtime: PodRuntime): ContainerRuntime[] => {
+  if (!runtime.sandbox?.running) return [];
+  const init = currentInit(runtime);
   // ephemeral containers do not wait for init containers
-  return [...(init ? [init] : r.containers.filter((c) => !isInit(c))), ...r.ephemeral].filter(
+  return [...(init ? [init] : runtime.containers.filter((c) => !isInit(c))), ...runtime.ephemeral].filter(
     (c) => isWaiting(c) || c.retryAt !== undefined,
   );
 };
 
 /** Whether the container waits after a failure. */
-export const backedOff = (c: ContainerRuntime): boolean =>
+export const isBackingOff = (c: ContainerRuntime): boolean =>
   c.pull !== undefined || c.retryAt !== undefined || c.configRetryAt !== undefined;
 
 /** The earliest time of any container; infinite if none has one. */
-export const earliest = (list: readonly ContainerRuntime[], at: (c: ContainerRuntime) => number | undefined): number =>
-  list.reduce((min, c) => Math.min(min, at(c) ?? Number.POSITIVE_INFINITY), Number.POSITIVE_INFINITY);
+export const earliest = (
+  list: readonly ContainerRuntime[],
+  getTime: (c: ContainerRuntime) => number | undefined,
+): number => list.reduce((min, c) => Math.min(min, getTime(c) ?? Number.POSITIVE_INFINITY), Number.POSITIVE_INFINITY);

@@ -6,7 +6,7 @@
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
-import { created, creationFailed, type NeededImage, notStarted, type PodEvent } from "../events.js";
+import { creationFailedEvent, type NeededImage, type PodEvent, startedEvents, startFailedEvents } from "../events.js";
 import type { PodView } from "../pod-workers/view.js";
 import { verifyRunAsNonRoot } from "../user.js";
 import {
@@ -63,7 +63,7 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
       reason: configError === undefined ? "CreateContainerError" : "CreateContainerConfigError",
       message: fault,
     };
-    return [...events, creationFailed(c, fault)];
+    return [...events, creationFailedEvent(c, fault)];
   }
   c.prediction = prediction;
   startContainer(runtime, c, timestamp(now));
@@ -71,9 +71,9 @@ export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[
     view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : prediction.fault);
   if (startError === undefined) {
     view.runner?.afterStart(runtime, c);
-    return [...events, ...created(c)];
+    return [...events, ...startedEvents(c)];
   }
   c.state = { kind: "running", startedAt: NEVER };
   stopContainer(c, NOT_STARTED, timestamp(now), START_ERROR, startError);
-  return [...events, ...notStarted(c, startError)];
+  return [...events, ...startFailedEvents(c, startError)];
 }

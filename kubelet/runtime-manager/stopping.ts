@@ -4,7 +4,7 @@ import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { readCommand } from "../command.js";
-import { killing } from "../events.js";
+import { killingEvent } from "../events.js";
 import { atPace, NO_DELAY, type Pace, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
@@ -79,9 +79,13 @@ const STOP_ALIGNMENT_MS = 100;
 
 const stopTime = (view: PodView): PacedDuration => {
   const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
-  const at = (pace: Pace, ms: number): number =>
+  const slowestStopMs = (pace: Pace, ms: number): number =>
     allContainers(view.runtime).reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
-  return { instant: at("instant", view.shortestStopMs), brisk: at("brisk", 300), real: at("real", 1500) };
+  return {
+    instant: slowestStopMs("instant", view.shortestStopMs),
+    brisk: slowestStopMs("brisk", 300),
+    real: slowestStopMs("real", 1500),
+  };
 };
 
 /** The stages of a pod that is being deleted. */
@@ -94,7 +98,7 @@ export const STOPPING: readonly PodStage[] = [
       runtime.killed = true;
       const running = inStopOrder(runtime);
       runner?.stop(runtime, running, Number(pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000);
-      return running.map((c) => killing(c));
+      return running.map((c) => killingEvent(c));
     },
     silent: true,
   },

@@ -4,7 +4,7 @@
  */
 import type { KubeletHost } from "./host.js";
 
-export const configOf = ({ dns }: Pick<KubeletHost, "dns">): object => ({
+export const buildKubeletConfig = ({ dns }: Pick<KubeletHost, "dns">): object => ({
   kubeletconfig: {
     enableServer: true,
     staticPodPath: "/etc/kubernetes/manifests",

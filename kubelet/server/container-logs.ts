@@ -17,7 +17,7 @@ const UNREADABLE = '{"message": "Unable to decode query."}';
 const NUMBERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
 const FLAGS = ["follow", "previous", "timestamps"] as const;
 
-function optionsOf(query: URLSearchParams): PodLogOptions {
+function parseLogOptions(query: URLSearchParams): PodLogOptions {
   const tail = query.get("tail");
   if (tail) query.delete("tailLines");
   if (tail && tail !== "all") query.set("tailLines", tail);
@@ -45,7 +45,7 @@ export function containerLog(
   container: string,
   query: URLSearchParams,
 ): Promise<LogChunks> {
-  const options = optionsOf(query);
+  const options = parseLogOptions(query);
   const pod = host.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
   if (!pod) throw new ContainerLogError(404, `pod ${JSON.stringify(name)} does not exist`);
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};

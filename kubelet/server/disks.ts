@@ -9,7 +9,7 @@ import type { Summary } from "./summary.js";
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, value) => all + value, 0);
 
 /** The bytes of a pod's containers, of their logs, and of its emptyDirs. */
-function usageOf(pod: Pod, { disk }: KubeletHost) {
+function measureDiskUsage(pod: Pod, { disk }: KubeletHost) {
   const { uid = "" } = pod.metadata;
   const containers = statusesOf(pod).map(({ name, restartCount }) => {
     return { name, rootfs: disk.layer(uid, name), logs: disk.log({ uid, container: name, restarts: restartCount }) };
@@ -29,29 +29,34 @@ function usageOf(pod: Pod, { disk }: KubeletHost) {
  * space. Images use no space.
  */
 export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
-  const usages = new Map(host.pods.map((pod) => [pod.metadata.uid, usageOf(pod, host)]));
+  const usages = new Map(host.pods.map((pod) => [pod.metadata.uid, measureDiskUsage(pod, host)]));
   const capacityBytes = quantityValue(host.node.status?.capacity?.["ephemeral-storage"] ?? "0");
   const total = sum([...usages.values()].map((usage) => usage.total));
-  const fs = (usedBytes = 0) => ({
+  const fsStats = (usedBytes = 0) => ({
     time: node.cpu.time,
     availableBytes: Math.max(0, capacityBytes - total),
     capacityBytes,
     usedBytes,
   });
-  const layers = fs(sum([...usages.values()].flatMap(({ containers }) => containers.map(({ rootfs }) => rootfs))));
+  const layers = fsStats(sum([...usages.values()].flatMap(({ containers }) => containers.map(({ rootfs }) => rootfs))));
   return {
-    node: { ...node, fs: fs(total), runtime: { imageFs: layers, containerFs: layers } },
+    node: { ...node, fs: fsStats(total), runtime: { imageFs: layers, containerFs: layers } },
     pods: pods.map((stats) => {
       const usage = usages.get(stats.podRef.uid);
       const containers = stats.containers.map((container) => {
-        const own = usage?.containers.find(({ name }) => name === container.name);
-        return { ...container, rootfs: fs(own?.rootfs), logs: fs(own?.logs) };
+        const containerUsage = usage?.containers.find(({ name }) => name === container.name);
+        return { ...container, rootfs: fsStats(containerUsage?.rootfs), logs: fsStats(containerUsage?.logs) };
       });
       const volume = [
         ...(stats.volume ?? []),
-        ...(usage?.volumes ?? []).map(({ name, used }) => ({ ...fs(used), name })),
+        ...(usage?.volumes ?? []).map(({ name, used }) => ({ ...fsStats(used), name })),
       ];
-      return { ...stats, containers, ...(volume.length > 0 ? { volume } : {}), "ephemeral-storage": fs(usage?.total) };
+      return {
+        ...stats,
+        containers,
+        ...(volume.length > 0 ? { volume } : {}),
+        "ephemeral-storage": fsStats(usage?.total),
+      };
     }),
   };
 }

@@ -13,19 +13,19 @@ const statusesOf = ({ status }: Pod): ContainerStatus[] => [
   ...(status?.containerStatuses ?? []),
 ];
 
-function folderOf({ pods, logFile }: KubeletHost): Folder {
+function buildLogTree({ pods, logFile }: KubeletHost): Folder {
   const byPod = new Map<string, Folder>();
   const containers = new Map<string, LogTreeEntry>();
   for (const pod of pods) {
     const { name, namespace, uid = "" } = pod.metadata;
-    const own = new Map<string, Folder>();
+    const podFolder = new Map<string, Folder>();
     for (const { name: container, containerID = "", restartCount: restarts = 0 } of statusesOf(pod)) {
       if (!containerID) continue;
       const file = (): LogChunks => logFile({ uid, container, restarts });
-      own.set(container, new Map([[`${restarts}.log`, file]]));
+      podFolder.set(container, new Map([[`${restarts}.log`, file]]));
       containers.set(`${name}_${namespace}_${container}-${containerID.replace(/^.*:\/\//, "")}.log`, file);
     }
-    byPod.set(`${namespace}_${name}_${uid}`, own);
+    byPod.set(`${namespace}_${name}_${uid}`, podFolder);
   }
   return new Map<string, LogTreeEntry>([
     ["containers", containers],
@@ -36,7 +36,7 @@ function folderOf({ pods, logFile }: KubeletHost): Folder {
 const isFolder = (entry: LogTreeEntry): entry is Folder => typeof entry !== "function";
 
 /** Source: net/http dirList. */
-function listing(folder: Folder): string {
+function renderListing(folder: Folder): string {
   const names = [...folder].map(([name, entry]) => (isFolder(entry) ? `${name}/` : name)).sort();
   const links = names.map((name) => `<a href="${encodeURI(name)}">${name}</a>\n`).join("");
   return `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`;
@@ -51,10 +51,10 @@ type LogFileResponse =
 /** Resolves a log request. `path` is the part of the URL after `/logs/`. */
 export function findLog(host: KubeletHost, path: string): LogFileResponse {
   const segments = path.split("/").filter(Boolean);
-  let entry: LogTreeEntry | undefined = folderOf(host);
+  let entry: LogTreeEntry | undefined = buildLogTree(host);
   for (const segment of segments) entry = entry && isFolder(entry) ? entry.get(segment) : undefined;
   const endsWithSlash = path === "" || path.endsWith("/");
   if (!entry) return undefined;
   if (!isFolder(entry)) return endsWithSlash ? { redirect: `../${segments.at(-1)}` } : { file: entry() };
-  return endsWithSlash ? { page: listing(entry) } : { redirect: `${segments.at(-1)}/` };
+  return endsWithSlash ? { page: renderListing(entry) } : { redirect: `${segments.at(-1)}/` };
 }

@@ -1,14 +1,14 @@
 /** The HTTP server of a kubelet, without exec, attach and port-forward. Source: pkg/kubelet/server. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { LogChunks } from "../logs/index.js";
-import { configOf } from "./config.js";
+import { buildKubeletConfig } from "./config.js";
 import { ContainerLogError, containerLog } from "./container-logs.js";
 import { withDisks } from "./disks.js";
 import { findLog } from "./files.js";
 import type { KubeletHost } from "./host.js";
-import { podsText, runningPodsText } from "./lists.js";
+import { encodePods, encodeRunningPods } from "./lists.js";
 import { cadvisorMetrics, kubeletMetrics, resourceMetrics } from "./metrics.js";
-import { summaryOf } from "./summary.js";
+import { buildSummary } from "./summary.js";
 
 interface KubeletResponse {
   readonly status?: number;
@@ -55,12 +55,12 @@ type KubeletHandler = (
 const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   healthz: (_, [check, ...more], query) =>
     more.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
-  pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(podsText(pods))),
-  runningpods: ({ pods }) => json(runningPodsText(pods)),
+  pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(encodePods(pods))),
+  runningpods: ({ pods }) => json(encodeRunningPods(pods)),
   // go-restful formats JSON with one space
   stats: (host, [what]) =>
-    what === "summary" ? json(JSON.stringify(withDisks(summaryOf(host), host), null, 1)) : NOT_FOUND,
-  configz: (host) => json(JSON.stringify(configOf(host))),
+    what === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
+  configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [what]) {
     const render = what === undefined ? kubeletMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[what];
@@ -73,7 +73,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
 };
 
 /** Paths of a real kubelet that mockube does not serve. */
-const ABSENT = ["checkpoint", "debug", "flagz", "statusz"];
+const UNSUPPORTED_PATHS = ["checkpoint", "debug", "flagz", "statusz"];
 
 /** Splits a request's path, without the empty part after a last slash. */
 export function parsePath({ url = "/" }: IncomingMessage): {
@@ -81,21 +81,21 @@ export function parsePath({ url = "/" }: IncomingMessage): {
   readonly words: readonly string[];
   readonly query: URLSearchParams;
 } {
-  const at = url.indexOf("?");
-  const path = decodeURIComponent(at < 0 ? url : url.slice(0, at));
+  const queryStart = url.indexOf("?");
+  const path = decodeURIComponent(queryStart < 0 ? url : url.slice(0, queryStart));
   const words = path.split("/").slice(1);
   return {
     path,
     words: words.length > 1 && words.at(-1) === "" ? words.slice(0, -1) : words,
-    query: new URLSearchParams(at < 0 ? "" : url.slice(at + 1)),
+    query: new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1)),
   };
 }
 
-async function answer(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
+async function routeRequest(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
   const { method = "GET" } = request;
   const { path, words, query } = parsePath(request);
   const [root = "", ...rest] = words;
-  if (ABSENT.includes(root)) return text(`mockube does not support /${root} of a kubelet\n`, 501);
+  if (UNSUPPORTED_PATHS.includes(root)) return text(`mockube does not support /${root} of a kubelet\n`, 501);
   const route = Object.hasOwn(ROUTES, root) ? ROUTES[root] : undefined;
   if (!route) return NOT_FOUND;
   if (method !== "GET" && method !== "HEAD") return text("405: Method Not Allowed", 405);
@@ -125,7 +125,7 @@ async function send(response: ServerResponse, { status = 200, type, body, header
 export async function answerNode(host: KubeletHost, request: IncomingMessage, response: ServerResponse): Promise<void> {
   await send(
     response,
-    await answer(host, request).catch((error: Error) =>
+    await routeRequest(host, request).catch((error: Error) =>
       text(error.message, error instanceof ContainerLogError ? error.status : 500),
     ),
   );

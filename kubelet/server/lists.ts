@@ -2,27 +2,33 @@
 import type { Pod } from "../../client/api.js";
 import { usageOfContainers } from "../usage.js";
 
-const listOf = (items: readonly object[]): string =>
+const encodePodList = (items: readonly object[]): string =>
   `${JSON.stringify({ kind: "PodList", apiVersion: "v1", metadata: {}, items })}\n`;
 
 /** The pod with the annotations that the kubelet adds to its copy. Source: pkg/kubelet/config. */
 function withConfigAnnotations({ metadata, spec, status }: Pod): object {
   const { ownerReferences, finalizers, managedFields, annotations, ...head } = metadata;
-  const notes = {
+  const configAnnotations = {
     "kubernetes.io/config.seen": status?.startTime ?? metadata.creationTimestamp,
     "kubernetes.io/config.source": "api",
   };
   return {
-    metadata: { ...head, annotations: { ...annotations, ...notes }, ownerReferences, finalizers, managedFields },
+    metadata: {
+      ...head,
+      annotations: { ...annotations, ...configAnnotations },
+      ownerReferences,
+      finalizers,
+      managedFields,
+    },
     spec,
     status,
   };
 }
 
-export const podsText = (pods: readonly Pod[]): string => listOf(pods.map(withConfigAnnotations));
+export const encodePods = (pods: readonly Pod[]): string => encodePodList(pods.map(withConfigAnnotations));
 
 /** The pod as the container runtime knows it. Source: kubecontainer ToAPIPod. */
-function running(pod: Pod): object[] {
+function toRunningPod(pod: Pod): object[] {
   const names = [...usageOfContainers(pod).keys()];
   if (names.length === 0) return [];
   const { name, namespace, uid } = pod.metadata;
@@ -33,4 +39,4 @@ function running(pod: Pod): object[] {
   return [{ metadata: { name, namespace, uid }, spec: { containers }, status: {} }];
 }
 
-export const runningPodsText = (pods: readonly Pod[]): string => listOf(pods.flatMap(running));
+export const encodeRunningPods = (pods: readonly Pod[]): string => encodePodList(pods.flatMap(toRunningPod));

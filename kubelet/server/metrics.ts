@@ -7,7 +7,7 @@ import { formatMetrics, type MetricFamily } from "../../api/kinds/prometheus.js"
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import type { KubeletHost } from "./host.js";
-import { type Summary, summaryOf } from "./summary.js";
+import { buildSummary, type Summary } from "./summary.js";
 import type { VolumeStats } from "./volumes.js";
 
 const NANO = 1e9;
@@ -28,25 +28,28 @@ const counter = (name: string, help: string, samples: MetricFamily["samples"]): 
 
 /** Serves `/metrics/resource`. */
 export function resourceMetrics(host: KubeletHost): string {
-  const { node, pods }: Summary = summaryOf(host);
+  const { node, pods }: Summary = buildSummary(host);
   const time = host.clock.now();
-  const ofPods = pods.map((pod) => ({ labels: { pod: pod.podRef.name, namespace: pod.podRef.namespace }, used: pod }));
+  const podSamples = pods.map((pod) => ({
+    labels: { pod: pod.podRef.name, namespace: pod.podRef.namespace },
+    used: pod,
+  }));
   const ofContainers = pods.flatMap(({ podRef, containers }) =>
     containers.map((container) => ({
       labels: { container: container.name, pod: podRef.name, namespace: podRef.namespace },
       used: container,
     })),
   );
-  const all = { node: [{ labels: {}, used: node }], pod: ofPods, container: ofContainers };
-  const families = Object.entries(all).flatMap(([what, list]): MetricFamily[] => [
+  const all = { node: [{ labels: {}, used: node }], pod: podSamples, container: ofContainers };
+  const families = Object.entries(all).flatMap(([scope, list]): MetricFamily[] => [
     counter(
-      `${what}_cpu_usage_seconds_total`,
-      `[STABLE] Cumulative cpu time consumed by the ${what} in core-seconds`,
+      `${scope}_cpu_usage_seconds_total`,
+      `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`,
       list.map(({ labels, used }) => ({ labels, value: used.cpu.usageCoreNanoSeconds / NANO, time })),
     ),
     gauge(
-      `${what}_memory_working_set_bytes`,
-      `[STABLE] Current working set of the ${what} in bytes`,
+      `${scope}_memory_working_set_bytes`,
+      `[STABLE] Current working set of the ${scope} in bytes`,
       list.map(({ labels, used }) => ({ labels, value: used.memory.workingSetBytes, time })),
     ),
   ]);
@@ -65,12 +68,12 @@ export function resourceMetrics(host: KubeletHost): string {
 
 /** cadvisor's labels for the containers of a pod. */
 function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly<Record<string, string>> {
-  const found = status?.containerStatuses?.find((container) => container.name === name);
-  const id = found?.containerID?.replace(/^.*:\/\//, "") ?? "";
+  const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
+  const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";
   const qos = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
   const slice = `kubepods${qos}`;
   const uid = (metadata.uid ?? "").replaceAll("-", "_");
-  const image = found?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
+  const image = containerStatus?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
   const parents = qos ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
   return {
     id: `${parents}/${slice}-pod${uid}.slice/cri-containerd-${id}.scope`,
@@ -93,7 +96,7 @@ export function cadvisorMetrics(host: KubeletHost): string {
     machine_id: nodeInfo?.machineID ?? "",
     system_uuid: nodeInfo?.systemUUID ?? "",
   };
-  const containers = summaryOf(host).pods.flatMap(({ podRef, containers: all }) => {
+  const containers = buildSummary(host).pods.flatMap(({ podRef, containers: all }) => {
     const pod = host.pods.find(({ metadata }) => metadata.uid === podRef.uid) as Pod;
     return all.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
   });
@@ -145,13 +148,13 @@ export function cadvisorMetrics(host: KubeletHost): string {
 
 /** Serves `/metrics`. */
 export function kubeletMetrics(host: KubeletHost): string {
-  const { pods } = summaryOf(host);
+  const { pods } = buildSummary(host);
   const running = pods.reduce((sum, { containers }) => sum + containers.length, 0);
   // several pods can use the same volume
   const volumes = new Map(
     pods.flatMap(({ volume = [] }) => volume.map((stats) => [`${stats.pvcRef.namespace}/${stats.pvcRef.name}`, stats])),
   );
-  const ofVolumes = (name: string, help: string, value: (sample: VolumeStats) => number): MetricFamily =>
+  const volumeGauge = (name: string, help: string, value: (sample: VolumeStats) => number): MetricFamily =>
     gauge(
       `kubelet_volume_stats_${name}`,
       `[ALPHA] ${help}`,
@@ -173,8 +176,8 @@ export function kubeletMetrics(host: KubeletHost): string {
       "[ALPHA] Cumulative number of container terminations.",
       host.terminations.of(host.node.metadata.name ?? ""),
     ),
-    ofVolumes("available_bytes", "Number of available bytes in the volume", ({ availableBytes }) => availableBytes),
-    ofVolumes("capacity_bytes", "Capacity in bytes of the volume", ({ capacityBytes }) => capacityBytes),
-    ofVolumes("used_bytes", "Number of used bytes in the volume", ({ usedBytes }) => usedBytes),
+    volumeGauge("available_bytes", "Number of available bytes in the volume", ({ availableBytes }) => availableBytes),
+    volumeGauge("capacity_bytes", "Capacity in bytes of the volume", ({ capacityBytes }) => capacityBytes),
+    volumeGauge("used_bytes", "Number of used bytes in the volume", ({ usedBytes }) => usedBytes),
   ]);
 }

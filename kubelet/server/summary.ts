@@ -8,7 +8,7 @@ import type { Pod } from "../../client/api.js";
 import { statusesOf } from "../runtime-manager/runtime.js";
 import { type ComputeUsage, sumOfUsage } from "../usage.js";
 import type { KubeletHost } from "./host.js";
-import { type VolumeStats, volumesOf } from "./volumes.js";
+import { collectVolumeStats, type VolumeStats } from "./volumes.js";
 
 interface UsageStats {
   readonly cpu: { readonly time: string; readonly usageNanoCores: number; readonly usageCoreNanoSeconds: number };
@@ -39,7 +39,12 @@ export interface Summary {
 }
 
 /** Builds CPU and memory statistics, assuming constant usage since `startTime`. `limit` is the available memory. */
-function amounts({ cpu, memory }: ComputeUsage, startTime: string, now: number, limit: string | undefined): UsageStats {
+function buildUsageStats(
+  { cpu, memory }: ComputeUsage,
+  startTime: string,
+  now: number,
+  limit: string | undefined,
+): UsageStats {
   const time = formatTime(now);
   const seconds = Math.max(0, (now - Date.parse(startTime)) / 1000);
   const available = limit === undefined ? {} : { availableBytes: Math.max(0, quantityValue(limit) - memory) };
@@ -60,23 +65,23 @@ function podStats(
   const startTime = pod.status?.startTime ?? creationTimestamp ?? "";
   const statuses = statusesOf(pod);
   const specs = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
-  const containers = [...usage].map(([container, own]) => {
+  const containers = [...usage].map(([container, containerUsage]) => {
     const since = statuses.find((status) => status.name === container)?.state?.running?.startedAt ?? startTime;
     const limit = specs.find((spec) => spec.name === container)?.resources?.limits?.memory;
-    return { name: container, startTime: since, ...amounts(own, since, now, limit) };
+    return { name: container, startTime: since, ...buildUsageStats(containerUsage, since, now, limit) };
   });
-  const volumes = volumesOf(pod, formatTime(now), room);
-  const all = amounts(sumOfUsage(usage.values()), startTime, now, undefined);
+  const volumes = collectVolumeStats(pod, formatTime(now), room);
+  const totals = buildUsageStats(sumOfUsage(usage.values()), startTime, now, undefined);
   return {
     podRef: { name, namespace, uid },
     startTime,
     containers,
-    ...all,
+    ...totals,
     ...(volumes.length > 0 ? { volume: volumes } : {}),
   };
 }
 
-export function summaryOf({
+export function buildSummary({
   node,
   pods,
   clock,
@@ -91,7 +96,7 @@ export function summaryOf({
     node: {
       nodeName: node.metadata.name ?? "",
       startTime,
-      ...amounts(sum, startTime, now, node.status?.capacity?.memory),
+      ...buildUsageStats(sum, startTime, now, node.status?.capacity?.memory),
     },
     pods: [...used].flatMap(([pod, containers]) => podStats(pod, containers, now, room) ?? []),
   };

@@ -15,13 +15,13 @@ export interface VolumeStats {
   readonly pvcRef: { readonly name: string; readonly namespace: string };
 }
 
-export function volumesOf(pod: Pod, time: string, room: KubeletHost["room"]): readonly VolumeStats[] {
+export function collectVolumeStats(pod: Pod, time: string, room: KubeletHost["room"]): readonly VolumeStats[] {
   const { namespace = "" } = pod.metadata;
   return (pod.spec.volumes ?? []).flatMap((volume) => {
     const claim = claimOf(pod, volume);
-    const found = claim === undefined ? undefined : room(namespace, claim);
-    if (claim === undefined || !found) return [];
-    const { capacity, used } = found;
+    const usage = claim === undefined ? undefined : room(namespace, claim);
+    if (claim === undefined || !usage) return [];
+    const { capacity, used } = usage;
     return [
       {
         time,

@@ -16,28 +16,28 @@ const STALE_MS = 25_000;
  */
 export class Expiry {
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();
-  private ownSeenAt: number;
+  private memberLeaseSeenAt: number;
   private reconnectedAt = 0;
 
   constructor(
     private readonly now: () => number,
-    private readonly own: string,
+    private readonly memberLeaseName: string,
   ) {
-    this.ownSeenAt = now();
+    this.memberLeaseSeenAt = now();
   }
 
   private get isStale(): boolean {
-    return this.now() - this.ownSeenAt >= STALE_MS;
+    return this.now() - this.memberLeaseSeenAt >= STALE_MS;
   }
 
   observe({ metadata: { name = "" }, spec }: NodeLease): void {
-    const known = this.seen.get(name);
-    if (known && known.renewTime === spec?.renewTime) return;
+    const previous = this.seen.get(name);
+    if (previous && previous.renewTime === spec?.renewTime) return;
     const at = this.now();
     this.seen.set(name, { renewTime: spec?.renewTime, at });
-    if (name !== this.own) return;
+    if (name !== this.memberLeaseName) return;
     if (this.isStale) this.reconnectedAt = at;
-    this.ownSeenAt = at;
+    this.memberLeaseSeenAt = at;
   }
 
   forget({ metadata }: NodeLease): void {

@@ -64,13 +64,13 @@ export function shareByLeases({
   const nodes = informers.informer<Node>(NODES);
   const leases = informers.informer<NodeLease>(LEASES);
   leases.addIndex(BY_KIND, ({ metadata }) => (metadata.labels?.[MEMBER] === undefined ? [] : [MEMBER]));
-  const held = new HeldLeases({ client, shown: leases, identity, now });
-  const member = new HeldLeases({ client, shown: leases, identity, now });
+  const held = new HeldLeases({ client, informer: leases, identity, now });
+  const member = new HeldLeases({ client, informer: leases, identity, now });
   const memberName = `mockube-process-${identity}`;
   const expiry = new Expiry(now, memberName);
   let isStopping = false;
 
-  const lose = (name: string): void => {
+  const dropNode = (name: string): void => {
     held.forget(name);
     own.delete(name);
   };
@@ -79,7 +79,7 @@ export function shareByLeases({
     // A stopped node's Lease is not renewed, but the node stays assigned to this process.
     if (isStopping || (node && isStopped(node))) return;
     try {
-      if (!node || !(await held.renew(name, ownedBy(node)))) lose(name);
+      if (!node || !(await held.renew(name, ownedBy(node)))) dropNode(name);
     } catch (error) {
       held.postpone(name, random() * RETRY_MS);
       log.warn({ node: name, error: describeError(error) }, "cannot renew the Lease of a node");
@@ -115,14 +115,14 @@ export function shareByLeases({
     const lease = held.find(name);
     return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
   };
-  const share = async (): Promise<void> => {
+  const rebalance = async (): Promise<void> => {
     const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
     const seen = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
     // Adopt the nodes that another process has handed over.
     for (const { name, holder } of seen) {
       const lease = holder === identity && !held.has(name) ? held.find(name) : undefined;
       if (!lease) continue;
-      held.keep(name, lease, 0);
+      held.hold(name, lease, 0);
       await own.add(name);
     }
     const members = leases
@@ -144,14 +144,14 @@ export function shareByLeases({
     add: (lease) => expiry.observe(lease),
     update(lease) {
       expiry.observe(lease);
-      if (held.isLost(lease)) lose(lease.metadata.name ?? "");
+      if (held.isLost(lease)) dropNode(lease.metadata.name ?? "");
     },
     delete: (lease) => expiry.forget(lease),
   });
   const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", timing);
   const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", timing);
   const sharing = membership.begun.then(() =>
-    repeat(share, SHARING_MS, "cannot share the nodes with other processes", timing),
+    repeat(rebalance, SHARING_MS, "cannot share the nodes with other processes", timing),
   );
   return {
     begun: sharing.then(({ begun }) => begun),

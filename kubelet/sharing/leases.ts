@@ -10,7 +10,7 @@ import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js
 
 interface LeaseWriterOptions {
   readonly client: ResourceClient<NodeLease>;
-  readonly shown: Informer<NodeLease>;
+  readonly informer: Informer<NodeLease>;
   /** The unique name of this process. */
   readonly identity: string;
   now(): number;
@@ -46,19 +46,19 @@ export class HeldLeases {
 
   /** Returns the latest known version of a Lease. */
   find(name: string): NodeLease | undefined {
-    const [shown, handedOver] = [this.options.shown.get(LEASE_NAMESPACE, name), this.handedOver.get(name)];
-    if (handedOver && (!shown || versionOf(shown) <= versionOf(handedOver))) return handedOver;
+    const [cached, handedOver] = [this.options.informer.get(LEASE_NAMESPACE, name), this.handedOver.get(name)];
+    if (handedOver && (!cached || versionOf(cached) <= versionOf(handedOver))) return handedOver;
     this.handedOver.delete(name);
-    return shown;
+    return cached;
   }
 
-  keep(name: string, lease: NodeLease, inMs = RENEW_MS): void {
+  hold(name: string, lease: NodeLease, inMs = RENEW_MS): void {
     this.held.set(name, { lease, due: this.options.now() + inMs });
   }
   /** Sets the time of the next renewal. */
   postpone(name: string, inMs: number): void {
-    const known = this.held.get(name);
-    if (known) this.keep(name, known.lease, inMs);
+    const entry = this.held.get(name);
+    if (entry) this.hold(name, entry.lease, inMs);
   }
   forget(name: string): void {
     this.held.delete(name);
@@ -66,11 +66,11 @@ export class HeldLeases {
 
   /** Whether a Lease held by this process has been taken over by another process. */
   isLost(lease: NodeLease): boolean {
-    const known = this.held.get(lease.metadata.name ?? "");
+    const entry = this.held.get(lease.metadata.name ?? "");
     return (
-      known !== undefined &&
+      entry !== undefined &&
       lease.spec?.holderIdentity !== this.options.identity &&
-      versionOf(lease) > versionOf(known.lease)
+      versionOf(lease) > versionOf(entry.lease)
     );
   }
 
@@ -81,21 +81,21 @@ export class HeldLeases {
     const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
       ignoreErrors(isConflict, isAlreadyExists, isNotFound),
     );
-    if (taken) this.keep(name, taken, inMs);
+    if (taken) this.hold(name, taken, inMs);
     return taken !== undefined;
   }
 
   /** Renews a Lease. Returns false if another process holds it. */
   async renew(name: string, metadata: object): Promise<boolean> {
     const { client, identity } = this.options;
-    const known = this.held.get(name);
-    if (!known) return false;
+    const entry = this.held.get(name);
+    if (!entry) return false;
     const keep = (lease: NodeLease, inMs?: number): void => {
       // the Lease may have been passed on or lost while the request was under way
-      if (this.held.has(name)) this.keep(name, lease, inMs);
+      if (this.held.has(name)) this.hold(name, lease, inMs);
     };
     try {
-      keep(await this.write(known.lease, identity));
+      keep(await this.write(entry.lease, identity));
     } catch (error) {
       if (isNotFound(error)) keep(await this.create(name, metadata));
       else if (!isConflict(error)) throw error;
@@ -110,9 +110,9 @@ export class HeldLeases {
 
   /** Hands a Lease to another process, or releases it if `to` is undefined. */
   async handOver(name: string, to: string | undefined): Promise<void> {
-    const known = this.held.get(name);
+    const entry = this.held.get(name);
     this.held.delete(name);
-    const passed = known && (await this.write(known.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
+    const passed = entry && (await this.write(entry.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
     if (passed) this.handedOver.set(name, passed);
   }
 

@@ -19,49 +19,50 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
   private readonly handlers = new Set<InformerHandler<T>>();
 
   constructor(
-    private readonly all: Informer<T>,
+    private readonly source: Informer<T>,
     private readonly nodeOf: (object: T) => string,
-    private readonly own: ReadonlySet<string>,
+    private readonly localNodes: ReadonlySet<string>,
   ) {
-    all.addIndex(BY_NODE, (object) => [nodeOf(object)]);
-    all.handle({
+    source.addIndex(BY_NODE, (object) => [nodeOf(object)]);
+    source.handle({
       add: (object) => this.dispatch(undefined, object),
       update: (object, old) => this.dispatch(old, object),
       delete: (object) => this.dispatch(object, undefined),
     });
   }
 
-  private readonly isOwn = (object: T | undefined): object is T =>
-    object !== undefined && this.own.has(this.nodeOf(object));
+  private readonly isLocal = (object: T | undefined): object is T =>
+    object !== undefined && this.localNodes.has(this.nodeOf(object));
 
   private dispatch(old: T | undefined, object: T | undefined): void {
     for (const handler of this.handlers) {
-      if (this.isOwn(object)) {
-        if (this.isOwn(old)) handler.update?.(object, old);
+      if (this.isLocal(object)) {
+        if (this.isLocal(old)) handler.update?.(object, old);
         else handler.add?.(object);
-      } else if (this.isOwn(old)) handler.delete?.(old);
+      } else if (this.isLocal(old)) handler.delete?.(old);
     }
   }
 
-  appear(node: string): void {
-    for (const object of this.all.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.add?.(object);
+  notifyAdded(node: string): void {
+    for (const object of this.source.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.add?.(object);
   }
-  disappear(node: string): void {
-    for (const object of this.all.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.delete?.(object);
+  notifyDeleted(node: string): void {
+    for (const object of this.source.byIndex(BY_NODE, node))
+      for (const handler of this.handlers) handler.delete?.(object);
   }
 
   get(namespace: string, name: string): T | undefined {
-    const found = this.all.get(namespace, name);
-    return this.isOwn(found) ? found : undefined;
+    const found = this.source.get(namespace, name);
+    return this.isLocal(found) ? found : undefined;
   }
   list(namespace?: string): readonly T[] {
-    return this.all.list(namespace).filter(this.isOwn);
+    return this.source.list(namespace).filter(this.isLocal);
   }
   addIndex(name: string, keys: (object: T) => readonly string[]): void {
-    this.all.addIndex(name, keys);
+    this.source.addIndex(name, keys);
   }
   byIndex(name: string, key: string): readonly T[] {
-    return this.all.byIndex(name, key).filter(this.isOwn);
+    return this.source.byIndex(name, key).filter(this.isLocal);
   }
   handle(handler: InformerHandler<T>): () => void {
     this.handlers.add(handler);
@@ -74,26 +75,26 @@ const isSame = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group 
 
 /** Wraps the cluster-wide informers so that they expose only this process's nodes. */
 export function createOwnNodes(all: Informers): OwnNodes {
-  const own = new Set<string>();
-  const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", own);
-  const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", own);
-  const partOf = (ref: ResourceRef): unknown =>
+  const localNodes = new Set<string>();
+  const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", localNodes);
+  const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", localNodes);
+  const informerFor = (ref: ResourceRef): unknown =>
     isSame(ref, NODES) ? nodes : isSame(ref, PODS) ? pods : all.informer(ref);
   return {
-    informers: { informer: (ref) => partOf(ref) as never, stop: () => all.stop() },
-    has: (node) => own.has(node),
+    informers: { informer: (ref) => informerFor(ref) as never, stop: () => all.stop() },
+    has: (node) => localNodes.has(node),
     add(node) {
-      if (own.has(node)) return;
-      own.add(node);
-      nodes.appear(node);
-      pods.appear(node);
+      if (localNodes.has(node)) return;
+      localNodes.add(node);
+      nodes.notifyAdded(node);
+      pods.notifyAdded(node);
     },
     delete(node) {
-      if (!own.has(node)) return;
+      if (!localNodes.has(node)) return;
       // Do this first, so that the delete handlers find neither the node nor its pods.
-      own.delete(node);
-      pods.disappear(node);
-      nodes.disappear(node);
+      localNodes.delete(node);
+      pods.notifyDeleted(node);
+      nodes.notifyDeleted(node);
     },
   };
 }

@@ -18,7 +18,7 @@ interface SharePlan {
  * Distributes nodes evenly among the live processes in `members`. Nodes held by non-members, such as an expiring
  * process, are not moved.
  */
-export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], me: string): SharePlan {
+export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], identity: string): SharePlan {
   const held = new Map<string, string[]>(members.map((member) => [member, []]));
   const free: string[] = [];
   for (const { name, holder } of nodes) {
@@ -30,16 +30,16 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
   const share = (rank: number): number => Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
-  const lacking = ranked.flatMap((member, rank) =>
+  const vacancies = ranked.flatMap((member, rank) =>
     Array<string>(Math.max(0, share(rank) - count(member))).fill(member),
   );
-  const spare = ranked.flatMap((member, rank) => [...(held.get(member) ?? [])].sort().slice(share(rank)));
+  const surplus = ranked.flatMap((member, rank) => [...(held.get(member) ?? [])].sort().slice(share(rank)));
   free.sort();
-  const mine = new Set(held.get(me));
+  const mine = new Set(held.get(identity));
   return {
-    take: free.filter((_, i) => lacking[i] === me),
-    pass: spare.flatMap((node, i) => {
-      const to = lacking[free.length + i];
+    take: free.filter((_, i) => vacancies[i] === identity),
+    pass: surplus.flatMap((node, i) => {
+      const to = vacancies[free.length + i];
       return to !== undefined && mine.has(node) ? [{ node, to }] : [];
     }),
   };

@@ -29,7 +29,7 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
   reason,
   ...(message ? { message } : {}),
 });
-const names = (list: readonly string[]): string => `[${list.join(" ")}]`;
+const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
 /** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
 function initialized(runtime: PodRuntime, phase: string): ConditionState {
@@ -39,7 +39,7 @@ function initialized(runtime: PodRuntime, phase: string): ConditionState {
     .filter((c) => (c.role === "init" ? !c.ready : c.role === "sidecar" && !c.started))
     .map((c) => c.spec.name);
   return incomplete.length > 0
-    ? falseBecause("ContainersNotInitialized", `containers with incomplete status: ${names(incomplete)}`)
+    ? falseBecause("ContainersNotInitialized", `containers with incomplete status: ${formatNames(incomplete)}`)
     : TRUE;
 }
 
@@ -49,23 +49,26 @@ function containersReady(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Failed") return falseBecause("PodFailed");
   const unready = runtime.containers.filter((c) => c.role !== "init" && !c.ready).map((c) => c.spec.name);
   return unready.length > 0
-    ? falseBecause("ContainersNotReady", `containers with unready status: ${names(unready)}`)
+    ? falseBecause("ContainersNotReady", `containers with unready status: ${formatNames(unready)}`)
     : TRUE;
 }
 
 /**
- * Computes the Ready condition. `others` are the conditions that readiness gates can refer to. Source:
+ * Computes the Ready condition. `otherConditions` are the conditions that readiness gates can refer to. Source:
  * GeneratePodReadyCondition.
  */
-function ready(pod: Pod, runtime: PodRuntime, phase: string, others: readonly PodCondition[]): ConditionState {
+function ready(pod: Pod, runtime: PodRuntime, phase: string, otherConditions: readonly PodCondition[]): ConditionState {
   const containers = containersReady(runtime, phase);
   if (containers.status !== "True") return containers;
   const missing: string[] = [];
   for (const gate of pod.spec.readinessGates ?? []) {
-    const found = others.find((c) => c.type === gate.conditionType);
-    if (!found) missing.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
-    else if (found.status !== "True")
-      missing.push(`the status of pod readiness gate "${gate.conditionType}" is not "True", but ${found.status}`);
+    const gateCondition = otherConditions.find((c) => c.type === gate.conditionType);
+    if (!gateCondition)
+      missing.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
+    else if (gateCondition.status !== "True")
+      missing.push(
+        `the status of pod readiness gate "${gate.conditionType}" is not "True", but ${gateCondition.status}`,
+      );
   }
   return missing.length > 0 ? falseBecause("ReadinessGatesNotReady", missing.join(", ")) : TRUE;
 }
@@ -89,11 +92,11 @@ function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
 export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now: string): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
   const disrupted = runtime.failure?.disruption ? runtime.failure : undefined;
-  const others = old.filter(
+  const otherConditions = old.filter(
     (c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type) && !(disrupted && c.type === DISRUPTION_TARGET),
   );
   const generation = pod.metadata.generation;
-  const make = (type: string, verdict: ConditionState): PodCondition => {
+  const buildCondition = (type: string, verdict: ConditionState): PodCondition => {
     const before = old.find((c) => c.type === type);
     return {
       type,
@@ -106,16 +109,23 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
     };
   };
   const conditions = [
-    ...others,
+    ...otherConditions,
     ...(disrupted
-      ? [make(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disrupted.message })]
+      ? [
+          buildCondition(DISRUPTION_TARGET, {
+            status: "True",
+            reason: "TerminationByKubelet",
+            message: disrupted.message,
+          }),
+        ]
       : []),
-    make("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
-    make("Initialized", initialized(runtime, phase)),
-    make("Ready", ready(pod, runtime, phase, others)),
-    make("ContainersReady", containersReady(runtime, phase)),
-    make("PodScheduled", TRUE),
+    buildCondition("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
+    buildCondition("Initialized", initialized(runtime, phase)),
+    buildCondition("Ready", ready(pod, runtime, phase, otherConditions)),
+    buildCondition("ContainersReady", containersReady(runtime, phase)),
+    buildCondition("PodScheduled", TRUE),
   ];
-  if (couldRestartAll(pod.spec)) conditions.push(make("AllContainersRestarting", allRestarting(runtime, phase)));
+  if (couldRestartAll(pod.spec))
+    conditions.push(buildCondition("AllContainersRestarting", allRestarting(runtime, phase)));
   return conditions;
 }

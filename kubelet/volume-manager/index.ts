@@ -19,7 +19,7 @@ import type { Client } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { findVolumeFailures, type Lookup } from "../config.js";
-import { notMounted, type PodEvent } from "../events.js";
+import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
 import { PerNode } from "../per-node.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
@@ -164,7 +164,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       return usedVolumes(pod).flatMap((v) => (names.includes(boundVolume(claimOf(pod, v))) ? [v.name] : []));
     },
     faults: (pod) => [
-      ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: notMounted(volume, message) })),
+      ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),
       ...setUpFailuresOf(pod),
     ],
     setUp: (pod) => setUp(pod, storageOf(pod)),

@@ -5,7 +5,7 @@ import type { Interrupt } from "../pod-workers/interrupts.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
-import { backedOff } from "../runtime-manager/start-order.js";
+import { isBackingOff } from "../runtime-manager/start-order.js";
 import { createFailedMountEvent } from "./volumes.js";
 
 /**
@@ -65,7 +65,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
     const isMounted = runtime.mounted;
     if (isMounted ? images.missingSecrets(pod).length === 0 : volumes.unprocessed(pod).length === 0) return undefined;
-    const period = isMounted && !runtime.containers.some(backedOff) ? RESYNC_MS : BACK_OFF_MS;
+    const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
     let check = checks.get(runtime);
     if (check?.isMounted !== isMounted) {
       check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };

@@ -9,7 +9,7 @@ import { translateToCsi } from "../../client/helpers/attachable-volumes.js";
 import { hasUserPath } from "../../client/helpers/disk-identity.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
-import { notMounted, type PodEvent } from "../events.js";
+import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { NodeDisk } from "./disk.js";
 import { claimOf, findFallibleVolumes, type VolumeLookup } from "./volumes.js";
 
@@ -110,7 +110,7 @@ export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
     }
     const path = hostPathOf(v, persistent);
     const fault = path ? facts.disk.setUp(path) : v.csi && validateInlineVolume(v.csi, facts.driver);
-    return fault === undefined ? [] : [{ volume: v.name, event: notMounted(name, fault) }];
+    return fault === undefined ? [] : [{ volume: v.name, event: mountFailedEvent(name, fault) }];
   });
 }
 

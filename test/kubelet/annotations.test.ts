@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exitOf } from "../../kubelet/annotations.js";
+import { parseExit } from "../../kubelet/annotations.js";
 import { onePod, statusOf } from "./one-pod.js";
 import type { World } from "./world.js";
 
@@ -146,5 +146,5 @@ describe("the exit annotation", () => {
     ["rejects a negative code", "-1", undefined],
     ["rejects a missing delay", "1 after", undefined],
     ["rejects a malformed delay", "1 after 5 minutes", undefined],
-  ])("%s", (_title, text, expected) => expect(exitOf(text)).toEqual(expected));
+  ])("%s", (_title, text, expected) => expect(parseExit(text)).toEqual(expected));
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { factsOf, findMissingPart } from "../../kubelet/images/index.js";
+import { findImageProfile, findMissingPart } from "../../kubelet/images/index.js";
 import { type ImageReference, parseReference } from "../../kubelet/images/reference.js";
 
 const DIGEST = `sha256:${"0123456789abcdef".repeat(4)}`;
@@ -142,7 +142,7 @@ describe("image metadata", () => {
     ["k8s.gcr.io/pause:3.9", undefined, 65535, undefined],
     ["bitnami/redis:7.2", undefined, 1001, [6379]],
   ])("has the exit behaviour, user and ports of %s", (image, ends, user, ports) => {
-    const facts = factsOf(known(image));
+    const facts = findImageProfile(known(image));
     expect([facts?.exitCode, facts?.user, facts?.ports]).toEqual([ends, user, ports]);
   });
 });

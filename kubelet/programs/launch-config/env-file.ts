@@ -10,7 +10,7 @@ export interface EnvFileValue {
   readonly fault?: string;
 }
 
-export function valueIn(content: string, key: string): EnvFileValue {
+export function readEnvFileValue(content: string, key: string): EnvFileValue {
   const lines = content.replace(/\n$/, "").split(/\r?\n/);
   const invalid = (line: number, why: string): EnvFileValue => ({
     fault: `invalid environment variable format at line ${line}: ${why}`,
@@ -31,10 +31,10 @@ export function valueIn(content: string, key: string): EnvFileValue {
     }
     if (!rest.startsWith("'")) return invalid(i + 1, "value must be enclosed in single quotes");
     rest = rest.slice(1);
-    const first = i + 1;
+    const startLine = i + 1;
     while (!rest.includes("'")) {
       if (++i === lines.length)
-        return { fault: `invalid environment variable format starting at line ${first}: unclosed single quote` };
+        return { fault: `invalid environment variable format starting at line ${startLine}: unclosed single quote` };
       rest += `\n${lines[i]}`;
     }
     const close = rest.indexOf("'");

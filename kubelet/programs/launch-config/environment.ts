@@ -10,13 +10,13 @@ import { podField, resourceField } from "./fields.js";
 import { serviceVariables } from "./services.js";
 import { type ContainerStart, snapshotLookup } from "./start.js";
 
-const decoded = (value: string): string => Buffer.from(value, "base64").toString();
+const decodeBase64 = (value: string): string => Buffer.from(value, "base64").toString();
 
 /** Returns the values of a ConfigMap or Secret as strings, excluding `binaryData`. */
-const textsOf = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
+const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
   Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
     key,
-    kind === "Secret" ? decoded(value) : value,
+    kind === "Secret" ? decodeBase64(value) : value,
   ]);
 
 /**
@@ -53,22 +53,22 @@ function valueFrom(
   if (resourceFieldRef) return resourceValue(start, resourceFieldRef);
   if (fileKeyRef) return start.fileValues?.get(fileKeyRef)?.text || undefined;
   const ref = configMapKeyRef ?? secretKeyRef;
-  const texts = ref && textsOf(snapshotLookup(start), configMapKeyRef ? "ConfigMap" : "Secret", ref.name);
-  return texts?.find(([key]) => key === ref?.key)?.[1];
+  const entries = ref && readStringData(snapshotLookup(start), configMapKeyRef ? "ConfigMap" : "Secret", ref.name);
+  return entries?.find(([key]) => key === ref?.key)?.[1];
 }
 
-export function environmentOf(start: ContainerStart): ReadonlyMap<string, string> {
+export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, string> {
   const { metadata, spec } = start.podEnv.pod();
   const { env = [], envFrom = [] } = start.container;
   const serviceEnv = serviceVariables(start.services, metadata.namespace, spec.enableServiceLinks !== false);
   const containerEnv = new Map<string, string>();
   for (const { prefix = "", configMapRef, secretRef } of envFrom) {
-    const texts = textsOf(
+    const entries = readStringData(
       snapshotLookup(start),
       configMapRef ? "ConfigMap" : "Secret",
       (configMapRef ?? secretRef)?.name,
     );
-    for (const [key, value] of texts) containerEnv.set(`${prefix}${key}`, value);
+    for (const [key, value] of entries) containerEnv.set(`${prefix}${key}`, value);
   }
   for (const { name, value, valueFrom: source } of env) {
     const text = value

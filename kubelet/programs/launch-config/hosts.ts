@@ -15,11 +15,11 @@ function aliasLines(aliases: readonly HostAlias[] = []): string[] {
   ];
 }
 
-const text = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
+const joinLines = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** Builds a simulated node's `/etc/hosts`, in the format that Docker writes for kind nodes. */
 export const nodeHosts = (name: string | undefined, address: string | undefined): string =>
-  text([
+  joinLines([
     ...LOCAL,
     "fe00::\tip6-localnet",
     "ff00::\tip6-mcastprefix",
@@ -28,14 +28,14 @@ export const nodeHosts = (name: string | undefined, address: string | undefined)
     `${address}\t${name}`,
   ]);
 
-export function hostsOf(pod: Pod, { host, domain }: PodHostname): string {
+export function buildHostsFile(pod: Pod, { host, domain }: PodHostname): string {
   const { spec, status } = pod;
   if (spec.hostNetwork) {
     const aliases = aliasLines(spec.hostAliases);
-    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(spec.nodeName, status?.hostIP)}${aliases.length > 0 ? text(aliases) : ""}`;
+    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(spec.nodeName, status?.hostIP)}${aliases.length > 0 ? joinLines(aliases) : ""}`;
   }
   const addresses = status?.podIPs ?? (status?.podIP ? [{ ip: status.podIP }] : []);
-  return text([
+  return joinLines([
     "# Kubernetes-managed hosts file.",
     ...LOCAL,
     "fe00::0\tip6-localnet",

@@ -9,16 +9,16 @@ import { containerGPUs } from "../../devices/claimed.js";
 import { canonicalImage } from "../../identity.js";
 import type { ContainerRuntime } from "../../runtime-manager/runtime.js";
 import type { LaunchConfig, PodEnvironment } from "../types.js";
-import { environmentOf } from "./environment.js";
+import { buildEnvironment } from "./environment.js";
 import { expand } from "./expand.js";
-import { limitsOf } from "./limits.js";
-import { mountsOf } from "./mounts.js";
-import { hostnameOf, namesOf } from "./names.js";
+import { computeLimits } from "./limits.js";
+import { buildMounts } from "./mounts.js";
+import { computePodHostname, kernelHostname } from "./names.js";
 import { securitySettings } from "./security.js";
 import type { ContainerStart, StartSnapshot } from "./start.js";
 
 /** Resolves a container's user and groups. Unset values default to the image's settings. */
-function userOf(
+function resolveUser(
   { securityContext: containerContext = {} }: Container,
   podContext: PodSecurityContext = {},
 ): Pick<LaunchConfig, "uid" | "gid" | "groups"> {
@@ -40,8 +40,8 @@ function userOf(
 function baseConfig(start: ContainerStart): LaunchConfig {
   const { podEnv, container } = start;
   const pod = podEnv.pod();
-  const env = environmentOf(start);
-  const names = namesOf(pod, podEnv.dns.domain);
+  const env = buildEnvironment(start);
+  const names = computePodHostname(pod, podEnv.dns.domain);
   const expanded = (words: readonly string[] = []): readonly string[] =>
     words.map((word) => expand(word, (name) => env.get(name)));
   const gpus = containerGPUs(pod, container, podEnv.node(), podEnv.deviceClaim);
@@ -53,11 +53,11 @@ function baseConfig(start: ContainerStart): LaunchConfig {
     ...(args?.length ? { args: expanded(args) } : {}),
     env,
     ...(workingDir ? { workingDir } : {}),
-    ...userOf(container, pod.spec.securityContext),
-    hostname: hostnameOf(pod, names),
+    ...resolveUser(container, pod.spec.securityContext),
+    hostname: kernelHostname(pod, names),
     address: pod.status?.podIP ?? "",
     ...(pod.spec.hostNetwork ? { ports: (ports ?? []).map(({ containerPort }) => containerPort) } : {}),
-    mounts: mountsOf(start, env, names),
+    mounts: buildMounts(start, env, names),
     ...securitySettings(container, pod.spec.securityContext),
     ...(sysctls.length > 0
       ? { sysctls: new Map(sysctls.map(({ name, value }) => [name.replaceAll("/", "."), value])) }
@@ -74,7 +74,7 @@ function baseConfig(start: ContainerStart): LaunchConfig {
  * The containers whose processes this container sees. Source: kuberuntime_container_linux.go, pkg/kubelet/util
  * PidNamespaceForPod.
  */
-function processesOf(
+function resolvePidNamespace(
   { metadata, spec, status }: Pod,
   { id = "", role, spec: container }: ContainerRuntime,
 ): LaunchConfig["processes"] {
@@ -95,8 +95,8 @@ export function launchConfigOf(
 ): LaunchConfig {
   return {
     ...baseConfig({ ...snapshot, podEnv, container }),
-    processes: processesOf(podEnv.pod(), c),
+    processes: resolvePidNamespace(podEnv.pod(), c),
     // A resize can change the limits while the container runs.
-    limits: () => limitsOf(podEnv.pod(), c.spec, podEnv.node()),
+    limits: () => computeLimits(podEnv.pod(), c.spec, podEnv.node()),
   };
 }

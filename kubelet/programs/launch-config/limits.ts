@@ -12,13 +12,13 @@ import type { Limits } from "../../../containers/container.js";
 
 type ResourceRequester = { readonly resources?: ResourceRequirements };
 
-const memoryOf = ({ resources }: ResourceRequester): number =>
+const memoryRequest = ({ resources }: ResourceRequester): number =>
   quantityValue(amountOf(resources?.requests, "memory") ?? "0");
 
 /** Microseconds of cpu time in each 100 ms, at least 1000. Source: pkg/kubelet/cm/helpers_linux.go MilliCPUToQuota. */
-const quotaOf = (millis: number): number => Math.max(1000, millis * 100);
+const milliCpuToQuota = (millis: number): number => Math.max(1000, millis * 100);
 /** Source: MilliCPUToShares. */
-const sharesOf = (millis: number): number => Math.min(262_144, Math.max(2, Math.floor((millis * 1024) / 1000)));
+const milliCpuToShares = (millis: number): number => Math.min(262_144, Math.max(2, Math.floor((millis * 1024) / 1000)));
 
 /** The OOM score, from -1000 (never killed) to 1000 (killed first). Source: GetContainerOOMScoreAdjust. */
 function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: number): number {
@@ -26,23 +26,26 @@ function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: n
   if (status?.qosClass === "BestEffort" || capacity === 0) return 1000;
   const all = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
   // pod-level requests beyond those of the containers are shared equally
-  const rest = Math.max(0, memoryOf(spec) - all.reduce((sum, c) => sum + memoryOf(c), 0)) / all.length;
-  const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(rest))) / capacity);
-  const own = score(memoryOf(container));
+  const podLevelShare =
+    Math.max(0, memoryRequest(spec) - all.reduce((sum, c) => sum + memoryRequest(c), 0)) / all.length;
+  const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / capacity);
+  const containerScore = score(memoryRequest(container));
   const adjusted =
-    container.restartPolicy === "Always" ? Math.min(own, score(Math.min(...spec.containers.map(memoryOf)))) : own;
+    container.restartPolicy === "Always"
+      ? Math.min(containerScore, score(Math.min(...spec.containers.map(memoryRequest))))
+      : containerScore;
   return Math.min(999, Math.max(3, adjusted));
 }
 
-export function limitsOf(pod: Pod, container: Container, node: Node | undefined): Limits {
+export function computeLimits(pod: Pod, container: Container, node: Node | undefined): Limits {
   const { requests, limits } = container.resources ?? {};
   const limit = (name: string): string | undefined =>
     amountOf(limits, name) ?? amountOf(pod.spec.resources?.limits, name);
   const [cpu, memory] = [quantityMilliValue(limit("cpu") ?? "0"), quantityValue(limit("memory") ?? "0")];
   const cpuRequest = amountOf(requests, "cpu");
   return {
-    cpuShares: sharesOf(cpuRequest === undefined ? cpu : quantityMilliValue(cpuRequest)),
-    ...(cpu > 0 ? { cpuQuota: quotaOf(cpu) } : {}),
+    cpuShares: milliCpuToShares(cpuRequest === undefined ? cpu : quantityMilliValue(cpuRequest)),
+    ...(cpu > 0 ? { cpuQuota: milliCpuToQuota(cpu) } : {}),
     ...(memory > 0 ? { memory } : {}),
     oomScoreAdj: oomScoreAdjust(pod, container, quantityValue(node?.status?.capacity?.memory ?? "0")),
   };

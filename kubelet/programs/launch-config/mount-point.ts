@@ -11,7 +11,7 @@ import { createErrorMessage } from "../../prediction.js";
 import { claimOf } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";
 import { normalizePath } from "./folders.js";
-import { filesOf } from "./payload.js";
+import { buildVolumeFiles } from "./payload.js";
 
 const PLUGINS = {
   configMap: "configmap",
@@ -25,7 +25,7 @@ const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS)
 /**
  * Returns whether a mount's source is a file or a directory, or undefined if that is unknown until the program starts.
  */
-function kindOf(
+function mountSourceKind(
   volume: Volume,
   { subPath = "", subPathExpr = "" }: VolumeMount,
   podEnv: PodEnvironment,
@@ -37,13 +37,13 @@ function kindOf(
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
   const sources = { podEnv, find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
-  const files = filesOf(volume, sources, (get) => get());
+  const files = buildVolumeFiles(volume, sources, (get) => get());
   // the kubelet creates a folder where the path is missing
   return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");
 }
 
 /** The path of a mount's source on the node. Sources: kubelet_getters.go, pkg/volume/util/subpath. */
-function sourceOf(
+function mountSourcePath(
   { metadata: { uid } }: Pod,
   container: Container,
   index: number,
@@ -60,10 +60,16 @@ function sourceOf(
 }
 
 /** runc's error for a mount point that it cannot create. */
-export function notMounted(pod: Pod, container: Container, podEnv: PodEnvironment, place: string, why: string): string {
+export function mountPointErrorMessage(
+  pod: Pod,
+  container: Container,
+  podEnv: PodEnvironment,
+  place: string,
+  why: string,
+): string {
   const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
-  const source = volume ? sourceOf(pod, container, index, volume, podEnv) : place;
+  const source = volume ? mountSourcePath(pod, container, index, volume, podEnv) : place;
   return createErrorMessage(
     `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${why.toLowerCase()}`,
   );
@@ -82,9 +88,9 @@ export function validateMountpoints(
     const path = normalizePath(mount.mountPath ?? "");
     const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);
     const volume = kindInImage && pod.spec.volumes?.find(({ name }) => name === mount.name);
-    const kind = volume && kindOf(volume, mount, podEnv);
+    const kind = volume && mountSourceKind(volume, mount, podEnv);
     if (!kind || kind === kindInImage) continue;
-    const source = sourceOf(pod, container, index, volume, podEnv);
+    const source = mountSourcePath(pod, container, index, volume, podEnv);
     return createErrorMessage(
       `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
     );

@@ -6,18 +6,18 @@ import type { Pod } from "../../../client/api.js";
 import type { Mount } from "../../../containers/container.js";
 import { expand } from "./expand.js";
 import { normalizePath } from "./folders.js";
-import { hostsOf } from "./hosts.js";
-import { hostnameOf, type PodHostname } from "./names.js";
-import { resolverOf } from "./resolver.js";
+import { buildHostsFile } from "./hosts.js";
+import { kernelHostname, type PodHostname } from "./names.js";
+import { buildResolvConf } from "./resolver.js";
 import type { ContainerStart } from "./start.js";
-import { sourceOf } from "./volumes.js";
+import { resolveVolumeSource } from "./volumes.js";
 
 /** Whether the volume is read-only, whatever its mount says. */
 const isReadOnly = (volume: Volume): boolean =>
   !!(volume.configMap ?? volume.secret ?? volume.downwardAPI ?? volume.projected ?? volume.image) ||
   Object.values(volume).some((source) => (source as { readOnly?: boolean }).readOnly === true);
 
-const subPathOf = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
+const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
   subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
 
 /** Why a mount is invalid; undefined when it is valid. Sources: makeMounts, ExpandContainerVolumeMounts. */
@@ -28,7 +28,7 @@ export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, strin
     return "";
   });
   if (missing.size > 0) return `missing value for ${[...missing].sort().join(", ")}`;
-  const path = subPathOf(mount, env);
+  const path = resolveSubPath(mount, env);
   if (path.startsWith("/")) return `error SubPath \`${path}\` must not be an absolute path`;
   return path.split("/").includes("..") ? `unable to provision SubPath \`${path}\`: must not contain '..'` : undefined;
 }
@@ -39,9 +39,9 @@ export function validateSubPath(
   mount: VolumeMount,
   env: ReadonlyMap<string, string>,
 ): string | undefined {
-  const path = subPathOf(mount, env);
+  const path = resolveSubPath(mount, env);
   const volume = path === "" ? undefined : start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
-  const source = volume && sourceOf(start, volume, true);
+  const source = volume && resolveVolumeSource(start, volume, true);
   if (source?.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
   return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
 }
@@ -54,9 +54,9 @@ function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
     source: { kind: "file", content: () => content(podEnv.pod()) },
   });
   return [
-    file("/etc/hosts", (pod) => hostsOf(pod, names)),
-    file("/etc/hostname", (pod) => `${hostnameOf(pod, names)}\n`),
-    file("/etc/resolv.conf", (pod) => resolverOf(pod, podEnv.dns)),
+    file("/etc/hosts", (pod) => buildHostsFile(pod, names)),
+    file("/etc/hostname", (pod) => `${kernelHostname(pod, names)}\n`),
+    file("/etc/resolv.conf", (pod) => buildResolvConf(pod, podEnv.dns)),
   ];
 }
 
@@ -74,15 +74,15 @@ const PROGRAMS = [
  * Returns mounts for the node's executables, which are not on its simulated disk. A container that mounts the node's
  * root needs them, for example for `chroot /host`.
  */
-const nodePrograms = (at: string): Mount[] =>
+const nodePrograms = (mountPath: string): Mount[] =>
   PROGRAMS.map(([folder, image, subPath]) => ({
-    path: normalizePath(`${at}/${folder}`),
+    path: normalizePath(`${mountPath}/${folder}`),
     source: { kind: "image", image: `docker.io/library/${image}:latest` },
     subPath,
     readOnly: true,
   }));
 
-export function mountsOf(
+export function buildMounts(
   start: ContainerStart,
   env: ReadonlyMap<string, string>,
   names: PodHostname,
@@ -93,9 +93,9 @@ export function mountsOf(
   const mounts = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
     const volume = volumes.get(mount.name);
     if (!volume) return [];
-    const subPath = subPathOf(mount, env);
+    const subPath = resolveSubPath(mount, env);
     const readOnly = mount.readOnly || isReadOnly(volume);
-    const source = sourceOf(start, volume, subPath !== "");
+    const source = resolveVolumeSource(start, volume, subPath !== "");
     const path = normalizePath(mount.mountPath);
     const isNodeRoot = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
     const { mountPropagation: propagation = "None" } = mount;

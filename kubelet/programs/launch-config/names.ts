@@ -14,18 +14,18 @@ export interface PodHostname {
   readonly domain: string;
 }
 
-const shortened = (name: string): string =>
+const truncateHostname = (name: string): string =>
   name.length > MAX_HOSTNAME_LENGTH ? name.slice(0, MAX_HOSTNAME_LENGTH).replace(/[-.]+$/, "") : name;
 
 /** Computes a pod's host name and domain under a cluster domain such as `cluster.local`. */
-export function namesOf({ metadata, spec }: Pod, clusterDomain: string): PodHostname {
-  if (spec.hostnameOverride) return { host: shortened(spec.hostnameOverride), domain: "" };
+export function computePodHostname({ metadata, spec }: Pod, clusterDomain: string): PodHostname {
+  if (spec.hostnameOverride) return { host: truncateHostname(spec.hostnameOverride), domain: "" };
   const domain = spec.subdomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : "";
-  return { host: shortened(spec.hostname || metadata.name || ""), domain };
+  return { host: truncateHostname(spec.hostname || metadata.name || ""), domain };
 }
 
 /** What `hostname` prints. A pod with `hostNetwork` has the node's name. */
-export function hostnameOf({ spec }: Pod, { host, domain }: PodHostname): string {
+export function kernelHostname({ spec }: Pod, { host, domain }: PodHostname): string {
   if (spec.hostNetwork) return spec.nodeName ?? "";
   const full = `${host}.${domain}`;
   return spec.setHostnameAsFQDN && domain !== "" && full.length <= MAX_FQDN_LENGTH ? full : host;
@@ -34,7 +34,7 @@ export function hostnameOf({ spec }: Pod, { host, domain }: PodHostname): string
 /** Why the kernel would refuse the pod's host name; undefined if it is valid. */
 export function validateHostname(pod: Pod, clusterDomain: string): string | undefined {
   if (!pod.spec.setHostnameAsFQDN || pod.spec.hostNetwork) return undefined;
-  const { host, domain } = namesOf(pod, clusterDomain);
+  const { host, domain } = computePodHostname(pod, clusterDomain);
   const full = `${host}.${domain}`;
   if (domain === "" || full.length <= MAX_FQDN_LENGTH) return undefined;
   return `failed to construct FQDN from pod hostname and cluster domain, FQDN ${full} is too long (${MAX_FQDN_LENGTH} characters is the max, ${full.length} characters requested)`;

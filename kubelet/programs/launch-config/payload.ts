@@ -27,7 +27,10 @@ export interface Sources {
 const DEFAULT_MODE = 0o644;
 const TOKEN_SECONDS = 3600;
 
-const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObject): Map<string, string | Uint8Array> =>
+const decodeContents = (
+  kind: ConfigKind,
+  { data = {}, binaryData = {} }: ConfigObject,
+): Map<string, string | Uint8Array> =>
   new Map<string, string | Uint8Array>([
     ...Object.entries<string>(binaryData).map(([key, value]) => [key, Buffer.from(value, "base64")] as const),
     ...Object.entries<string>(data).map(
@@ -37,7 +40,7 @@ const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObje
 
 /** Builds the files for a ConfigMap or Secret. Returns undefined if a required key is missing. */
 function objectFiles(
-  contents: ReturnType<typeof contentsOf>,
+  contents: ReturnType<typeof decodeContents>,
   { items = [], optional }: ConfigMapProjection,
   mode: number,
 ): VolumeFile[] | undefined {
@@ -77,13 +80,17 @@ function tokenOwner({ spec }: Pod): number | undefined {
 }
 
 /** Builds a volume's files. Returns undefined if a required source is missing. */
-export function filesOf(volume: Volume, sources: Sources, read: DependencyReader): readonly VolumeFile[] | undefined {
+export function buildVolumeFiles(
+  volume: Volume,
+  sources: Sources,
+  read: DependencyReader,
+): readonly VolumeFile[] | undefined {
   const { podEnv, find } = sources;
   const { configMap, secret, downwardAPI, projected } = volume;
   const mode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode ?? DEFAULT_MODE;
-  const ofObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
+  const projectObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
     const object = read(() => find(kind, source.name ?? ""));
-    return object ? objectFiles(contentsOf(kind, object), source, mode) : source.optional ? [] : undefined;
+    return object ? objectFiles(decodeContents(kind, object), source, mode) : source.optional ? [] : undefined;
   };
 
   const tokenFiles = ({
@@ -99,8 +106,8 @@ export function filesOf(volume: Volume, sources: Sources, read: DependencyReader
     return [{ path, content, mode: isPrivate ? 0o600 : mode, ...(uid === undefined ? {} : { uid }) }];
   };
   const projection = (source: VolumeProjection): readonly VolumeFile[] | undefined => {
-    if (source.configMap) return ofObject("ConfigMap", source.configMap);
-    if (source.secret) return ofObject("Secret", source.secret);
+    if (source.configMap) return projectObject("ConfigMap", source.configMap);
+    if (source.secret) return projectObject("Secret", source.secret);
     if (source.serviceAccountToken) return tokenFiles(source.serviceAccountToken);
     return source.downwardAPI?.items?.map((item) => downwardApiFile(sources, read, item, mode)) ?? [];
   };

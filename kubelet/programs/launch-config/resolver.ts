@@ -36,7 +36,7 @@ function limitSearches(searches: readonly string[]): string[] {
   return kept;
 }
 
-function resolverText({ servers, searches, options }: DNSConfig): string {
+function formatResolvConf({ servers, searches, options }: DNSConfig): string {
   const lines = [
     ...(searches.length > 0 ? [`search ${searches.join(" ")}`] : []),
     ...servers.map((server) => `nameserver ${server}`),
@@ -47,15 +47,15 @@ function resolverText({ servers, searches, options }: DNSConfig): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-export const nodeResolver = (): string => resolverText(NODE);
+export const nodeResolver = (): string => formatResolvConf(NODE);
 
-export function resolverOf(pod: Pod, dns: PodEnvironment["dns"]): string {
+export function buildResolvConf(pod: Pod, dns: PodEnvironment["dns"]): string {
   const { servers, searches, options } = configForPolicy(pod, dns);
-  const own = pod.spec.dnsConfig;
-  return resolverText({
-    servers: [...new Set([...servers, ...(own?.nameservers ?? [])])].slice(0, LIMITS.servers),
-    searches: limitSearches([...new Set([...searches, ...(own?.searches ?? [])])]),
+  const podConfig = pod.spec.dnsConfig;
+  return formatResolvConf({
+    servers: [...new Set([...servers, ...(podConfig?.nameservers ?? [])])].slice(0, LIMITS.servers),
+    searches: limitSearches([...new Set([...searches, ...(podConfig?.searches ?? [])])]),
     // The pod's own options replace others of the same name.
-    options: [...new Map([...options, ...(own?.options ?? [])].map((option) => [option.name, option])).values()],
+    options: [...new Map([...options, ...(podConfig?.options ?? [])].map((option) => [option.name, option])).values()],
   });
 }

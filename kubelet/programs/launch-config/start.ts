@@ -9,7 +9,7 @@ import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { StoredService } from "../../endpoints.js";
 import { ROOT_CA } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";
-import { type EnvFileValue, valueIn } from "./env-file.js";
+import { type EnvFileValue, readEnvFileValue } from "./env-file.js";
 import { emptyDirFolder } from "./folders.js";
 
 type ConfigSourceName = readonly [kind: ConfigKind, name: string | undefined];
@@ -35,7 +35,7 @@ function mountedBy({ volumeMounts = [] }: Container, { volumes = [] }: PodSpec):
   return volumes.filter(({ name }) => names.has(name));
 }
 
-function* namesOf(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
+function* listConfigSources(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
   for (const { configMapRef, secretRef } of container.envFrom ?? []) {
     if (configMapRef) yield ["ConfigMap", configMapRef.name];
     if (secretRef) yield ["Secret", secretRef.name];
@@ -59,7 +59,7 @@ const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
   env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||
   volumeMounts.some((m) => m.subPath || m.subPathExpr);
 
-function fileValuesOf(
+function readFileValues(
   { env = [] }: Container,
   pod: Pod,
   podEnv: PodEnvironment,
@@ -67,20 +67,20 @@ function fileValuesOf(
   const values = env.flatMap(({ valueFrom }): [FileKeySelector, EnvFileValue][] => {
     const ref = valueFrom?.fileKeyRef;
     const text = ref && podEnv.folders.read(emptyDirFolder(podEnv, pod, ref.volumeName), ref.path);
-    return ref && text !== undefined ? [[ref, valueIn(text, ref.key)]] : [];
+    return ref && text !== undefined ? [[ref, readEnvFileValue(text, ref.key)]] : [];
   });
   return values.length > 0 ? new Map(values) : undefined;
 }
 
 export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnvironment): StartSnapshot {
-  const objects = [...namesOf(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
+  const objects = [...listConfigSources(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
     const object = podEnv.object(kind, name);
     return object ? [[`${kind}/${name}`, object]] : [];
   });
   return {
     services: podEnv.services(),
     objects: objects.length > 0 ? new Map(objects) : undefined,
-    fileValues: fileValuesOf(container, pod, podEnv),
+    fileValues: readFileValues(container, pod, podEnv),
     metadata: usesMetadata(container) ? pod.metadata : undefined,
   };
 }

@@ -2,7 +2,7 @@ import type { Container } from "../../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Pod } from "../../../client/api.js";
 import type { PodEnvironment } from "../types.js";
-import { environmentOf } from "./environment.js";
+import { buildEnvironment } from "./environment.js";
 import { validateMount, validateSubPath } from "./mounts.js";
 import { takeStartSnapshot } from "./start.js";
 
@@ -15,8 +15,8 @@ const NONE: ReadonlyMap<string, string> = new Map();
 export function validateContainerStart(pod: Pod, container: Container, podEnv: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;
   const refs = env.flatMap(({ valueFrom }) => valueFrom?.fileKeyRef ?? []);
-  const hasNames = refs.length > 0 || volumeMounts.some((mount) => mount.subPathExpr);
-  if (!hasNames && !volumeMounts.some((mount) => mount.subPath)) return undefined;
+  const needsEnvironment = refs.length > 0 || volumeMounts.some((mount) => mount.subPathExpr);
+  if (!needsEnvironment && !volumeMounts.some((mount) => mount.subPath)) return undefined;
   const start = { ...takeStartSnapshot(pod, container, podEnv), container, podEnv };
   for (const ref of refs) {
     const value = start.fileValues?.get(ref);
@@ -27,7 +27,7 @@ export function validateContainerStart(pod: Pod, container: Container, podEnv: P
     const file = `/var/lib/kubelet/pods/${pod.metadata.uid}/volumes/kubernetes.io~empty-dir/${ref.volumeName}/${ref.path}`;
     return `environment variable key ${quote(ref.key)} not found in file ${quote(file)}`;
   }
-  const variables = hasNames ? environmentOf(start) : NONE;
+  const variables = needsEnvironment ? buildEnvironment(start) : NONE;
   for (const mount of volumeMounts) {
     const fault = validateMount(mount, variables) ?? validateSubPath(start, mount, variables);
     if (fault !== undefined) return fault;

@@ -10,7 +10,7 @@ import { emptyDirFolder, nodeFolder } from "./folders.js";
 import { liveFiles } from "./live-files.js";
 import { tmpfsSize } from "./memory.js";
 import { nodeDisk } from "./node-disk.js";
-import { filesOf, type Sources } from "./payload.js";
+import { buildVolumeFiles, type Sources } from "./payload.js";
 import { type ContainerStart, snapshotLookup } from "./start.js";
 
 /** The mode of a new file system's root: without an fsGroup, only root can write there. */
@@ -61,7 +61,7 @@ function claimSource(
 }
 
 /** Resolves a volume to a mount source. If `isFixed` is true, later changes to the volume's sources are not visible. */
-export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
+export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
   const { podEnv } = start;
   const pod = podEnv.pod();
   const { fsGroup } = pod.spec.securityContext ?? {};
@@ -77,13 +77,13 @@ export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean
       find: (kind, name) => podEnv.mounted(kind, name),
       metadata: () => podEnv.pod().metadata,
     };
-    const initial = () => filesOf(volume, before, (get) => get());
+    const initial = () => buildVolumeFiles(volume, before, (get) => get());
     // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
     // plugin.
     const medium = volume.configMap ? {} : { isInMemory: true };
     return {
       kind: "files",
-      files: liveFiles((read) => (isFixed ? undefined : filesOf(volume, current, read)), initial),
+      files: liveFiles((read) => (isFixed ? undefined : buildVolumeFiles(volume, current, read)), initial),
       ...medium,
       ...group,
     };

@@ -1,13 +1,13 @@
 import { describe, expect, it } from "vitest";
 import type { Pod } from "../../../client/api.js";
 import {
-  byAverage,
-  byShare,
-  byUtilization,
-  byValue,
   type CalculatorInput,
+  proposeForAverageValue,
+  proposeForPerPodValue,
+  proposeForUtilization,
+  proposeForValue,
 } from "../../../controllers/horizontalpodautoscaler/calculator.js";
-import { requestsOf, samplesOf } from "../../../controllers/horizontalpodautoscaler/samples.js";
+import { computePodRequests, extractSamples } from "../../../controllers/horizontalpodautoscaler/samples.js";
 
 const NOW = Date.parse("2030-01-01T12:00:00Z");
 const ago = (seconds: number): string => new Date(NOW - seconds * 1000).toISOString();
@@ -55,7 +55,7 @@ function measured(replicas: number, shorts: readonly Short[], resource = "cpu"):
     resource,
     replicas,
     pods,
-    samples: samplesOf(metrics, resource, ""),
+    samples: extractSamples(metrics, resource, ""),
     tolerances: { up: 0.1, down: 0.1 },
     now: NOW,
   };
@@ -79,7 +79,7 @@ describe("HPA replica calculation for a Utilization target", () => {
     ["counts the usage of a pod that became unready", 2, [500, "broken"], 50, 5, 125],
   ])("%s", (_, replicas, shorts, target, wanted, utilization) => {
     const given = measured(replicas, shorts);
-    expect(byUtilization(given, target, () => requestsOf(given.pods, "cpu", ""))).toMatchObject({
+    expect(proposeForUtilization(given, target, () => computePodRequests(given.pods, "cpu", ""))).toMatchObject({
       replicas: wanted,
       utilization,
     });
@@ -89,13 +89,13 @@ describe("HPA replica calculation for a Utilization target", () => {
     ["no pods returned by selector while calculating replica count", []],
     ["did not receive metrics for targeted pods (pods might be unready)", ["starting", "pending"]],
   ])("fails with: %s", (message, shorts) => {
-    expect(() => byUtilization(measured(2, shorts), 50, () => new Map())).toThrow(message);
+    expect(() => proposeForUtilization(measured(2, shorts), 50, () => new Map())).toThrow(message);
   });
 
   it("applies separate tolerances to scaling up and down", () => {
     const given = { ...measured(10, Array(10).fill(530)), tolerances: { up: 0.05, down: 0.5 } };
     const ask = (target: number): number =>
-      byUtilization(given, target, () => requestsOf(given.pods, "cpu", "")).replicas;
+      proposeForUtilization(given, target, () => computePodRequests(given.pods, "cpu", "")).replicas;
     expect([ask(50), ask(100), ask(110)]).toEqual([11, 10, 5]);
   });
 });
@@ -115,7 +115,7 @@ describe("HPA replica calculation for an AverageValue target", () => {
     ],
     ["counts the memory of a starting pod", "memory", 2, [200, "starting"], 200, 11, 1100],
   ])("%s", (_, resource, replicas, shorts, target, wanted, average) => {
-    expect(byAverage(measured(replicas, shorts, resource), target)).toEqual({ replicas: wanted, average });
+    expect(proposeForAverageValue(measured(replicas, shorts, resource), target)).toEqual({ replicas: wanted, average });
   });
 });
 
@@ -133,12 +133,12 @@ describe("HPA replica calculation for Object and External metrics", () => {
     ["multiplies the ready pods by five at five times the target", 5000, 10],
     ["rounds up to one replica far below the target", 100, 1],
     ["proposes zero replicas for a value of zero", 0, 0],
-  ])("%s", (_, value, replicas) => expect(byValue(known, value, 1000)).toBe(replicas));
+  ])("%s", (_, value, replicas) => expect(proposeForValue(known, value, 1000)).toBe(replicas));
 
   it("fails without pods only outside the tolerance", () => {
     const none = { ...known, pods: [] };
-    expect(byValue(none, 1000, 1000)).toBe(4);
-    expect(() => byValue(none, 5000, 1000)).toThrow(
+    expect(proposeForValue(none, 1000, 1000)).toBe(4);
+    expect(() => proposeForValue(none, 5000, 1000)).toThrow(
       "unable to calculate ready pods: no pods returned by selector while calculating replica count",
     );
   });
@@ -149,7 +149,7 @@ describe("HPA replica calculation for Object and External metrics", () => {
     [4, 1, { replicas: 1, average: 1 }],
     [0, 2500, { replicas: 3, average: 0 }],
   ])("computes replicas and average for %d pods and a total of %dm", (pods, value, expected) =>
-    expect(byShare(pods, known.tolerances, value, 1000)).toEqual(expected),
+    expect(proposeForPerPodValue(pods, known.tolerances, value, 1000)).toEqual(expected),
   );
 });
 
@@ -185,7 +185,7 @@ describe("HPA pod resource requests", () => {
       "missing pod-level request for cpu in Pod p",
     ],
   ])("%s", (_, spec, container, expected) => {
-    const ask = () => requestsOf(pod(spec), "cpu", container).get("p");
+    const ask = () => computePodRequests(pod(spec), "cpu", container).get("p");
     if (typeof expected === "string") expect(ask).toThrow(expected);
     else expect(ask()).toBe(expected);
   });

@@ -24,7 +24,7 @@ function play(
   for (const [second, desired, ...expected] of steps) {
     const now = second * 1000;
     const allowed = normalizeDesiredReplicas(history, { now, current, desired, min, max, behavior });
-    expect([second, allowed.replicas, allowed.able.reason, allowed.limit.reason]).toEqual([second, ...expected]);
+    expect([second, allowed.replicas, allowed.ableToScale.reason, allowed.limit.reason]).toEqual([second, ...expected]);
     history =
       allowed.replicas === current
         ? allowed.history

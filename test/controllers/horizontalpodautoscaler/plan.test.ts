@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { MetricSpec } from "../../../api/kinds/schema/api/autoscaling.v2.js";
-import { notServed } from "../../../controllers/horizontalpodautoscaler/custom-metrics.js";
-import { metricProposal } from "../../../controllers/horizontalpodautoscaler/metrics.js";
+import { notServedMessage } from "../../../controllers/horizontalpodautoscaler/custom-metrics.js";
+import { proposeForMetric } from "../../../controllers/horizontalpodautoscaler/metrics.js";
 import {
   type Autoscaler,
   plan,
@@ -28,7 +28,7 @@ const autoscaler = (spec: object = {}, status: object = {}): Autoscaler =>
     },
     status: { desiredReplicas: 0, ...status },
   }) as unknown as Autoscaler;
-const UNSERVED = { pods: [], metrics: notServed("pods.metrics.k8s.io") };
+const UNSERVED = { pods: [], metrics: notServedMessage("pods.metrics.k8s.io") };
 const target = (replicas: number, more: object = {}) => ({ replicas, selector: "app=d", ...UNSERVED, ...more });
 const brief = (conditions: readonly { type: string; status: string; reason?: string }[] | undefined) =>
   (conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
@@ -206,7 +206,7 @@ describe("HPA metric errors", () => {
     ],
   ])("reports %s", (_title, spec, reason, message) => {
     const known = { ...UNSERVED, namespace: "ns", replicas: 1, tolerances: { up: 0.1, down: 0.1 }, now: NOW };
-    expect(metricProposal(spec as MetricSpec, known)).toMatchObject({ reason, message });
+    expect(proposeForMetric(spec as MetricSpec, known)).toMatchObject({ reason, message });
   });
 
   it("prints selectors as Go does", () => {

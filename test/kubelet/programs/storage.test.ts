@@ -1,7 +1,7 @@
 import { posix } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Program } from "../../../containers/program.js";
-import { findStorageExcess, isLimited } from "../../../kubelet/programs/storage.js";
+import { findStorageExcess, hasStorageLimit } from "../../../kubelet/programs/storage.js";
 import type { KubeletEnvironment, ProgramOptions } from "../../../kubelet/programs/types.js";
 import { newRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 import { statusOf } from "../one-pod.js";
@@ -61,7 +61,7 @@ describe("ephemeral storage eviction", () => {
       containers: { used: (folder: string) => (folder === "/state/pods/u/volumes/cache" ? inVolume * MiB : 0) },
       place: { folders: { path: (of: string, name: string) => `/state/${of}s/${name}`, hostPath: posix.join } },
     } as unknown as ProgramOptions & { readonly place: KubeletEnvironment };
-    expect(isLimited(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);
+    expect(hasStorageLimit(pod) ? findStorageExcess(pod, runtime, inside) : undefined).toBe(expected);
   });
 
   it.each([

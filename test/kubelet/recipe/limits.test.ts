@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Node, Pod } from "../../../client/api.js";
-import { limitsOf } from "../../../kubelet/programs/launch-config/limits.js";
+import { computeLimits } from "../../../kubelet/programs/launch-config/limits.js";
 import { podEnv, podWith, start } from "./around.js";
 
 const NODE: Node = { metadata: { name: "node-1" }, spec: {}, status: { capacity: { memory: "10Gi" } } };
@@ -54,12 +54,12 @@ describe("cgroup limits and OOM score", () => {
     ],
   ])("computes them for %s", (_what, container, spec, qosClass, limits) => {
     const pod = qos(podWith(container, spec), qosClass);
-    expect(limitsOf(pod, pod.spec.containers[0], NODE)).toEqual(limits);
+    expect(computeLimits(pod, pod.spec.containers[0], NODE)).toEqual(limits);
   });
   it("gives a sidecar no higher OOM score than the main containers", () => {
     const sidecar = { name: "s", restartPolicy: "Always" };
     const pod = qos(podWith(asking({ memory: "2Gi" }), { initContainers: [sidecar] }), "Burstable");
-    expect(limitsOf(pod, sidecar, NODE).oomScoreAdj).toBe(800);
+    expect(computeLimits(pod, sidecar, NODE).oomScoreAdj).toBe(800);
   });
 });
 

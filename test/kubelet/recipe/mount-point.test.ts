@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { createContainers } from "../../../containers/runtime.js";
-import { notMounted, validateMountpoints } from "../../../kubelet/programs/launch-config/mount-point.js";
+import { mountPointErrorMessage, validateMountpoints } from "../../../kubelet/programs/launch-config/mount-point.js";
 import { podEnv, podWith } from "./around.js";
 
 const images = createContainers({
@@ -20,7 +20,7 @@ describe("mount point validation", () => {
       { volumeMounts: [{ name: "v", mountPath: "/a/b/" }] },
       { volumes: [{ name: "v", emptyDir: {} }] },
     );
-    const told = notMounted(pod, pod.spec.containers[0], podEnv(pod), "/a/b", "Read-only file system");
+    const told = mountPointErrorMessage(pod, pod.spec.containers[0], podEnv(pod), "/a/b", "Read-only file system");
     const place = 'create mountpoint for /a/b mount: make mountpoint "/a/b": read-only file system';
     expect(told).toMatch(
       new RegExp(`error mounting "${POD}/volumes/kubernetes.io~empty-dir/v" to rootfs at "/a/b": ${place}$`),

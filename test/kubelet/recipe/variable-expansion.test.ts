@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { valueIn } from "../../../kubelet/programs/launch-config/env-file.js";
+import { readEnvFileValue } from "../../../kubelet/programs/launch-config/env-file.js";
 import { expand } from "../../../kubelet/programs/launch-config/expand.js";
 
 describe("$(NAME) in commands and variables", () => {
@@ -63,5 +63,5 @@ describe("env file parser", () => {
     ],
     ["rejects an empty name", "='a'\n", "KEY1", format(1, "empty variable name")],
     ["rejects a line without '='", "KEY0='a'\nKEY1\n", "KEY1", format(2, "missing '='")],
-  ])("%s", (_, content, key, expected) => expect(valueIn(content, key)).toEqual(expected));
+  ])("%s", (_, content, key, expected) => expect(readEnvFileValue(content, key)).toEqual(expected));
 });
