@@ -4,7 +4,7 @@ import { emptyAnswer, RCODE, TYPE } from "./wire/records.js";
 
 /** A running server block: its zones, and its plugins in their order. */
 export interface RunningBlock {
-  /** Lower case, without the trailing dot; "" is the root. */
+  /** The block's zones, in lower case without the trailing dot. The root zone is "". */
   readonly zones: readonly string[];
   readonly plugins: readonly DnsPlugin[];
 }
@@ -20,7 +20,7 @@ export interface DnsRoute {
   readonly first: string;
 }
 
-/** How many lookups of plugins may be nested. */
+/** The maximum nesting depth of lookups that plugins make while answering a query. */
 const MAX_DEPTH = 16;
 
 const refused = emptyAnswer(RCODE.REFUSED, { fixed: true });
@@ -42,8 +42,8 @@ function chain(plugins: readonly DnsPlugin[]): DnsHandler {
 export class Blocks {
   readonly #routes = new Map<string, DnsRoute>();
   /**
-   * Whether questions of classes other than IN are accepted, as blocks that forward do (CoreDNS core/dnsserver
-   * EnableChaos).
+   * Whether classes other than IN are accepted, which is the case if any block has `forward`. Source: CoreDNS
+   * core/dnsserver EnableChaos.
    */
   readonly anyClass: boolean;
   readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, first: "" };
@@ -69,14 +69,14 @@ export class Blocks {
     }
   }
 
-  /** The whole server as one handler, for plugins that look up names. */
+  /** Routes a request through all server blocks. Plugins use this to look up other names. */
   readonly resolve: DnsHandler = (request: DnsRequest) =>
     request.depth > MAX_DEPTH
       ? emptyAnswer(RCODE.SERVFAIL, { error: "too many names lead to each other" })
       : this.route(request.name, request.question.type).handle(request);
 }
 
-/** The name without its first label; a dot inside a label has a backslash before it. */
+/** Removes the first label of a name. Escaped dots do not end a label. */
 function parent(name: string): string {
   for (let i = 0; i < name.length; i++) {
     if (name[i] === "\\") i++;

@@ -13,8 +13,8 @@ export interface DnsPeer {
 }
 
 /**
- * Answers the bytes of one message, or returns undefined for no answer. It returns a promise only if it has to wait;
- * the promise never rejects.
+ * Handles one wire-format message and returns the response, or undefined to send none. Returns a promise only if it has
+ * to wait. The promise never rejects.
  */
 export type DnsExchange = (
   bytes: Buffer,
@@ -142,8 +142,8 @@ function requestOf(
 }
 
 /**
- * Queries with options (cookies) differ each time, so caching their answers would be useless. Without options, the last
- * two bytes are zero.
+ * Whether the query has no EDNS options. Options such as cookies make every query unique, so caching would be useless.
+ * An OPT record without options ends in a zero length.
  */
 function isCacheableQuery(query: Buffer): boolean {
   const additionals = query.readUInt16BE(10);

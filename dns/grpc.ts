@@ -7,7 +7,7 @@ import { receive } from "./wire/message.js";
 import { RCODE } from "./wire/records.js";
 import { MAX_MESSAGE } from "./wire/write.js";
 
-/** The address of a client, as gRPC gives it: `ipv4:127.0.0.1:4711`, `[::1]:4711`. */
+/** Parses a gRPC peer address, such as `ipv4:127.0.0.1:4711` or `[::1]:4711`. */
 function peerOf(text: string): DnsPeer {
   const [, address = "", port = "0"] = /^(?:ipv[46]:)?\[?(.*?)\]?:(\d+)$/.exec(text) ?? [];
   return { address, port: Number(port) };
@@ -41,7 +41,7 @@ interface GrpcDnsOptions {
   /** The TLS settings, or undefined for plaintext. */
   readonly tls: GrpcTls | undefined;
   readonly exchange: DnsExchange;
-  /** Whether answers are complete yet. */
+  /** Whether the initial sync has finished. */
   readonly serving: () => boolean;
 }
 

@@ -24,7 +24,7 @@ export interface DnsResponder {
   readonly extra: Readonly<Partial<Record<PodsMode, number>>>;
   /** The port for DNS over gRPC, if it is on. */
   readonly grpcPort: number | undefined;
-  /** The names of the cluster. */
+  /** The cluster's DNS records. */
   readonly zone: ClusterZone;
   /** Resolves a query as if a client had sent it. */
   readonly ask: DnsHandler;
@@ -38,7 +38,7 @@ export interface DnsResponder {
 
 interface DnsOptions {
   readonly informers: Informers;
-  /** The serial of the SOA is the time of the last change, by this clock. */
+  /** The clock for the SOA serial, which is the time of the last change. */
   readonly clock: Clock;
   readonly host: string;
   /**
@@ -65,7 +65,10 @@ interface DnsOptions {
   readonly extra?: Readonly<Partial<Record<PodsMode, number>>>;
   /** Injected faults. */
   readonly faults?: NameFaults;
-  /** In a large cluster, Services are read when this resolves, or at the first question. Default: at the start. */
+  /**
+   * Defers reading Services until this promise resolves or the first query arrives, for large clusters. By default they
+   * are read at startup.
+   */
   readonly readsAfter?: Promise<void> | undefined;
   /** Also serves DNS over gRPC on this port (0: any free port), without encryption if `tls` is absent. */
   readonly grpc?: { readonly port: number; readonly tls?: GrpcTls };
@@ -171,7 +174,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   }
 }
 
-/** A Corefile that is given as a path is trusted. */
+/** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */
 const isSandboxed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
 
 const intoLog =
@@ -192,7 +195,7 @@ async function upstreamBlocks(upstream: string): Promise<readonly ServerBlock[]>
   return blocks;
 }
 
-/** Reads the text of a Corefile, which may also be in UTF-16. Throws an error with one sentence. */
+/** Reads a Corefile in UTF-8 or UTF-16. Throws an error with a one-line message for the user. */
 async function readCorefile(file: string): Promise<string> {
   try {
     return decodeText(await readFile(file));

@@ -18,15 +18,18 @@ export interface SeriesLabels {
   readonly family: "1" | "2";
   readonly type: number;
   readonly rcode: number;
-  /** The plugin that answered, as CoreDNS reports it: the first in the chain; empty if the answer is only a code. */
+  /**
+   * The plugin that CoreDNS attributes the response to, which is the first after `prometheus`. Empty for a locally
+   * generated error code.
+   */
   readonly plugin: string;
-  /** The client asks for signatures (DO). */
+  /** Whether the query has the DNSSEC OK (DO) bit set. */
   readonly signed: boolean;
 }
 
 /** The counters for one set of labels. A caller that keeps this object avoids the search by labels. */
 export interface ExchangeSeries {
-  /** Sizes in bytes. */
+  /** Records one query. The request and response sizes are in bytes. */
   observe(request: number, response: number, seconds: number): void;
 }
 
@@ -36,8 +39,8 @@ export interface Metrics {
   /** Counts a plugin that threw an error. */
   panicked(): void;
   /**
-   * A counter of a plugin: `coredns_cache_hits_total`. Calls with the same name must have the same help text and
-   * labels.
+   * Returns a plugin's counter, such as `coredns_cache_hits_total`. Calls with the same name must use the same help
+   * text and labels.
    */
   counter(name: string, help: string, labels: MetricLabels): Counter;
   /** Returns a plugin's gauge for the given name and labels. */
@@ -60,8 +63,8 @@ const TIMES = [
   0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192,
 ];
 /**
- * The types with a label of their own. All others are "other", so that clients cannot create unlimited series. Source:
- * plugin/metrics/vars/monitor.go.
+ * The record types that get a distinct label value. The rest are counted as "other", so that clients cannot create
+ * unlimited series. Source: plugin/metrics/vars/monitor.go.
  */
 const TYPES = new Map(
   "A NS CNAME SOA PTR MX TXT AAAA SRV DS RRSIG NSEC DNSKEY NSEC3 SVCB HTTPS IXFR AXFR ANY"

@@ -20,7 +20,7 @@ export interface DnsRequest {
   readonly peer: { readonly address: string; readonly port: number };
   /** The size of the query in bytes. */
   readonly size: number;
-  /** How many lookups of plugins are nested around this one; 0 for a client's question. */
+  /** The nesting depth of this lookup. A client's query has depth 0. */
   readonly depth: number;
 }
 
@@ -48,7 +48,7 @@ export type Print = (level: "debug" | "info" | "warning" | "error", line: string
 export interface SetupContext {
   /** The server block with the directive. */
   readonly block: ServerBlock;
-  /** The names of this cluster, which the responder keeps up to date even without the plugin `kubernetes`. */
+  /** The cluster's DNS records, which are kept up to date even without the `kubernetes` plugin. */
   readonly cluster: ClusterZone;
   /** The cluster's clock, for serials and the age of answers. */
   readonly clock: Clock;
@@ -60,7 +60,7 @@ export interface SetupContext {
   readonly metrics: Metrics;
   /** The value of the metrics' label `server`. */
   readonly server: string;
-  /** The whole server with all blocks, for plugins that look up another name, such as the target of an alias. */
+  /** Resolves another name, such as a CNAME target, through all server blocks. */
   readonly resolve: DnsHandler;
   /** Starts to follow pods, which only `pods verified` needs. */
   readonly followPods: () => void;
@@ -72,8 +72,8 @@ export interface SetupContext {
 
 /**
  * Creates a plugin from its directive. Returns undefined for a directive that is valid but does not change any answer.
- * Throws a CorefileError for what is not supported. If a directive occurs several times in a block, `all` has them in
- * order, and `directive` is the first.
+ * Throws a CorefileError for what is not supported. If a directive occurs several times in a block, `occurrences` has
+ * them in order, and `directive` is the first.
  */
 export type PluginSetup = (
   directive: CorefileDirective,

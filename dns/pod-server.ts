@@ -1,6 +1,6 @@
 /**
- * CoreDNS in a pod, with a Corefile of its own. It answers from the same names as the cluster's DNS, and opens no
- * socket and no file of this machine.
+ * Simulates CoreDNS running in a pod with a custom Corefile. It serves the same records as the cluster's DNS, and opens
+ * no sockets or files on the host.
  */
 import { Blocks } from "./blocks.js";
 import { buildBlocks } from "./corefile/build.js";

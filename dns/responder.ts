@@ -26,7 +26,7 @@ class UdpServer extends dns2.UDPServer {
     host: string,
     private readonly exchange: DnsExchange,
   ) {
-    // a name has no colon, and the first call of Node's isIPv6 takes milliseconds
+    // Detect IPv6 by its colon, because the first call of Node's isIPv6 takes milliseconds.
     super({ type: host.includes(":") ? "udp6" : "udp4" });
   }
 
@@ -101,7 +101,7 @@ class TcpServer extends dns2.TCPServer {
 
 function write(socket: Socket, reply: Buffer | undefined): void {
   if (!reply || !socket.writable) return;
-  // a client that does not read its answers is not served until it does
+  // Apply backpressure: stop reading queries until the client has read its responses.
   if (socket.write(framed(reply)) || socket.isPaused()) return;
   socket.pause();
   socket.once("drain", () => socket.resume());

@@ -15,11 +15,14 @@ export interface TrafficOrigin {
 }
 
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready !== false;
-/** Terminating endpoints that still serve. They are used only where no endpoint is ready. */
+/** Whether an endpoint is terminating but still serving. Such endpoints are used only if none is ready. */
 const isServingTerminating = ({ conditions }: Endpoint): boolean =>
   conditions?.serving !== false && conditions?.terminating === true;
 
-/** Topology hints count only where all endpoints have them, and one of them matches the client's node or zone. */
+/**
+ * Applies topology hints. Hints are ignored unless every endpoint has them and at least one matches the client's node
+ * or zone.
+ */
 function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
   const has = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
     list?.some((hint) => hint.name === name) === true;

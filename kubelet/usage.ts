@@ -1,4 +1,4 @@
-/** The simulated cpu and memory usage of containers, from annotations or else from their requests. Pure. */
+/** Simulates the CPU and memory usage of containers, based on annotations, Service load or resource requests. */
 
 import { inUnits, isQuantity } from "../api/machinery/quantity.js";
 import type { Node, Pod } from "../client/api.js";
@@ -9,7 +9,7 @@ import { atPace, type Pace, type PacedDuration } from "./pace.js";
 import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
 
 export interface ComputeUsage {
-  /** Nanocores: one cpu is 1,000,000,000. */
+  /** CPU usage in nanocores. */
   readonly cpu: number;
   /** Memory usage in bytes. */
   readonly memory: number;
@@ -17,7 +17,10 @@ export interface ComputeUsage {
 
 const NANO = -9;
 
-/** Half of the requests: an idle pod then stays below the usual targets of an autoscaler (50 % and more). */
+/**
+ * The fraction of its request that a container uses by default. It does not exceed typical autoscaler targets (50% and
+ * up), so idle pods cause no scale-up.
+ */
 const REQUEST_FRACTION = 0.5;
 
 /** The usage of a container without requests. */
@@ -26,7 +29,7 @@ const IDLE = { cpu: "1m", memory: "8Mi" } as const;
 const SCALE = { cpu: NANO, memory: 0 } as const;
 const inUnitsOf = (what: keyof ComputeUsage, amount: unknown): number => Number(inUnits(String(amount), SCALE[what]));
 
-/** The amount in an annotation; undefined if it is absent or invalid. */
+/** Reads the usage set by a simulation annotation. Returns undefined if the annotation is absent or invalid. */
 function annotatedAmount(
   object: Pick<Pod, "metadata">,
   what: keyof ComputeUsage,
@@ -36,7 +39,10 @@ function annotatedAmount(
   return text && isQuantity(text) && !text.startsWith("-") ? inUnitsOf(what, text) : undefined;
 }
 
-/** Returns a container's simulated usage of one resource. `load` is the pod's share of its Services' load, if known. */
+/**
+ * Computes a container's usage of one resource. An annotation takes precedence, then `load` (the pod's share of its
+ * Services' load), then a fraction of the request.
+ */
 function amountOf(pod: Pod, container: ContainerSpec, what: keyof ComputeUsage, load?: number): number {
   const idle = inUnitsOf(what, IDLE[what]);
   const requested = container.resources?.requests?.[what];
@@ -49,7 +55,10 @@ const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsag
   memory: amountOf(pod, container, "memory"),
 });
 
-/** The usage of running containers and sidecars by name. `load` (nanocores) goes to the first container in the spec. */
+/**
+ * Computes the usage of a pod's running containers, by name. The pod's entire `load`, in nanocores, is attributed to
+ * its first container.
+ */
 export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, ComputeUsage> {
   const running = new Set(statusesOf(pod).flatMap(({ name, state }) => (state?.running ? [name] : [])));
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
@@ -69,15 +78,15 @@ export const sumOfUsage = (all: Iterable<ComputeUsage>): ComputeUsage => {
   return { cpu, memory };
 };
 
-/** What the node's system, container runtime and kubelet use without pods. */
+/** The baseline usage of a node's operating system, container runtime and kubelet. */
 const SYSTEM: ComputeUsage = { cpu: 50_000_000, memory: 512 * 1024 * 1024 };
 
 /** How often metrics are collected: metrics-server does it every 15 s. */
 const SCRAPE_INTERVAL: PacedDuration = { brisk: 1000, real: 15_000 };
 
-/** The data for metrics. */
+/** Provides simulated resource usage to the metrics endpoints. */
 export interface Usages {
-  /** Milliseconds between two collections; 0: each request gets the current values. */
+  /** The scrape interval in milliseconds. If it is 0, every request gets current values. */
   readonly every: number;
   /** Usage of the running containers by name. */
   containers(pod: Pod): ReadonlyMap<string, ComputeUsage>;
@@ -85,7 +94,7 @@ export interface Usages {
   node(node: Node, pods: ComputeUsage): ComputeUsage;
 }
 
-/** Services are watched only from the first request on. */
+/** Creates the usage provider. It starts watching Services lazily, when container usage is first requested. */
 export function createUsage(pace: Pace, informers: () => Informers): Usages {
   let load: ReturnType<typeof createLoad> | undefined;
   return {

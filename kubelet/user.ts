@@ -3,7 +3,7 @@ import type { Pod } from "../client/api.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 
 /**
- * Why `runAsNonRoot` forbids the container to start; undefined when it may. `user`: the user of its image, if known.
+ * Returns an error message if `runAsNonRoot` forbids the container to start. `user` is the image's user, if known.
  * Source: kuberuntime/security_context_others.go verifyRunAsNonRoot.
  */
 export function verifyRunAsNonRoot(

@@ -14,7 +14,7 @@ export interface PendingWrite {
 type BatchOutcome = { readonly outcome: WriteOutcome } | { readonly error: unknown };
 
 interface WriteBatch {
-  /** In revision order, without gaps. */
+  /** The batch's events, with consecutive revisions. */
   readonly events: ChangeEvent[];
   /** One per write, in the same order. */
   readonly outcomes: BatchOutcome[];
@@ -49,7 +49,7 @@ export function decideBatch(writes: readonly PendingWrite[], live: StoreView, re
 /** The committed state with the changes of the current batch. */
 class BatchState {
   readonly #entries = new Map<string, KeyValue | undefined>();
-  /** The changed keys by resource, some more than once. They make a list cheap for resources without changes. */
+  /** The changed keys by resource, possibly with duplicates. This index keeps listing an unchanged resource cheap. */
   readonly #keys = new Map<string, string[]>();
 
   constructor(readonly live: StoreView) {}

@@ -8,7 +8,10 @@ export interface CompactionClock {
 
 export interface CompactionOptions {
   readonly clock: CompactionClock;
-  /** Default: 5 minutes, like kube-apiserver's --etcd-compaction-interval. 0: never. */
+  /**
+   * The interval between compactions, or 0 to disable them. Defaults to 5 minutes, like kube-apiserver's
+   * --etcd-compaction-interval.
+   */
   readonly everyMs?: number;
   /** Called when a compaction fails; the next one runs all the same. */
   onError?(error: unknown): void;

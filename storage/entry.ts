@@ -2,7 +2,10 @@ import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
-/** Larger entries are not shrunk: they have less in common, and re-encoding them would delay requests. */
+/**
+ * The maximum size of an entry that is shrunk. Larger entries share less structure, and re-encoding them would delay
+ * requests.
+ */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
 /**
@@ -34,7 +37,7 @@ export class StoredEntry implements KeyValue {
     }
     const { bytes, memo, seldomRead = false, form } = content;
     this.#size = Buffer.byteLength(bytes);
-    // text that is not ASCII would need twice the memory
+    // Store non-ASCII values as a Buffer, because V8 may use two bytes per character for such strings.
     this.#bytes = this.#size === bytes.length ? bytes : Buffer.from(bytes as string);
     this.#memoFormat = form;
     this.memo = memo;

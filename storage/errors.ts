@@ -1,6 +1,8 @@
 /**
- * Why a store could not be opened or used. `failed`: SQLite refused a commit. `full`: the disk had no room for one.
- * Nothing of such a commit is kept. `lost`: a file of the open store was removed, moved or replaced.
+ * The reason why a store could not be opened or used.
+ * - `failed`: SQLite rejected a commit, and nothing of it was stored.
+ * - `full`: the disk had no space for a commit, and nothing of it was stored.
+ * - `lost`: a file of the open store was removed, moved or replaced.
  */
 export type StorageErrorCode =
   | "locked"

@@ -1,6 +1,6 @@
 import type { KeyValue, StoreEvent } from "./store.js";
 
-/** A change. The map of encodings is made on demand, because most events of a busy cluster are never encoded. */
+/** A change to one key. The cache of encodings is created lazily, because most events are never encoded. */
 export class ChangeEvent implements StoreEvent {
   #encoded: Map<string, Buffer> | undefined;
 

@@ -25,8 +25,8 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
    */
   readonly file: string;
   /**
-   * Waits for the disk with every commit, so that a power cut loses none. Without it, a power cut can lose the last
-   * commits, but the end of the process never does.
+   * Whether every commit is flushed to disk. Without this, a power failure can lose the latest commits, but a process
+   * crash cannot.
    */
   readonly fsync?: boolean;
   /** The SQLite driver for a file. Default: the first of `candidates` that works. */
@@ -45,10 +45,11 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
   onWatcherError?(error: unknown): void;
 }
 
-/** 2,048 events or 2 MiB: far more than what happens between a list and the watch that follows it. */
+/** The default size of the recent history, which far exceeds the changes between a list and the following watch. */
 const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
 /**
- * Smaller, because the memory log has all events anyway. The ring only adds cached encodings for concurrent watches.
+ * The size of the recent history for in-memory stores. It can be small, because their log already has all events and
+ * the ring only adds cached encodings.
  */
 const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
 

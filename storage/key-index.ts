@@ -26,7 +26,7 @@ export class KeyIndex {
   /** The slots written since the last fork. They shadow shared slots with the same key. */
   #slots = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
-  /** The number of keys by their first two segments, because many requests are for resources without objects. */
+  /** The number of keys per resource prefix, which speeds up the many requests for resources without objects. */
   #keyCounts = new Map<string, number>();
   /** The number of entries that were packed or unpacked since the last scan. */
   #changesSinceScan = 0;
@@ -47,7 +47,7 @@ export class KeyIndex {
 
   #append(entries: readonly KeyValue[]): void {
     for (let i = 0, next = 0; i < entries.length; i = next) {
-      // the keys of a resource follow each other
+      // Count each resource's keys in one run, since sorting makes them adjacent.
       const segments = resourcePrefix(entries[i].key);
       for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); )
         next++;
@@ -126,7 +126,7 @@ export class KeyIndex {
     )
       return;
     this.#changesSinceScan = 0;
-    // a slot in the shared map would hide the packed entry
+    // Merge first, because a slot left in the shared map would shadow the packed entry.
     this.#mergeOverlay();
     this.#leaves.packLeaves((key) => this.#slots.delete(key));
   }
@@ -138,7 +138,7 @@ export class KeyIndex {
   #newSlot(key: string, entry: KeyValue | undefined): KeySlot {
     const slot = { key, entry, owner: this.#owner };
     this.#slots.set(key, slot);
-    // the shared map would keep replaced entries in memory
+    // Merge a large overlay, because the shared map keeps replaced entries alive.
     if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#mergeOverlay();
     return slot;
   }

@@ -10,8 +10,8 @@ export function compareKeys(a: string, b: string): number {
   return a.length - b.length;
 }
 
-// UTF-16 sorts surrogate pairs (U+10000 and up) before U+E000–U+FFFF; UTF-8 sorts them after. Names of RBAC objects may
-// contain both.
+// Maps a UTF-16 code unit to its rank in UTF-8 order. UTF-16 sorts surrogate pairs before U+E000–U+FFFF, but UTF-8
+// sorts them after. Names of RBAC objects may contain both.
 export function utf8SortRank(unit: number): number {
   if (unit < 0xd800) return unit;
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;

@@ -22,7 +22,7 @@ export interface KeySlot {
   readonly owner: object;
 }
 
-/** Sorted by key, and never empty. Forks share leaves, so none is modified. Packed leaves have no slots. */
+/** A non-empty run of entries sorted by key. Leaves are immutable, because forks share them. */
 type Leaf = readonly KeySlot[] | PackedLeaf;
 
 interface Position {
@@ -73,7 +73,7 @@ export class SortedLeaves {
     return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
-  /** The key must exist. */
+  /** Deletes a key, which must exist. */
   delete(key: string): void {
     const index = this.#leafIndexOf(key);
     const leaf = this.#leafAt(index);
@@ -205,8 +205,8 @@ export class SortedLeaves {
   }
 
   /**
-   * The end of a prefix whose keys begin at `start`. Usually there are few keys, and comparing them is faster than a
-   * search.
+   * Finds the end of a prefix's keys, which begin at `start`. Most prefixes have few keys, so a short linear scan
+   * precedes the binary search.
    */
   #endNear(start: Position, prefix: string): Position {
     const leaf = this.#leafAt(start.leaf);

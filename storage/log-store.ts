@@ -141,7 +141,7 @@ export class LogStore implements OpenedStore {
 
   fork(): Store {
     this.#checkOpen();
-    // fork the index first, which loads the lazy entries whose values the log's fork must read
+    // Fork the index first. That loads the lazy ranges, so that forking the log also reads their values.
     const keys = this.#keys.fork();
     const fork = new LogStore(this.#log.fork(), this.#options, keys);
     this.#forkRevision = this.#revision;

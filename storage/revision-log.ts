@@ -23,8 +23,8 @@ export interface LiveView {
  */
 export interface RevisionLog {
   /**
-   * The compaction floor: reads and watches from before this revision are refused. `compact` moves it; a log with a
-   * size limit also moves it in `append`.
+   * The compaction floor, below which reads and watches are rejected. It is advanced by `compact` and, in a
+   * size-limited log, by `append`.
    */
   readonly compacted: number;
   /** Disk space reserved for when the disk fills up. Absent for in-memory logs. */

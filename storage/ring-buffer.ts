@@ -9,9 +9,8 @@ export interface RingLimits {
 }
 
 /**
- * The newest events, so that a watch that starts slightly in the past need not read the log. Revisions are consecutive,
- * so the index of an event is the remainder of its revision. Only this ring keeps replaced entries in memory, and its
- * size is limited.
+ * A bounded buffer of recent events, so that a watch that starts slightly in the past need not read the log. An event's
+ * slot is its revision modulo the capacity. Only this buffer keeps replaced entries in memory.
  */
 export class EventRingBuffer {
   readonly #slots: (StoreEvent | undefined)[];

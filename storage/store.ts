@@ -1,15 +1,13 @@
 /**
- * The storage contract. A store knows keys, bytes and revisions; only its callers know what the bytes mean.
+ * The storage contract. A store deals in keys, bytes and revisions, and never interprets the bytes.
  *
- * Invariants
- * - There is one global, strictly increasing revision. Every write takes exactly one, in the order of commit.
- * - A write is decided on the latest state: the committed one with the earlier writes of the same turn. It is committed
- *   only if nothing that its decision read
- * has changed since; otherwise it is decided again. This store decides and commits in one turn, so one decision is
- * enough. So there is no read-modify-write race, and callers need not retry.
- * - Writes that arrive in one turn of the event loop share one commit, up to a limit. A write's promise settles only
- *   after its commit; watchers are notified in that
- * same turn, before the promise settles, in revision order.
+ * Invariants:
+ * - There is one global, strictly increasing revision. Every write uses exactly one, in commit order.
+ * - A write's `decide` callback sees the committed state plus the earlier writes of the same turn. If anything it read
+ *   changes before the commit, it runs again. So there is no read-modify-write race, and callers need not retry. This
+ *   store runs the callback and commits in one turn, so one run is enough.
+ * - Writes that arrive in one event loop turn share a commit, up to a limit. Watchers are notified in revision order in
+ *   the turn of the commit, and the write's promise settles after that.
  * - Readers (get, list) see only committed state.
  */
 
@@ -48,7 +46,7 @@ export interface MemoFormat {
 
 /** The new content of a write. The encoder is called once, with the revision of the write. */
 export interface EncodedValue {
-  /** Text is stored as UTF-8. */
+  /** The value to store. A string is stored as UTF-8. */
   readonly bytes: Buffer | string;
   readonly memo?: unknown;
   /** Serializes `memo`, which lets the store drop the bytes. */
@@ -168,7 +166,7 @@ export interface Watcher {
 }
 
 export interface WatchOptions {
-  /** Only keys that start with this. */
+  /** The prefix of the keys to watch. */
   readonly prefix: string;
   /**
    * The revision after which events are delivered. Past events are replayed in order before `watch` returns. A
@@ -193,7 +191,7 @@ export interface Store {
   list(prefix: string, options?: StoreListOptions): ListResult;
   /** The number of live keys under the prefix. */
   count(prefix: string): number;
-  /** `canWait` marks a low-priority write: when many of these are queued, other writes overtake them. */
+  /** Queues a write. `canWait` marks it as low priority, so that other writes overtake it when there is a backlog. */
   write(key: string, decide: DecideWrite, canWait?: boolean): Promise<WriteOutcome>;
   watch(options: WatchOptions): Watcher;
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */

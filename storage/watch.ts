@@ -6,7 +6,7 @@ interface Subscription {
   readonly after: number;
 }
 
-/** All subscriptions for one prefix; `run` collects the events of the current commit for them. */
+/** The subscriptions for one prefix. `batch` collects the matching events of the current commit. */
 interface PrefixWatchers {
   readonly prefix: string;
   readonly subscriptions: Set<Subscription>;
@@ -14,8 +14,8 @@ interface PrefixWatchers {
 }
 
 /**
- * All watchers. An event needs one map lookup for each length of a prefix, not one comparison for each watcher.
- * Watchers of the same prefix get the same array.
+ * Dispatches events to watchers. Each event costs one map lookup per distinct prefix length, regardless of the number
+ * of watchers. Watchers of the same prefix share one event array.
  */
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();

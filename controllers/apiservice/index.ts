@@ -24,7 +24,7 @@ export interface AggregatedServers {
   check(spec: APIServiceSpec): Promise<string | undefined>;
 }
 
-/** Explains to `mockube why` what a CertificateSigningRequest is waiting for. */
+/** The interval between availability checks, which is also the maximum retry backoff. */
 const RESYNC_MS = 30_000;
 const INITIAL_BACKOFF_MS = 100;
 
@@ -51,7 +51,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         const shouldCheck = ref !== undefined && !findBackendProblem(found, backend);
         const discoveryError = shouldCheck ? await servers.check(found.spec) : undefined;
         if (discoveryError === undefined) backoff.forget(name);
-        // changes outside the cluster cause no event
+        // Poll, because a change in an external server causes no informer event.
         const next = shouldCheck
           ? ({
               requeueAfterMs: discoveryError === undefined ? RESYNC_MS : backoff.next(name),

@@ -42,7 +42,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     return [withoutActive(status, job.metadata.uid), true];
   };
 
-  /** Syncs the CronJob's status with its existing Jobs. */
+  /** Updates `status.active` and `lastSuccessfulTime` from the CronJob's existing Jobs. */
   const syncActiveJobs = (
     children: readonly Job[],
     before: CronJobStatus,

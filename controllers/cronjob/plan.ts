@@ -49,7 +49,7 @@ function missedSchedules(
   if (first === undefined || intervalSeconds < 1)
     throw new UnschedulableError("time difference between two schedules is less than 1 second");
   const count = Math.trunc(Math.trunc((now - first) / 1000) / intervalSeconds) + 1;
-  // Starts one step earlier than the first interval suggests, as intervals can differ.
+  // Search for the most recent start from one interval before the estimate, because intervals can vary.
   let at: number | undefined;
   for (
     let next = schedule.next(first + (count - 2) * intervalSeconds * 1000);
@@ -76,7 +76,13 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
 interface CronJobDecision {
   /** The scheduled time that is due, if any. */
   readonly at?: number;
-  /** `none`: already handled; `late`: past the starting deadline; `blocked`: a running Job forbids it. */
+  /**
+   * What to do about the scheduled time.
+   * - `none`: nothing is due, or its Job already exists.
+   * - `late`: the starting deadline has passed.
+   * - `blocked`: the Forbid policy applies, and a Job is running.
+   * - `start`: create the Job.
+   */
   readonly action: "none" | "late" | "blocked" | "start";
   /** So many starts were missed that the controller warns the user with an Event. */
   readonly tooMany: boolean;

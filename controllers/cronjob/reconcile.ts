@@ -15,7 +15,7 @@ import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, u
 import { scheduleOf, zoneOf } from "./schedule.js";
 
 interface CronJobDeps {
-  /** Sends its requests as the controller's service account. */
+  /** A client that authenticates as the controller's service account. */
   readonly client: Client;
   readonly informers: Informers;
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import { parseSchedule, type Schedule } from "../../api/kinds/batch/cronjob/sche
 import { loadLocation, type TimeZone, UTC, ZoneError } from "../../api/machinery/time-zone.js";
 import type { CronJob } from "../../client/api.js";
 
-/** Returns a CronJob's time zone, preferring a zone given in the schedule string. Throws ZoneError. */
+/** Loads the zone named in `spec.timeZone`, or returns UTC. Throws ZoneError. */
 export const zoneOf = (cronJob: CronJob): TimeZone =>
   cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 

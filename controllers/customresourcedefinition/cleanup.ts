@@ -68,7 +68,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
     if (!watched.has(name)) watched.set(name, ctx.informers.informer(ref).handle({ delete: () => requeue(name) }));
   };
 
-  /** Deletes the objects, and returns those that are left. */
+  /** Deletes the CRD's objects, and returns the objects that still exist. */
   const deleteObjects = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
     const found = await listObjects(definition);
     if (!found || found.items.length === 0) return [];

@@ -47,7 +47,7 @@ function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; 
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
   const surge = scaledValueFromIntOrPercent(rollingUpdate?.maxSurge, desired, true);
   const unavailable = scaledValueFromIntOrPercent(rollingUpdate?.maxUnavailable, desired, true);
-  // With neither surge nor unavailability, the update could never start.
+  // If both limits are 0, allow one unavailable pod, or the update could never start.
   return { surge, unavailable: desired > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
@@ -100,8 +100,8 @@ export function planDaemonSetUpkeep(
 }
 
 /**
- * Pods to delete where a node has several. During a surge update, the new pod may run beside the oldest old one until
- * it is available.
+ * Selects the pods to delete on a node that has several. During a surge update, the oldest outdated pod is kept until
+ * the new pod is available.
  */
 function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
   const out: Pod[] = [];

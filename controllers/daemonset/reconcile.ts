@@ -77,7 +77,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     return { set, nodes: nodes.list(), pods: byNode, hash, now: clock.now() };
   };
 
-  /** Tries every step, then throws the errors. */
+  /** Attempts the planned creations and deletions, then throws their aggregated errors. */
   const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
     const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
       podControl.create(set, podFor(set, plan.create[i], hash)),
@@ -97,7 +97,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
   };
 
-  /** Returns the delay until failed pods must be checked again. */
+  /** Creates and deletes pods, and advances the rolling update. Returns the delay until failed pods may be replaced. */
   const manage = async (
     set: DaemonSet,
     hash: string,

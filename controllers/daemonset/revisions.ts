@@ -37,8 +37,8 @@ export class DaemonRevisions {
   }
 
   /**
-   * Finds or creates the current template's revision; an existing one gets the highest number. `pods` lists the set's
-   * pods, and is called only when some need a new label.
+   * Finds or creates the revision for the current template, and gives it the highest revision number. `pods` is called
+   * only if duplicate revisions must be merged.
    */
   async sync(set: DaemonSet, pods: () => Promise<readonly Pod[]>): Promise<DaemonSetHistory> {
     const { namespace = "", name = "", uid = "" } = set.metadata;
@@ -70,7 +70,7 @@ export class DaemonRevisions {
     return { hash: hashOf(current), old };
   }
 
-  /** A revision from before the hash label existed uses its own name as its hash. */
+  /** Adds the hash label to a revision that predates the label, using the revision's name as the hash. */
   private async labelled(revision: ControllerRevision): Promise<ControllerRevision> {
     const { namespace = "", name = "", labels } = revision.metadata;
     if (labels?.[REVISION_HASH] !== undefined) return revision;
@@ -120,7 +120,7 @@ export class DaemonRevisions {
     }
   }
 
-  /** Merges several revisions of one template into one, and relabels the pods of the others. */
+  /** Deletes duplicate revisions of a template, after relabelling pods with the hash of the revision that is kept. */
   private async mergeDuplicates(
     kept: ControllerRevision,
     others: readonly ControllerRevision[],

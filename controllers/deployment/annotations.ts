@@ -106,7 +106,7 @@ function appendRevision(history: string, revision: string): string | undefined {
   return length <= MAX_HISTORY ? [...revisions.slice(start), revision].join(",") : undefined;
 }
 
-/** The Deployment's annotations after a rollback: those of `set`, plus the ones that are never copied. */
+/** Computes the Deployment's annotations after a rollback. They come from `set`, except for UNCOPIED_ANNOTATIONS. */
 export function annotationsAfterRollback(d: Deployment, set: ReplicaSet): Record<string, string> {
   const own = Object.entries(d.metadata.annotations ?? {}).filter(
     ([key]) => UNCOPIED_ANNOTATIONS.has(key) && key !== ROLLBACK_TO,

@@ -29,7 +29,7 @@ export const deploymentController: Controller = {
           enqueue: queue.add,
         }),
       }),
-      // Recreate waits until the last old pod is gone, and the counts of ReplicaSets do not show that.
+      // The Recreate strategy waits until the last old pod is deleted, which ReplicaSet replica counts do not reveal.
       pods.handle({
         delete: (pod) => {
           const set = resolveControllerRef(sets, "ReplicaSet", pod);

@@ -83,7 +83,7 @@ export function planScaling(d: Deployment, sets: Sets): Scale[] {
   return proportionalSizes(d, active).map(({ set, size }) => ({ set, to: size, force: true }));
 }
 
-/** Rolling update, first half: creates as many new pods as the surge allows. */
+/** Plans the scale-up half of a rolling update, adding as many new pods as maxSurge allows. */
 export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const size = sizeOf(newSet);
   const desired = desiredReplicas(d);
@@ -92,8 +92,8 @@ export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale
 }
 
 /**
- * Rolling update, second half: removes unhealthy old pods, then as many healthy ones as maxUnavailable allows. A
- * ReplicaSet can appear twice in the result, once for each of these steps.
+ * Plans the scale-down half of a rolling update. Removes unhealthy old pods first, then as many healthy pods as
+ * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
 export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const old = activeOf(sets.oldSets).sort(byAge);
@@ -117,8 +117,8 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
     if (cleaned >= maxScaleDown) break;
     const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
     if (unhealthy === 0) continue;
-    // The set has more available pods than replicas: it was just scaled and its status is old. The plan waits for the
-    // new status.
+    // More available pods than replicas means that the ReplicaSet was just scaled down. Wait for its status to catch
+    // up.
     if (unhealthy < 0) return steps;
     const by = Math.min(maxScaleDown - cleaned, unhealthy);
     shrink(set, by);
@@ -137,7 +137,7 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
   return steps;
 }
 
-/** Recreate: scales all old sets to 0. */
+/** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
 export const planRecreate = (sets: Sets): Scale[] => activeOf(sets.oldSets).map((set) => ({ set, to: 0 }));
 
 /** Old sets beyond the history limit that have no pods left, lowest revision first. */

@@ -184,7 +184,8 @@ class Sync {
   }
 
   /**
-   * Scales the ReplicaSets in order, and returns how many changed. A second step for the same one builds on the first.
+   * Applies scaling steps in order, each to the latest version of its ReplicaSet. Returns the number of steps that
+   * changed a size.
    */
   private async scaleAll(steps: readonly Scale[]): Promise<number> {
     let scaled = 0;
@@ -353,8 +354,8 @@ class Sync {
   }
 
   /**
-   * Writes the revision annotation with the status, as the status strategy accepts annotations and does not raise the
-   * generation.
+   * Writes the status and, optionally, the revision annotation. The status subresource accepts annotation changes
+   * without incrementing the generation.
    */
   private async writeStatus(status: DeploymentStatus, revision?: string): Promise<void> {
     const change = (current: Deployment): Deployment => ({
@@ -370,5 +371,8 @@ class Sync {
   }
 }
 
-/** The revision to roll back to (0: the last one); undefined when the Deployment asks for no rollback. */
+/**
+ * Reads the revision from the rollback annotation, where 0 means the previous revision. Returns undefined if no
+ * rollback is requested.
+ */
 const rollbackTo = (d: Deployment): Int64 | undefined => parseInt64(d.metadata.annotations?.[ROLLBACK_TO] ?? "");

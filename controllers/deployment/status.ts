@@ -107,7 +107,7 @@ function omitZeroValues(status: DeploymentStatus): DeploymentStatus {
 export const sameStatus = (a: DeploymentStatus | undefined, b: DeploymentStatus): boolean =>
   canonicalJson(a ?? {}) === canonicalJson(b);
 
-/** All replicas are updated and available, no old ones run, and the status is of the current generation. */
+/** Whether the current generation is fully rolled out, with all replicas updated and available and no old pods left. */
 export function isComplete(d: Deployment, status: DeploymentStatus | undefined): boolean {
   const desired = desiredReplicas(d);
   return (

@@ -32,7 +32,7 @@ function deviceOf({ driver, pool, device }: DeviceRequestAllocationResult, slice
   return undefined;
 }
 
-/** For how many seconds the tolerations allow the taint; only those for NoExecute count. */
+/** Returns how many seconds a taint is tolerated, given the NoExecute tolerations that match it. */
 function secondsFor(tolerations: readonly DeviceToleration[]): number {
   if (tolerations.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return Number.POSITIVE_INFINITY;
   return tolerations.length === 0

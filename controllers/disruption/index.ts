@@ -60,7 +60,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       message: string,
     ): void => recorder.event(withGvk(budget, GVK), type, reason, message);
 
-    /** If the budget has changed meanwhile, the write conflicts and the budget is requeued. */
+    /** Writes the status if it has changed. A concurrent change to the budget causes a conflict and a requeue. */
     const write = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
       if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
       await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, GVK), status });
@@ -118,7 +118,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
           now,
         ),
       );
-      // a pod that is due at this very millisecond is not overdue yet
+      // Add 1 ms, because a pod is overdue only after its deadline.
       return disruptions.recheckAt === undefined ? undefined : { requeueAfterMs: disruptions.recheckAt - now + 1 };
     };
 
@@ -140,7 +140,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       },
     });
 
-    /** Pods with a DisruptionTarget condition that were not deleted. */
+    /** Resets the DisruptionTarget condition of pods that were never deleted. */
     const staleQueue = createWorkQueue(ctx, {
       name: "stale-pod-disruption",
       reconcile: async (key) => {
@@ -176,7 +176,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     });
 
     const candidateBudgets = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);
-    /** A pod belongs to one budget; where several match, any of them will do. */
+    /** Enqueues the pod's budget. If several budgets match, picks the first and records a warning. */
     const enqueueBudget = (pod: Pod): void => {
       if (!pod.metadata.labels) return;
       const found = candidateBudgets(pod).filter((budget) => selects(budget, pod));

@@ -68,7 +68,7 @@ export function createScaleFinder(
     const scale = await ignoreNotFound(() => client.resource(resource).getScale(namespace, ref.name));
     if (scale)
       return scale.metadata.uid === ref.uid ? { uid: ref.uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
-    // the object is missing, or its kind has no scale
+    // NotFound is ambiguous here, so check whether the object is missing or its kind has no scale subresource.
     if (!(await ignoreNotFound(() => client.resource(resource).get(namespace, ref.name)))) return undefined;
     throw new Error(
       `${group ? `${resource.resource}.${group}` : resource.resource} does not implement the scale subresource`,

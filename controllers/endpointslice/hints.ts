@@ -38,7 +38,10 @@ function withoutHints(endpoint: Endpoint): Endpoint {
   return rest;
 }
 
-/** Endpoints that are not ready keep their hints. Source: trafficdist preferCloseHeuristic. */
+/**
+ * Sets an endpoint's hints for `trafficDistribution`. Endpoints that are not ready keep their hints. Source:
+ * trafficdist preferCloseHeuristic.
+ */
 const hintByDistribution =
   (distribution: string) =>
   (endpoint: Endpoint): Endpoint => {

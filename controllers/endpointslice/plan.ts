@@ -36,7 +36,7 @@ interface SlicePlanInput {
 }
 
 interface SlicePlan extends SliceChanges {
-  /** Upstream's error messages. The Service is retried. */
+  /** Errors in upstream's wording. Any error causes the Service to be retried. */
   readonly errors: readonly string[];
   readonly hints: HintState;
   readonly events: readonly HintEvent[];

@@ -63,7 +63,8 @@ const unreserved = (labels: Readonly<Record<string, string>> | undefined): Recor
   Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED.has(k)));
 
 /**
- * The labels for a Service's slices. `moved` is true if those of `slice` are outdated. Source: setEndpointSliceLabels.
+ * Builds the labels for a Service's slices, and reports whether the labels of `slice` are outdated. Source:
+ * setEndpointSliceLabels.
  */
 export function sliceLabels(
   slice: EndpointSlice | undefined,

@@ -156,7 +156,7 @@ function exchanges(
 }
 
 interface TopologyHints {
-  /** The slices to write: all of `written`, in order, followed by those of `unchanged` with outdated hints. */
+  /** The slices to write: all of `written` in order, followed by the `unchanged` slices whose hints are outdated. */
   readonly slices: EndpointSlice[];
   readonly perZone: ReadonlyMap<string, number>;
 }

@@ -11,7 +11,10 @@ const AWS = "service.beta.kubernetes.io/aws-load-balancer-";
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
-/** A service with a class is left to the controller of that class. */
+/**
+ * Whether the cloud provider handles the Service. A Service with a `loadBalancerClass` is left to that class's
+ * controller.
+ */
 const wantsBalancer = ({ spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
 export const hasCleanupFinalizer = ({ metadata }: Service): boolean =>

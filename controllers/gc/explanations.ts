@@ -23,7 +23,7 @@ export function explainDeletion(
   dependents: readonly NamedObject[],
 ): DecisionStatement[] {
   if (!object.metadata.deletionTimestamp) return [];
-  // the deletionTimestamp of a pod is the end of its grace period
+  // A pod's deletionTimestamp is the end of its grace period, so it does not show when the deletion began.
   const since = about.kind === "Pod" ? undefined : Date.parse(object.metadata.deletionTimestamp);
   const state = say`is not gone`;
   return (object.metadata.finalizers ?? [])

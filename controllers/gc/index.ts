@@ -151,7 +151,7 @@ class GarbageCollector implements RunningController {
   private ownerOf(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
     const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!f) return { owner: { is: "unknown" } };
-    // A cluster-scoped object cannot have a namespaced owner; upstream leaves the object alone
+    // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
     if (f.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
     const ownerNamespace = f.resource.namespaced ? namespace : "";

@@ -33,8 +33,8 @@ export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
 /**
- * Decides about `object` from its current owners and dependents. Source: pkg/controller/garbagecollector
- * attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
+ * Decides how to garbage-collect an object, given its current owners and dependents. Source:
+ * pkg/controller/garbagecollector attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
  */
 export function decide(
   object: ApiObject,

@@ -134,8 +134,8 @@ export class RevisionHistory {
 }
 
 /**
- * The revisions to delete, oldest first, so that at most `limit` stay besides those in use (`live` names). A negative
- * limit keeps all.
+ * Selects the revisions to delete, oldest first. Keeps the revisions named in `live`, plus at most `limit` others. A
+ * negative limit keeps all.
  */
 export function expendableRevisions(
   sorted: readonly ControllerRevision[],

@@ -1,6 +1,6 @@
 import type { IndexInterval } from "../../api/kinds/batch/job/indexes.js";
 /**
- * Sets of completion indexes as ordered intervals, and their text: `0,2-5`. Source:
+ * A set of completion indexes, stored as sorted intervals and formatted like `0,2-5`. Source:
  * pkg/controller/job/indexed_job_utils.go orderedIntervals.
  */
 

@@ -42,8 +42,8 @@ function failureCounts(job: Job, replaced: Pod | undefined): Record<string, stri
 }
 
 /**
- * A new pod from the Job's template. For an Indexed Job: the pod of `index`, which replaces `replaced` if there was
- * one.
+ * Builds a pod from the Job's template. For an Indexed Job, `replaced` is the last failed pod with the same `index`, if
+ * any.
  */
 export function podOf(job: Job, index?: number, replaced?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);

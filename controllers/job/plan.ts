@@ -160,7 +160,7 @@ function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: numb
   return settled.missing(count, job.spec.completions ?? 0);
 }
 
-/** The next step of a Job that is not finished. It deletes first; the next sync creates. */
+/** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
 export function plan(job: Job, survey: Survey, now: number): JobPlan {
   const { active } = survey;
   if (job.spec.suspend) return { delete: surplus(job, active, active.length), create: 0 };

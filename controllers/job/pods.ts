@@ -17,7 +17,7 @@ export const IGNORED_FAILURE_COUNT = "batch.kubernetes.io/job-index-ignored-fail
 
 const MAX_INT32 = 2147483647;
 
-/** A pod with the finalizer has not been counted yet. */
+/** Whether the pod still has the tracking finalizer, meaning that it has not been counted. */
 export const isTracked = (pod: Pod): boolean => pod.metadata.finalizers?.includes(FINALIZER) ?? false;
 
 /** The index of an Indexed Job's pod; undefined if it has no valid one. */

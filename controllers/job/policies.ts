@@ -49,7 +49,9 @@ function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
   return condition && `Pod ${name} has condition ${condition.type}`;
 }
 
-/** The first matching rule decides; without one, the failure counts. */
+/**
+ * Applies the first rule that matches a failed pod. If no rule matches, the failure counts toward the backoff limit.
+ */
 export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod: Pod): FailureVerdict {
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
     const what = matched(rule, pod);

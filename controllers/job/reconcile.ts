@@ -30,7 +30,10 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     deps.recorder.event(withGvk(job, JOB), type, reason, message);
   const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), record);
 
-  /** Records the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
+  /**
+   * Updates the Suspended condition, and records an Event when it changes. Suspending clears `startTime` and resuming
+   * resets it, which restarts the active deadline.
+   */
   const syncSuspendedCondition = (job: Job, status: JobStatus, now: number): JobStatus => {
     const next = job.spec.suspend
       ? condition("Suspended", "True", "JobSuspended", "Job suspended", now)

@@ -81,7 +81,7 @@ function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], set
   for (const pod of pods) {
     const index = completionIndex(pod);
     if (!isTracked(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
-    // A running pod has the number of failures in its own annotations.
+    // If the index has a running pod, that pod's annotations already carry the failure count.
     if (settled.has(index) || running.has(index)) continue;
     const other = out.get(index);
     if (!other || (allIndexFailures(other) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(other)))

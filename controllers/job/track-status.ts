@@ -20,8 +20,8 @@ function omitZeroValues(status: JobStatus): JobStatus {
 type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
 
 /**
- * Writes the status, removes finalizers, and writes the status again, so that each pod is counted once. `onSaved`:
- * called when the first status is stored.
+ * Writes the status, removes finalizers and writes the status again, so that each pod is counted once. Calls `onSaved`
+ * after the first write.
  */
 type TrackStatus = (job: Job, survey: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
 

@@ -43,7 +43,7 @@ export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.f
 export interface Tracking {
   /** The status to write before any finalizer is removed. It is the input object if nothing changed. */
   readonly status: JobStatus;
-  /** Pods whose finalizer is removed after that. */
+  /** The pods whose finalizer is removed once the status is written. */
   readonly release: readonly Pod[];
   /** The terminal condition, to add once all pods are counted and none is terminating. */
   readonly final?: JobCondition;

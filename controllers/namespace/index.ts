@@ -63,7 +63,7 @@ function start(
     const wanted = resources.list().filter((r) => r.namespaced);
     for (const resource of syncWatchedResources(watched, wanted)) {
       const informer = ctx.informers.informer(resource);
-      // Objects that were created just before the deletion count too.
+      // Sync on additions too, to catch objects created just before the namespace was deleted.
       const enqueueNamespaceOf = (o: ApiObject): void => {
         const namespace = o.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);

@@ -65,7 +65,7 @@ const AWS: Readonly<Record<string, string>> = {
   z1d: "26 12xlarge=25 metal=31",
 };
 
-/** The root disk uses one attachment. */
+/** Returns an EC2 instance type's EBS volume limit, minus one attachment for the root disk. */
 export function ebsLimit(machine: string): number {
   const [family = "", size = ""] = machine.split(".");
   const [, sizes] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
@@ -135,7 +135,7 @@ const AZURE_SIZES: Readonly<Record<string, number>> = {
 };
 const AZURE_NEW: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
 
-/** Follows the table of the driver for the usual series (B, D, E, F, L). */
+/** Returns an Azure VM size's data disk limit. Matches the driver's table for the common series (B, D, E, F, L). */
 export function azureDiskLimit(machine: string): number {
   const [, series = "", count = "", letters = "", version = ""] =
     /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(machine.toLowerCase()) ?? [];

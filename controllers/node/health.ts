@@ -14,7 +14,10 @@ export const GRACE_MS = 50_000;
 /** The grace period for a node that has never reported its status (--node-startup-grace-period). */
 export const STARTUP_GRACE_MS = 60_000;
 
-/** The last observed heartbeat of a node. `probe` uses the controller's clock, because the node's may be wrong. */
+/**
+ * The last observed heartbeat of a node. `lastSeenAt` uses the controller's clock, because the node's clock may be
+ * wrong.
+ */
 export interface NodeHealth {
   readonly probe: number;
   /** Whether the node had a Ready condition, and the heartbeat in it. */
@@ -54,7 +57,7 @@ export function observe(
 export const isUnresponsive = ({ probe, reported }: NodeHealth, now: number): boolean =>
   now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
 
-/** The control plane sets NetworkUnavailable, not the node. */
+/** The conditions that the kubelet reports. NetworkUnavailable is excluded, because the control plane sets it. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /** The conditions of an unresponsive node; undefined when its Ready condition is Unknown already. `now` is RFC 3339. */

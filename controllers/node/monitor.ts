@@ -151,7 +151,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
     },
   });
-  // by then the nodes of a new cluster have reported
+  // Delay the first check, so that a new cluster's nodes have time to report.
   queue.addAfter("", PERIOD_MS);
   const stop = nodes.handle({
     delete: ({ metadata: { name = "" } }: ApiObject) => {

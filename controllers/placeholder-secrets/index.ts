@@ -9,7 +9,7 @@ import { neededSecrets, planPlaceholder } from "./plan.js";
 /** The skipped containers that had permission to create Secrets. */
 export interface SecretCreators {
   hasSecretCreator(namespace: string): boolean;
-  /** Returns a function that removes the listener. */
+  /** Calls `listener` when a namespace gains a Secret creator. Returns a function that removes the listener. */
   onSecretCreator(listener: (namespace: string) => void): () => void;
 }
 

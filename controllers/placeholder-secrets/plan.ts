@@ -11,7 +11,7 @@ import { isPodActive } from "../../client/helpers/pod-util.js";
 export type Secret = core.Secret;
 
 const PLACEHOLDER_LABEL = "mockube.dev/placeholder";
-/** Not empty, because programs refuse an empty password. */
+/** The value of every placeholder key. It is not empty, because programs reject an empty password. */
 const PLACEHOLDER_VALUE = Buffer.from("placeholder").toString("base64");
 const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
 
@@ -23,7 +23,10 @@ export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
 export const lacksRealData = (secret: Secret): boolean =>
   isPlaceholder(secret) || Object.keys(secret.data ?? {}).length === 0;
 
-/** A running pod needs nothing, so a Secret that is deleted before its pods does not come back. */
+/**
+ * Whether the pod has yet to start. Running pods are excluded, so that a Secret deleted before its pods is not
+ * recreated.
+ */
 const isStarting = (pod: Pod): boolean =>
   isPodActive(pod) &&
   (pod.status?.phase !== "Running" ||
@@ -34,7 +37,7 @@ const isStarting = (pod: Pod): boolean =>
 export const neededSecrets = (pod: Pod): ConfigReference[] =>
   isStarting(pod) ? configReferences(pod.spec).filter(({ kind, isOptional }) => kind === "Secret" && !isOptional) : [];
 
-/** In a volume without `items`, a `subPath` is a key. */
+/** Returns the Secret keys that a reference needs. For a volume without `items`, each `subPath` names a key. */
 function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): readonly string[] {
   if (keys.length > 0 || !spec.volumes?.some(({ name, secret }) => name === volume && secret)) return keys;
   return containersWithFields(spec)

@@ -1,6 +1,6 @@
 /**
- * Deletes pods that no kubelet will terminate: those on missing or out-of-service nodes, and unscheduled terminating
- * ones. Also deletes terminated pods above the threshold.
+ * Deletes pods that no kubelet will terminate, because their node is missing or out of service, or because they were
+ * deleted before being scheduled. Also deletes terminated pods above the threshold.
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
@@ -41,7 +41,10 @@ export const podGCController: Controller = {
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missingNodes.add(name) }),
     ];
 
-    /** Upstream scans all pods, which would block a large cluster for a second each time. */
+    /**
+     * Finds collectable pods through indexes. Scanning all pods, as upstream does, would block a large cluster for a
+     * second.
+     */
     const candidates = (): Pod[] => {
       for (const node of missingNodes) if (nodes.get("", node) || podsOn(node).length === 0) missingNodes.delete(node);
       const found = new Set([

@@ -12,7 +12,9 @@ export interface Flavour {
   readonly resource: ResourceRef;
   /** Names the service account, and the source of Events. */
   readonly component: string;
-  /** The selector of a ReplicationController is a plain map. All other fields are as in a ReplicaSet. */
+  /**
+   * Returns the selector, converting a ReplicationController's plain map. All other fields are the same in both kinds.
+   */
   selectorOf(set: ReplicaSet): LabelSelector | undefined;
   /** Whether the status counts terminating pods. */
   readonly countsTerminating: boolean;

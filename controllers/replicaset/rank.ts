@@ -17,7 +17,7 @@ function deletionCost(pod: Pod): number {
 /** An age on a logarithmic scale, so that pods of about the same age count as equal. */
 const ageRank = (since: number, now: number): number => (now > since ? Math.trunc(Math.log2((now - since) * 1e6)) : -1);
 
-/** Younger first; pods of about the same age by UID. A pod with an unknown time counts as the youngest. */
+/** Sorts younger pods first, and pods of similar age by UID. A pod with an unknown time counts as the youngest. */
 function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | undefined, now: number): number {
   if (sinceA === sinceB) return 0;
   if (sinceA === undefined) return -1;
@@ -28,8 +28,9 @@ function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | unde
 }
 
 /**
- * The pods in the order of deletion: unassigned, pending, not ready, cheap to delete, several on one node, newly ready,
- * often restarted, young. `related`: the pods of all ReplicaSets of one Deployment.
+ * Sorts pods for deletion. In order of precedence, prefers pods that are unassigned, pending, not ready, cheap to
+ * delete, co-located, newly ready, often restarted or young. Co-location is counted among `related`, the pods of all
+ * the Deployment's ReplicaSets.
  */
 export function rankForDeletion(pods: readonly Pod[], related: readonly Pod[], now: number): Pod[] {
   const onNode = new Map<string, number>();

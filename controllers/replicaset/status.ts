@@ -11,8 +11,8 @@ import { canonicalJson } from "../runtime/hash.js";
 const REPLICA_FAILURE = "ReplicaFailure";
 
 /**
- * The status for the current pods, in Go's field order, without the zero values that Go omits. `failure`: the error
- * from creating or deleting pods.
+ * Computes the status, in Go's field order and without the zero values that Go omits. `failure` is any error from
+ * creating or deleting pods.
  */
 export function calculateStatus(
   set: ReplicaSet,
@@ -44,7 +44,7 @@ export function calculateStatus(
   };
 }
 
-/** An existing ReplicaFailure condition keeps its message. */
+/** Adds or removes the ReplicaFailure condition. An existing condition keeps its message. */
 function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: number): ReplicaSetCondition[] {
   const conditions = set.status?.conditions ?? [];
   const reported = conditions.some((c) => c.type === REPLICA_FAILURE);

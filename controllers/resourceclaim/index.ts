@@ -50,7 +50,7 @@ export const resourceClaimController: Controller = {
       reconcile: (key) => reconciler.syncClaim(key),
     });
 
-    // Claims of an ended pod are deleted, and not created again.
+    // Skip finished and deleted pods, so that their claims are not recreated.
     const enqueue = (pod: Pod): void => {
       if (!pod.metadata.deletionTimestamp && !isPodTerminal(pod)) podQueue.add(keyOf(pod));
     };

@@ -60,7 +60,7 @@ export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefine
   return { resource: "pods", name: pod.metadata.name ?? "", uid: pod.metadata.uid ?? "" };
 }
 
-/** The reservations that are still valid. Those of consumers other than pods are always kept. */
+/** Returns the reservations that are still valid. Reservations for consumers other than pods are always kept. */
 const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod | undefined): Consumer[] =>
   (claim.status?.reservedFor ?? []).filter((consumer) => {
     if (!isPod(consumer)) return true;

@@ -38,7 +38,10 @@ import {
 } from "../runtime/served-resources.js";
 import { blocksReplacements, isComplete, plan } from "./plan.js";
 
-/** --resource-quota-sync-period: pods that are stuck while terminating stop counting without an event. */
+/**
+ * The interval of full recounts (--resource-quota-sync-period). They are needed because a pod stuck in termination
+ * stops counting without any event.
+ */
 const FULL_RESYNC_MS = 5 * 60_000;
 /** Changes within this period are batched into one recount. */
 const BATCH_DELAY_MS = 50;
@@ -57,7 +60,7 @@ class Quotas implements RunningController {
   private readonly quotas;
   private readonly client;
   private readonly queue;
-  /** For urgent recounts. */
+  /** The queue for urgent recounts, which has no batch delay. */
   private readonly priorityQueue;
   /** The usage freed since the last recount, by quota key. */
   private readonly released = new Map<string, ResourceList>();
@@ -119,7 +122,7 @@ class Quotas implements RunningController {
     if (released && blocksReplacements(quota, released)) this.priorityQueue.add(keyOf(quota));
   }
 
-  /** Existing quotas may limit a new kind. */
+  /** Recounts all quotas when the served resources change, because a quota may limit a new kind. */
   private kindsChanged(): void {
     syncWatchedResources(this.watched, this.served.list());
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));

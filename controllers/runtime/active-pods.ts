@@ -10,7 +10,7 @@ const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
 const laterFirst = (a: number | undefined, b: number | undefined): number =>
   (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
 
-/** Unassigned before assigned, pending before running, not ready before ready. */
+/** Sorts unassigned pods before assigned, pending before running, and unready before ready. */
 export const byProgress = (a: Pod, b: Pod): number =>
   Number(Boolean(a.spec.nodeName)) - Number(Boolean(b.spec.nodeName)) ||
   phaseRank(a) - phaseRank(b) ||

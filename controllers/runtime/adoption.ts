@@ -46,8 +46,8 @@ interface ClaimObjectsOptions<T extends ApiObject> {
 }
 
 /**
- * Returns the objects that the owner manages. Unless the owner is being deleted, adopts orphans that match and releases
- * own objects that do not. Throws when a patch fails, unless its object is gone.
+ * Returns the objects that the owner manages. Unless the owner is being deleted, adopts matching orphans and releases
+ * owned objects that no longer match. Throws if a patch fails, except with NotFound.
  */
 export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
   const { owner, selector, filter } = request;
@@ -115,8 +115,8 @@ async function adopt<T extends ApiObject>(
 }
 
 /**
- * The patch that makes `owner` the managing controller; with the UID, the API server refuses it for another object of
- * the same name.
+ * Builds the patch that makes `owner` the controller. The UID makes the patch fail on a different object with the same
+ * name.
  */
 export const adoptionPatch = (owner: ApiObject, gvk: Gvk, uid: string | undefined, finalizer?: string): object => ({
   metadata: { ownerReferences: [controllerRef(owner, gvk)], uid, ...(finalizer ? { finalizers: [finalizer] } : {}) },
@@ -129,7 +129,7 @@ async function release<T extends ApiObject>(
   const { namespace = "", name = "", uid } = object.metadata;
   const finalizers = finalizer ? { "$deleteFromPrimitiveList/finalizers": [finalizer] } : {};
   const patch = { metadata: { uid, ownerReferences: [{ $patch: "delete", uid: owner.metadata.uid }], ...finalizers } };
-  // The object is gone, was replaced, or was released already.
+  // Ignore the error if the object was deleted, replaced or already released.
   await resource
     .patch(namespace, name, "application/strategic-merge-patch+json", patch)
     .catch(ignoreErrors(isNotFound, isInvalid));

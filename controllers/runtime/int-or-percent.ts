@@ -1,4 +1,7 @@
-/** intstr.GetScaledValueFromIntOrPercent: a number stays as it is, a percentage of `total` is rounded up or down. */
+/**
+ * Resolves a number or a percentage of `total`, rounding up if `up` is true. Source:
+ * intstr.GetScaledValueFromIntOrPercent.
+ */
 export function scaledValueFromIntOrPercent(value: number | string | undefined, total: number, up: boolean): number {
   if (value === undefined) return 0;
   if (typeof value === "number") return value;

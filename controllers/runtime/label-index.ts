@@ -3,7 +3,10 @@
 import type { ApiObject } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 
-/** Limited because each index slows down every update. Most clusters select by only a few keys, such as `app`. */
+/**
+ * The maximum number of label indexes, each of which slows down every update. Most clusters select by only a few keys,
+ * such as `app`.
+ */
 const MAX_LABEL_INDEXES = 16;
 
 /** The keys of labels for which an informer has an index. */

@@ -9,9 +9,9 @@ import type { EventRecorder } from "../../client/component/types.js";
 import { errorMessage, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 
 interface PodControl {
-  /** Ignores the error if the namespace is terminating. */
+  /** Creates a pod, ignoring the error if the namespace is terminating. */
   create(parent: ApiObject, pod: Pod): Promise<void>;
-  /** A pod that is gone already is not an error. */
+  /** Deletes a pod, ignoring NotFound. */
   delete(parent: ApiObject, name: string): Promise<void>;
 }
 

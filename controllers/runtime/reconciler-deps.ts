@@ -6,7 +6,7 @@ import type { Clock, ControllerContext, EventRecorder } from "../../client/compo
 
 /** The dependencies of a workload reconciler. */
 export interface ReconcilerDeps {
-  /** Sends its requests as the controller's service account. */
+  /** A client that authenticates as the controller's service account. */
   readonly client: Client;
   readonly informers: Informers;
   readonly release: Release;

@@ -1,4 +1,7 @@
-/** No vowels and few similar characters, so that no words form: apimachinery pkg/util/rand. */
+/**
+ * The alphabet for generated names. It omits vowels, so that no words form, and easily confused characters. Source:
+ * apimachinery pkg/util/rand.
+ */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
 /** Encodes a string, usually a hash, with the characters allowed in generated name suffixes. */

@@ -208,7 +208,7 @@ export class BindingCycle {
         throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
       if (annotation(current, SELECTED_NODE) !== node)
         throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
-      // a clone has the topology of its source
+      // Recheck node affinity, because a cloned volume inherits the topology of its source.
       const provisioned = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
       if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
         throw new Error(

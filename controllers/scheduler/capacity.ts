@@ -28,8 +28,8 @@ const nodeHasAccess = (capacity: CSIStorageCapacity, labels: Readonly<Record<str
   !!capacity.nodeTopology && labelSelectorAsSelector(capacity.nodeTopology).matches(labels);
 
 /**
- * Checks drivers with `storageCapacity` only. As upstream, each claim is checked alone, so two claims may pass that do
- * not fit together.
+ * Whether the driver reports enough capacity for the claim. Drivers without `storageCapacity` always pass. As upstream,
+ * claims are checked individually, so two claims may pass although they do not fit together.
  */
 export function hasEnoughCapacity(
   claim: PersistentVolumeClaim,

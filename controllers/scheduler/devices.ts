@@ -28,7 +28,7 @@ export type DeviceClaims = readonly ResourceClaim[];
 export interface ClaimChoice {
   readonly claim: ResourceClaim;
   readonly allocation?: AllocationResult;
-  /** The claim is for extended resources, and has to be created first. */
+  /** Set if the claim is for extended resources, in which case it must be created first. */
   readonly mappings?: readonly ContainerExtendedResourceRequest[];
 }
 

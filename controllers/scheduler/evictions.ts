@@ -22,7 +22,7 @@ export class Evictions {
     private readonly again: (key: string) => void,
   ) {}
 
-  /** Whether the pod's victims are still being deleted. If so, `again` is called afterwards. */
+  /** Returns true if the pod's victims are still being deleted, and arranges for `requeue` to be called afterwards. */
   defers(key: string): boolean {
     if (!this.running.has(key)) return false;
     this.running.set(key, true);
@@ -37,7 +37,7 @@ export class Evictions {
         victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.end(pod, preemptor.pod, node))),
       );
     } catch (error) {
-      // the scheduler chooses the remaining victims again
+      // Retry the pod, so that the scheduler selects the remaining victims again.
       this.running.set(key, true);
       throw error;
     } finally {
@@ -49,7 +49,7 @@ export class Evictions {
 
   private async end(victim: Pod, preemptor: Pod, node: string): Promise<void> {
     const note = `Preempted by pod ${preemptor.metadata.uid} on node ${node}`;
-    // a victim that waits for its volumes goes back into the queue
+    // A victim that is still waiting for its volumes is requeued instead of deleted.
     const kept = this.binding.cancel(victim, "preempted by DefaultPreemption");
     if (!kept) await this.delete(victim, preemptor);
     this.events(

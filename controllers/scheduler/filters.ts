@@ -250,8 +250,8 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulingContext)
 }
 
 /**
- * Filter. The pod must fit both with and without the nominated pods of equal or higher priority, as these may never be
- * scheduled. Source: RunFilterPluginsWithNominatedPods.
+ * Filters a node, taking nominations into account. The pod must fit both with and without the nominated pods of equal
+ * or higher priority, because those pods may never be scheduled. Source: RunFilterPluginsWithNominatedPods.
  */
 export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
   const { cluster, nominations } = facts;

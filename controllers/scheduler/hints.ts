@@ -87,7 +87,7 @@ function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   return wanted.some((name) => amountOf(size, name) > amountOf(before, name));
 }
 
-/** A pod is gone, or requests less of a resource that the waiting pod needs. */
+/** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
 function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
   if (!now || !old) return !now;
   const [before, after] = [podRequests(old), podRequests(now)];
@@ -239,7 +239,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   DynamicResources: {
     Node: (change) => relabelled(change) || !same(change.now?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
-    // A pod that uses the claim is retried in any case.
+    // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
     ResourceClaim: ({ now, old, waiting }) =>
       !now?.status?.allocation && !!old && (!!old.status?.allocation || (!now && isClaimForPod(waiting.pod, old))),
     ResourceSlice: ({ now }) => !!now,

@@ -55,7 +55,7 @@ export const attaches = (pod: Pod, volume: core.Volume): boolean =>
 
 const handleName = (driver: string, handle: string): string => `${driver}/${handle}`;
 
-/** In-tree volumes do not count on a node that reports no drivers. */
+/** Counts an in-tree volume toward its CSI driver, unless the node has no CSINode. */
 function countInTree(
   source: core.PersistentVolumeSpec | core.Volume,
   csiNode: CSINode | undefined,

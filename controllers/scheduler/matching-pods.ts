@@ -20,12 +20,15 @@ interface KnownMatcher {
 /** How many selectors are remembered. Pods of one workload come one after the other, so a few are enough. */
 const CACHE_SIZE = 8;
 
-/** Pods that are being deleted do not count. Source: podtopologyspread countPodsMatchSelector. */
+/**
+ * Whether a pod matches a cached selector. Terminating pods never match. Source: podtopologyspread
+ * countPodsMatchSelector.
+ */
 const counts = ({ namespace, matcher }: KnownMatcher, { pod: { metadata } }: PodInfo): boolean =>
   metadata.namespace === namespace && !metadata.deletionTimestamp && matcher.matches(metadata.labels ?? {});
 
 export class MatchingPods {
-  /** The least recently used comes first. */
+  /** The cached counts by selector, least recently used first. */
   private readonly known = new Map<string, KnownMatcher>();
 
   /** Counts the matching pods on each node. `nodes` must include every node that has pods. */

@@ -28,7 +28,7 @@ export interface PodInfo {
   readonly affinity: readonly PodAffinityTerm[];
   readonly antiAffinity: readonly PodAffinityTerm[];
   readonly claims: readonly string[];
-  /** Pods of one owner count as one group when they are spread; "" for pods without an owner. */
+  /** The UID of the pod's controller, or "" if it has none. Pods with the same owner are spread as a group. */
   readonly owner: string;
 }
 
@@ -62,7 +62,7 @@ function internRequests(requests: SchedulerResources): SchedulerResources {
   return known ?? recent[0];
 }
 
-/** The computed requests of `neighbour` are reused if both pods come from the same template. */
+/** Computes a pod's scheduling data. Reuses the requests of `neighbour` if both pods come from the same template. */
 export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInfo {
   const affinity = pod.spec.affinity;
   const similar = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;

@@ -21,7 +21,7 @@ export class Nominations {
     this.byNode.set(node, nominated.set(info.key, info));
   }
 
-  /** Returns whether the pod was nominated. */
+  /** Removes a pod's nomination. Returns whether it had one. */
   delete(key: string): boolean {
     const node = this.nodes.get(key);
     if (node === undefined) return false;

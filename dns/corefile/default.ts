@@ -37,6 +37,6 @@ export function defaultCorefile({ domain, ttl, pods, upstream }: DefaultCorefile
   ]);
 }
 
-/** A block for all names without a block of their own: it forwards queries to another server and caches the answers. */
+/** Builds a catch-all server block that forwards queries to `upstream` and caches the answers. */
 export const forwardBlock = (upstream: string): string =>
   block(["."], ["errors", `forward . ${upstream}`, "cache 30", "loadbalance"]);

@@ -8,9 +8,8 @@ export interface CorefileToken {
 const SPACE = /^\p{White_Space}$/u;
 
 /**
- * Splits a Corefile into words. A word ends at white space; one that starts with a quote ends at the next quote. A
- * backslash is an ordinary character, except before a quote. `#` starts a comment anywhere outside of quotes, but the
- * word before it continues. Source: Caddy caddyfile/lexer.go.
+ * Splits a Corefile into tokens. A token ends at whitespace or, if quoted, at the closing quote. A backslash escapes
+ * only a quote. Outside quotes, `#` starts a comment even in the middle of a token. Source: Caddy caddyfile/lexer.go.
  */
 export function lex(text: string): CorefileToken[] {
   const tokens: CorefileToken[] = [];
@@ -52,7 +51,7 @@ export function lex(text: string): CorefileToken[] {
       word.text += ch;
     }
   }
-  // an open quote reaches to the end of the file; an empty one is not a word
+  // An unclosed quote extends to the end of the file. Drop the token if it is empty.
   if (word?.text) end();
   return tokens;
 }

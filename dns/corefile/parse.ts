@@ -52,7 +52,7 @@ class CorefileParser {
     return text.replace(/\{%(.+?)%\}/gs, value).replace(/\{\$(.+?)\}/gs, value);
   }
 
-  /** Replaces `import NAME` by the words of the snippet, and continues at the first of them. */
+  /** Replaces `import NAME` with the snippet's tokens. Parsing continues at the first inserted token. */
   #import(): void {
     const [keyword, name, more] = this.#tokens.slice(this.#position, this.#position + 3);
     if (!name || !sameLine(keyword, name)) this.#fail("Wrong argument count or unexpected line ending after 'import'");
@@ -171,7 +171,7 @@ class CorefileParser {
       return undefined;
     }
     const directives: CorefileDirective[] = [];
-    // a single block needs no braces, and then reaches to the end
+    // Braces are optional for a single block, which then extends to the end of the file.
     const braces = this.#token?.text === "{";
     if (braces) this.#position++;
     for (;;) {

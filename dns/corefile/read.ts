@@ -1,7 +1,7 @@
 import { parseDuration } from "../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "./directive.js";
 
-// Helpers for the setup of plugins: argument types, and errors in Caddy's words (caddyfile/dispenser.go).
+// Parses directive arguments for plugins. Error messages match Caddy's (caddyfile/dispenser.go).
 
 /** The error for too many or too few arguments. */
 export const argError = ({ name, args, line }: CorefileDirective): CorefileError =>
@@ -41,7 +41,7 @@ export function atLine<T>(line: number, read: () => T): T {
   }
 }
 
-/** Reads a duration in Go's format, in milliseconds; `before` makes the beginning of the error message. */
+/** Parses a Go duration into milliseconds. `before` returns a prefix for the error message. */
 export const durationOf = (text: string, line: number, before?: (text: string) => string): number =>
   atLine(line, () => {
     try {
@@ -62,10 +62,7 @@ export function intOf(text: string, line: number): number {
 
 export const linesOf = (directive: CorefileDirective): readonly CorefileDirective[] => directive.block ?? [];
 
-/**
- * How a plugin reads its properties, by their names. Each function gets the options so far, and returns those that
- * change.
- */
+/** Maps property names to parsers. Each parser receives the current options and returns the fields to change. */
 export type PropertyReaders<T> = Readonly<Record<string, (property: CorefileDirective, before: T) => Partial<T>>>;
 
 /** Applies the properties in a directive's block to `defaults`. `unknown` creates the error for an unknown property. */

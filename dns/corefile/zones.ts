@@ -20,7 +20,7 @@ const LABEL_BITS = { 4: 8, 6: 4 } as const;
 export function isDomainName(name: string): boolean {
   if (name === "") return false;
   if (name === ".") return true;
-  // each byte of a character beyond ASCII counts
+  // Length limits count bytes, so expand non-ASCII characters to their bytes.
   const bytes = Buffer.from(name.replace(/\.$/, ""))
     .toString("latin1")
     .replace(/\\(\d{3}|.)/gs, "x");
@@ -78,7 +78,7 @@ export function splitHostPort(text: string): ZoneAddress {
 /** Normalizes a zone name to lower case without the trailing dot. */
 export const zoneOf = (name: string): string => undotted(name.toLowerCase());
 
-/** The zones of an argument, whose transport and port do not matter. Throws CoreDNS's error messages. */
+/** Parses a zone argument, ignoring its transport and port. Throws CoreDNS's error messages. */
 export const zonesOf = (text: string): string[] => splitHostPort(splitTransport(text).rest).hosts.map(zoneOf);
 
 /** Splits `tls://…` into `tls` and the rest; the default is `dns`. Source: CoreDNS plugin/pkg/parse Transport. */
@@ -106,6 +106,9 @@ export function originsOf(args: readonly string[], zones: readonly string[]): re
 export const isInZone = (name: string, zone: string): boolean =>
   zone === "" || name === zone || name.endsWith(`.${zone}`);
 
-/** The zones of a `fallthrough`; all ("") if it names none. Source: CoreDNS plugin/pkg/fall. */
+/**
+ * Parses the zones of a `fallthrough` property. Without arguments it covers the root zone. Source: CoreDNS
+ * plugin/pkg/fall.
+ */
 export const fallthroughZones = (args: readonly string[]): readonly string[] =>
   args.length === 0 ? [""] : originsOf(args, []);

@@ -6,10 +6,7 @@ import { type DnsAnswer, labelsOf, RCODE, TYPE } from "../wire/records.js";
 export interface ServiceTarget {
   readonly namespace: string;
   readonly service: string;
-  /**
-   * The endpoint that the name belongs to, in the form of the name: its hostname, the name of its pod, or its address
-   * with dashes.
-   */
+  /** The endpoint's label in the name, which is its hostname, pod name or dashed IP address. */
   readonly endpoint?: string;
 }
 

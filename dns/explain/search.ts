@@ -25,7 +25,7 @@ export interface ResolverConfig {
 const NDOTS = { machine: 1, cluster: 5 } as const;
 
 /**
- * How a pod in this namespace resolves names; without a pod, one with the default DNS settings. Source: kubelet
+ * Computes a pod's resolver settings. If no pod is given, uses the default DNS policy. Source: kubelet
  * pkg/kubelet/network/dns GetPodDNS.
  */
 export function stubOf(

@@ -22,9 +22,8 @@ export const formatAddress = ({ family, bytes }: DnsAddress): string =>
   family === 4 ? bytes.join(".") : ipText({ bytes: [...bytes], is4: false, is4In6: false, leadingZeros: false });
 
 /**
- * The address, in canonical form, of a name below in-addr.arpa or ip6.arpa, by its labels in lower case. Undefined if
- * they are not a complete address. Source: CoreDNS plugin/pkg/dnsutil ExtractAddressFromReverse, which joins groups of
- * four nibbles as text.
+ * Converts the lower-case labels of a reverse name to a canonical IP address. Returns undefined if the address is
+ * incomplete. Source: CoreDNS plugin/pkg/dnsutil ExtractAddressFromReverse, which joins groups of four nibbles as text.
  */
 export function reverseAddress(labels: readonly string[]): string | undefined {
   const zone = labels.slice(-2).join(".");

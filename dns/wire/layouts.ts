@@ -47,8 +47,8 @@ function skipField(reader: DnsReader, field: string, end: number): void {
 
 /**
  * Skips the data of a record, which ends at `end`. Throws MalformedMessage if it does not have the fields of its type.
- * Updates have no data, and data may end after any field. Source: miekg/dns, msg.go UnpackRRWithHeader and the unpack
- * functions of its types.
+ * The data may be empty, as in dynamic updates, or end after any field. Source: miekg/dns, msg.go UnpackRRWithHeader
+ * and the unpack functions of its types.
  */
 export function skipData(reader: DnsReader, type: number, end: number): void {
   if (reader.offset === end) return;

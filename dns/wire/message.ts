@@ -17,8 +17,8 @@ const EDNS_VERSION = 0x00ff0000;
 const BADVERS = 0x01000000;
 
 /**
- * The answer to a message that is refused before it is read: only opcode and bits of the query (miekg/dns,
- * DefaultMsgAcceptFunc and SetRcodeFormatError).
+ * Encodes an error response to an unacceptable message, echoing the query's flags. Source: miekg/dns
+ * DefaultMsgAcceptFunc, SetRcodeFormatError.
  */
 function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
@@ -45,7 +45,7 @@ export interface QueryMessage {
   readonly header: DnsHeader;
   readonly question: DnsQuestion;
   readonly edns: Edns | undefined;
-  /** The largest size of the answer, and the largest size without compressed names, in bytes. */
+  /** The maximum response size in bytes. Names are compressed if the response exceeds `compressAbove` bytes. */
   readonly limit: number;
   readonly plain: number;
 }

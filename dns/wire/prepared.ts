@@ -79,12 +79,12 @@ export function prepare(
   { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean },
 ): ReusableAnswer | undefined {
   const truncated = (answer[2] & 0x02) !== 0;
-  // the order decides which records are cut off
+  // A truncated answer cannot be reshuffled, because the order determines which records were dropped.
   if (shuffle && truncated) return undefined;
   const positions = shuffle || ages ? recordPositions(answer) : [];
   const runs = shuffle ? runsOf(positions) : [];
   const ttls = ages ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + 4) : [];
-  // copied, because the first answer may still be waiting to be sent when the next query arrives
+  // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
 }
 
@@ -95,7 +95,7 @@ export function reuseAnswer(
   random: () => number,
   ttl = 0,
 ): Buffer {
-  // written into the kept bytes: all TTLs are equal, so their order does not matter
+  // Set the TTLs in the cached buffer before shuffling, while their offsets are still valid.
   for (const at of ttls) bytes.writeUInt32BE(ttl, at);
   const answer = Buffer.allocUnsafe(bytes.length);
   bytes.copy(answer);

@@ -8,7 +8,7 @@ import { CLASS_IN, type DnsQuestion, nameOf, type ResourceRecord, TYPE } from ".
 // FORMERR, REFUSED and no answer, such as half a question or a missing record. It also compresses SRV targets against
 // RFC 2782, and is slow.
 
-/** The header of a message: `flags` is its whole second word. */
+/** A message header. `flags` is the entire second 16-bit word, including the opcode and response code. */
 export interface DnsHeader {
   readonly id: number;
   readonly flags: number;
@@ -16,8 +16,8 @@ export interface DnsHeader {
 }
 
 /**
- * The EDNS record of a message: the UDP payload size, and the field that is the TTL of other records (extended response
- * code, version, DO).
+ * An EDNS OPT record. `size` is the UDP payload size. The `ttl` field holds the extended response code, the version and
+ * the DO bit.
  */
 export interface Edns {
   readonly size: number;
@@ -26,12 +26,12 @@ export interface Edns {
   readonly options?: Uint8Array;
 }
 
-/** The bit for signatures (RFC 3225), in the field that is the TTL of other records. */
+/** The DNSSEC OK bit in the OPT record's TTL field (RFC 3225). */
 const DO = 0x8000;
 
 export const wantsSignatures = (edns: Edns | undefined): boolean => ((edns?.ttl ?? 0) & DO) !== 0;
 
-/** The content of a query after its header. `malformed`: the question or something after it could not be read. */
+/** The parsed body of a query. `malformed` is true if the question or a record could not be parsed. */
 export interface QueryBody {
   readonly question?: DnsQuestion;
   readonly edns?: Edns;
@@ -80,9 +80,8 @@ function readQuestion(reader: DnsReader): DnsQuestion {
 }
 
 /**
- * Reads the rest of a query: one question, then the announced records, of which only EDNS is kept (the last, if there
- * are several). If the message ends before its type or class, these are 0; if it ends before an announced record, that
- * is ignored. miekg/dns does the same.
+ * Parses a query's question and records, keeping only the last EDNS record. As in miekg/dns, a missing type or class is
+ * read as 0, and missing records are ignored.
  */
 export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
@@ -118,7 +117,7 @@ export interface DnsReply {
   readonly authorities: readonly ResourceRecord[];
   readonly additionals: readonly ResourceRecord[];
   readonly edns: Edns | undefined;
-  /** A part could not be read, so no records are kept. */
+  /** Whether parsing failed, in which case all record lists are empty. */
   readonly malformed: boolean;
   /** The message is malformed because it ends too early. */
   readonly short?: boolean;

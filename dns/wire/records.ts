@@ -21,8 +21,7 @@ const fieldsOf = (fields: Readonly<Record<string, "name" | "word" | "long">>) =>
 const TARGET = fieldsOf({ target: "name" });
 
 /**
- * The fields of records that consist of names and numbers, in their order in messages and zone files; `word`: 2 bytes,
- * `long`: 4 bytes.
+ * The fields, in order, of record types that contain only names and numbers. A `word` has 2 bytes and a `long` has 4.
  */
 export const FIELDS: Readonly<Record<number, ReturnType<typeof fieldsOf>>> = {
   [TYPE.NS]: TARGET,
@@ -105,7 +104,7 @@ export interface ResourceRecord {
   readonly data: RecordData;
 }
 
-/** The question: `labels` as received, because the answer repeats their upper and lower case; without the root. */
+/** A DNS question. `labels` excludes the root and keeps the client's casing, which the response must echo. */
 export interface DnsQuestion {
   readonly labels: readonly string[];
   readonly type: number;
@@ -125,7 +124,7 @@ export interface DnsAnswer {
   readonly aa: boolean;
   /** Recursion is available, as in forwarded answers. */
   readonly ra?: boolean;
-  /** The data was verified; only in forwarded answers. */
+  /** The Authenticated Data flag, which only forwarded answers set. */
   readonly ad?: boolean;
   /** Another server has already truncated the answer. */
   readonly tc?: boolean;
@@ -146,7 +145,7 @@ export interface DnsAnswer {
   readonly shuffle?: boolean;
   /** The plugin that answered. */
   readonly by?: string;
-  /** Why there is no answer: for the log (`errors`), never for the client. */
+  /** The cause of a failure. It is logged by the `errors` plugin and never sent to the client. */
   readonly error?: string;
   readonly answers: readonly ResourceRecord[];
   readonly authorities: readonly ResourceRecord[];
@@ -175,5 +174,5 @@ export function nameOf(labels: readonly string[]): string {
 export const labelsOf = (name: string): string[] =>
   (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 
-/** A name without its trailing dot; a dot inside a label has a backslash before it. */
+/** Removes a name's trailing dot, unless the dot is escaped. */
 export const undotted = (name: string): string => name.replace(/(?<!\\)\.$/, "");

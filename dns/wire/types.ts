@@ -1,8 +1,13 @@
 /**
- * The types of records by number (IANA): their names in zone files and tools, and the fields in their data, as the RFCs
- * define them: `b` `w` `l` a number of 1, 2, 4 bytes; `6` `8` that many bytes; `a` `q` an address of version 4, 6; `n`
- * a name; `t` a text, `T` texts to the end; `B` `W` bytes after their length in 1, 2 bytes; `m` a bitmap of types (RFC
- * 4034, section 4.1.2); `*` any bytes to the end, which is the default.
+ * The name and data layout of each record type, by IANA number. Each character of a layout is one field:
+ * - `b`, `w`, `l`: an integer of 1, 2 or 4 bytes
+ * - `6`, `8`: that number of bytes
+ * - `a`, `q`: an IPv4 or IPv6 address
+ * - `n`: a domain name
+ * - `t`, `T`: one string, or strings up to the end
+ * - `B`, `W`: bytes with a length prefix of 1 or 2 bytes
+ * - `m`: a type bitmap (RFC 4034, section 4.1.2)
+ * - `*`: all remaining bytes (the default layout)
  */
 const TYPES: Readonly<Record<number, readonly [name: string, layout?: string]>> = {
   1: ["A", "a"],

@@ -25,7 +25,7 @@ export interface DnsMessage {
 export class DnsWriter {
   bytes = Buffer.allocUnsafe(512);
   offset = 0;
-  /** The offsets of the names that were written, for pointers to them; undefined: no compression. */
+  /** The offset of each name written so far, for compression pointers. Undefined if compression is off. */
   readonly #names: Map<string, number> | undefined;
 
   constructor(compress: boolean) {
@@ -175,8 +175,8 @@ function write(
 }
 
 /**
- * The bytes of a message. Names are compressed only if it is larger than `plain` bytes, and then records beyond `limit`
- * are left out. Source: CoreDNS request.go Scrub and the Truncate of its library.
+ * Encodes a message. Names are compressed only if the message exceeds `compressAbove` bytes. Records that still do not
+ * fit within `limit` are dropped. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
 export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, plain: number = limit): Buffer {
   const full = write(message, Math.min(limit, plain), false);

@@ -49,7 +49,7 @@ export function createStatusManager({
   return {
     async sync(pod, runtime) {
       if (!runtime.dirty) return;
-      // reset before the write, so that later changes cause another one
+      // Clear the flag before writing, so that a change during the write triggers another write.
       runtime.dirty = false;
       let written: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
       try {

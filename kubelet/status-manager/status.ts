@@ -101,7 +101,7 @@ function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
     lastState: c.last ? { terminated: exitOf(c.last) } : {},
     ready: c.ready,
     restartCount: c.restarts,
-    // Before the container exists, the status has the image name of the spec, then the runtime's name.
+    // Report the image name from the spec until the container exists, and the fully qualified name afterwards.
     image: c.image?.full ?? c.spec.image ?? "",
     imageID: c.image?.id ?? "",
     ...(exists ? { containerID: c.id } : {}),
@@ -152,8 +152,8 @@ function withPendingHooks(runtime: PodRuntime): PodRuntime {
 }
 
 /**
- * The status that a kubelet reports. `pod` is the object in the API, whose other conditions, terminal phase and
- * transition times stay. `hostIP` is the node's address. Source: kubelet_pods.go generateAPIPodStatus.
+ * Builds a pod's status. Preserves the API object's foreign conditions, terminal phase and transition times. Source:
+ * kubelet_pods.go generateAPIPodStatus.
  */
 export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: string): PodStatus {
   const runtime = withPendingHooks(known);

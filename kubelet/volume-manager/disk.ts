@@ -45,7 +45,7 @@ const isBelow = (path: string, trees: readonly string[]): boolean =>
 const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(path, ABSENT);
 
 export class NodeDisk {
-  /** Paths that exist, but not on the machine's disk. */
+  /** Paths that exist only in the simulation, not on the host's disk. */
   private readonly made = new Map<string, HostPathKind>();
 
   constructor(
@@ -82,7 +82,7 @@ export class NodeDisk {
     return kind === "file" ? "only directory and block device are supported" : undefined;
   }
 
-  /** The container runtime creates a missing path as a directory when a container starts. */
+  /** Creates a missing path as a directory, as the container runtime does when a container starts. */
   use({ path }: HostPath): void {
     if (this.kindOf(clean(path)) === undefined) this.make(clean(path), "directory");
   }

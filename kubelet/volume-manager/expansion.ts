@@ -25,8 +25,8 @@ const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
 const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 
 /**
- * The size to which a node must grow the claim's file system; undefined if it need not. Only CSI volumes grow on the
- * node. Old resizers set no resize status; the size of the PersistentVolume then counts.
+ * Returns the size to which the node must expand a claim's filesystem, if any. Only CSI volumes are expanded on the
+ * node. Old resizers set no resize status, in which case the PersistentVolume's size is the target.
  */
 export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
@@ -52,7 +52,7 @@ const mountsWritable = (pod: Pod, name: string): boolean =>
 
 interface ExpansionOptions {
   readonly pace: Pace;
-  /** Pods that have mounted the claim, or wait only for its growth. */
+  /** Returns the pods that have mounted the claim, or are only waiting for its expansion. */
   users(namespace: string, name: string): readonly Pod[];
   client(node: string): Client;
   recorder(node: string): EventRecorder;
@@ -68,7 +68,7 @@ interface NodeExpansion {
 export function runExpansion(ctx: ControllerContext, options: ExpansionOptions): NodeExpansion {
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
-  /** When a node has begun to grow a claim. */
+  /** The time at which each claim's expansion started. */
   const startedAt = new Map<string, number>();
 
   const sizeFor = (claim: PersistentVolumeClaim | undefined): string | undefined => {

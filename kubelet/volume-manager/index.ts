@@ -1,5 +1,6 @@
 /**
- * Tells which volumes of a pod are ready, and why others are not. Source: pkg/kubelet/volumemanager/volume_manager.go.
+ * Reports whether a pod's volumes are ready, and what is blocking them. Source:
+ * pkg/kubelet/volumemanager/volume_manager.go.
  */
 
 import {
@@ -34,15 +35,15 @@ interface VolumeManagerOptions {
   /** A client with the identity of a node's kubelet. */
   client(node: string): Client;
   recorder(node: string): EventRecorder;
-  /** ConfigMaps and Secrets of a namespace. */
+  /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
   /** Finds what containers have created at a path of a node's disk. */
   onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
   /** Creates a path on a node's disk, if that is possible. */
   createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;
-  /** Whether a volume's path is that of a disk that a provisioner has made. */
+  /** Whether the volume's path refers to a dynamically provisioned disk. */
   isProvisionedPath?(volume: PersistentVolume, node: string): boolean;
-  /** `lookup` knows only the namespaces that have pods. */
+  /** Whether the API server is remote, in which case `lookup` covers only namespaces that have pods. */
   readonly isRemote?: boolean | undefined;
   /** The runtime of a pod, which is created on the first call. */
   runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
@@ -149,7 +150,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   });
 
   return {
-    // A file system grows before any container uses it.
+    // A pending filesystem expansion must finish before any container starts.
     areReady: (pod) =>
       unprocessedOf(pod).length === 0 &&
       attachments.missing(pod).length === 0 &&

@@ -27,7 +27,7 @@ interface SetUpFacts extends VolumeLookup {
   isSecretMissing(namespace: string, name: string): boolean;
   /** Whether another pod on the node has mounted the claim. */
   isMountedElsewhere(claim: string): boolean;
-  /** Whether the volume's path is that of a disk that a provisioner has made. */
+  /** Whether the volume's path refers to a dynamically provisioned disk. */
   isProvisionedPath(volume: PersistentVolume): boolean;
 }
 
@@ -53,13 +53,16 @@ const hostPathOf = (v: Volume, persistent: PersistentVolume | undefined): Volume
   v.hostPath ?? persistent?.spec.hostPath;
 
 /**
- * Whether the kubelet lets only one pod mount the volume. It cannot tell for hostPath and NFS, whose mounts it tracks
- * for each pod separately. Source: GenerateMountVolumeFunc.
+ * Whether the kubelet enforces ReadWriteOncePod for the volume. It cannot for hostPath and NFS, whose mounts are
+ * tracked per pod. Source: GenerateMountVolumeFunc.
  */
 export const isForOnePod = ({ spec }: PersistentVolume): boolean =>
   spec.accessModes?.join() === "ReadWriteOncePod" && !spec.hostPath && !spec.nfs;
 
-/** A local volume whose folder the user must create. Nodes have no block devices, so those are not checked. */
+/**
+ * Returns the directory that the user must create for a local volume. Block volumes are exempt, because simulated nodes
+ * have no block devices.
+ */
 const userFolderOf = (volume: PersistentVolume): string | undefined =>
   hasUserPath(volume) && volume.spec.volumeMode !== "Block" ? volume.spec.local?.path : undefined;
 
@@ -125,7 +128,8 @@ export function setUp(pod: Pod, facts: VolumeLookup & Pick<SetUpFacts, "disk">):
     const persistent = resolve(pod, v, facts);
     const path = hostPathOf(v, persistent);
     if (path) facts.disk.use(path);
-    // Earlier releases mounted a local volume without its folder. The successors of such a pod must find it.
+    // Earlier releases mounted local volumes whose directory did not exist. Create it, so that replacement pods can
+    // mount the volume too.
     const folder = persistent && userFolderOf(persistent);
     if (folder) facts.disk.use({ path: folder });
     if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];

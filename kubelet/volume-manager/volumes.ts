@@ -23,7 +23,9 @@ function usesOf({ spec }: Pod): VolumeUses {
   return { mounts, devices };
 }
 
-/** A cache by pod spec, as each pod is asked several times, and specs never change in place. */
+/**
+ * Caches `findFallibleVolumes`, which is called repeatedly for each pod. Specs are immutable, so they are safe keys.
+ */
 const fallibleBySpec = new WeakMap<object, readonly core.Volume[]>();
 const NONE: readonly core.Volume[] = [];
 
@@ -39,7 +41,9 @@ const isFallible = (v: core.Volume): boolean =>
   !!v.projected?.sources?.some(hasReferences) ||
   !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
 
-/** The volumes that a container uses. Others are ignored, even invalid ones. */
+/**
+ * Returns the volumes that at least one container uses. The kubelet ignores unused volumes, even if they are invalid.
+ */
 export function usedVolumes(pod: Pod): core.Volume[] {
   const { mounts, devices } = usesOf(pod);
   return (pod.spec?.volumes ?? []).filter(({ name }) => mounts.has(name) || devices.has(name));
@@ -57,7 +61,7 @@ export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   return found;
 }
 
-/** The claim of a volume. That of an ephemeral volume is named after the pod and the volume. */
+/** Returns the name of a volume's claim. An ephemeral volume's claim is named `<pod>-<volume>`. */
 export const claimOf = (
   pod: Pick<Pod, "metadata">,
   { name, persistentVolumeClaim, ephemeral }: core.Volume,
@@ -144,8 +148,8 @@ export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFa
 const listed = (names: Iterable<string>): string => `[${[...new Set(names)].sort().join(" ")}]`;
 
 /**
- * The kubelet's event for volumes that it cannot begin to mount. `unmounted` and `unattached`: other volumes that are
- * not ready yet. Sources: volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
+ * Builds the FailedMount Event for volumes that cannot be processed. The message also lists the `unmounted` and
+ * `unattached` volumes. Sources: volume_manager.go WaitForAttachAndMount, kubelet.go SyncPod.
  */
 export function createFailedMountEvent(
   faults: readonly VolumeFailure[],

@@ -10,7 +10,7 @@ export { invalidValue } from "./errors.js";
 export { readSnapshot } from "./snapshot.js";
 export type { ValueCodec } from "./types.js";
 
-/** Handles the connections of clients, which must show a certificate. */
+/** Creates the etcd server. Clients must authenticate with a certificate. */
 export const createEtcd = (
   options: EtcdOptions & { readonly tls: GrpcTls },
 ): { enter(socket: Socket): void; stop(): void } =>

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import type { KeyValue, ListResult, StoreListOptions } from "../store.js";
 import { emptyKey, invalidUtf8Key } from "./errors.js";
 
-/** The keys of a request: one, or all from `key` up to `rangeEnd`. */
+/** A single key or, if `rangeEnd` is set, all keys in [key, rangeEnd). */
 interface KeyRange {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;

@@ -31,7 +31,7 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
     }
   };
   return implement(Maintenance, {
-    // there are no alarms, which report a full quota or a member that differs from the others
+    // Never report alarms. etcd raises them for an exhausted quota or a corrupt member.
     alarm: unary(() => ({ header: header() })),
     defragment: unary(() => ({ header: header() })),
     status: unary(() => {

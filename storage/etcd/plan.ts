@@ -66,7 +66,7 @@ function applyCompare(
   });
 }
 
-/** Throws an EtcdError if a key is written twice. */
+/** Plans a transaction's writes and responses. Throws an EtcdError if a key is written twice. */
 export function planTxn(operation: TxnOperation, view: StoreView, values: PutValues, contents: ValueCodec): TxnPlan {
   const writes: TxnWrite[] = [];
   const written = new Set<string>();

@@ -13,7 +13,10 @@ import type { ValueCodec } from "./types.js";
 const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
   Number(of(a)) - Number(of(b));
 
-/** Entries arrive sorted by key. Source: etcdserver/txn/range.go executeRange. */
+/**
+ * Sorts entries as the request specifies. The input must already be sorted by key. Source: etcdserver/txn/range.go
+ * executeRange.
+ */
 function sortEntries(
   entries: readonly KeyValue[],
   { sortOrder, sortTarget }: RangeRequest,

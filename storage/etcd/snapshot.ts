@@ -24,7 +24,7 @@ const encodeUint64 = (value: number): Buffer => {
   bytes.writeBigUInt64BE(BigInt(value));
   return bytes;
 };
-/** The format is `main_sub`, each with eight bytes. */
+/** Encodes a revision as `<main>_<sub>`, where both parts are eight-byte integers. */
 const revisionKey = (revision: number): Buffer =>
   Buffer.concat([encodeUint64(revision), Buffer.from("_"), encodeUint64(0)]);
 
@@ -64,7 +64,8 @@ export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
     const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);
     const key = Buffer.from(bytes).toString();
     last.delete(key);
-    // a tombstone has a mark after its revision; a revision without a key only raises the counter
+    // Skip tombstones, which have a marker byte after the 17-byte revision. Also skip entries with an empty key, which
+    // only advance the revision.
     if (revision.length === 17 && key !== "") last.set(key, { key, value: Buffer.from(content) });
   }
   return [...last.values()];

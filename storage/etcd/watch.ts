@@ -24,7 +24,9 @@ const FILTERS = { 0: "put", 1: "delete" } as const;
  */
 const MAX_BUFFERED_RESPONSES = 10_000;
 
-/** A client can have any number of watches in one call. Source: etcdserver/api/v3rpc/watch.go. */
+/**
+ * Handles the Watch RPC, which multiplexes any number of watches on one stream. Source: etcdserver/api/v3rpc/watch.go.
+ */
 const watchHandler =
   ({ store, contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
   (call) => {

@@ -93,7 +93,7 @@ export class DiskEntries implements EntryBytes {
     this.#reader = reader;
   }
 
-  /** Returns the index of the entry. */
+  /** Adds an entry and returns its index. */
   add(revision: number): number {
     return this.#revisions.push(revision) - 1;
   }

@@ -9,7 +9,7 @@ export class LazyKeyRange {
     readonly length: number,
     /** The range's upper bound, which may be a deleted key. */
     readonly last: string,
-    /** Sorted by key. */
+    /** Loads the range's entries, sorted by key. */
     readonly read: () => readonly KeyValue[],
   ) {}
 }

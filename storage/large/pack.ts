@@ -6,7 +6,7 @@ import type { StoredEntry } from "../entry.js";
 export interface EntryBytes {
   at(index: number): Buffer;
   sizeAt(index: number): number;
-  /** Whether the bytes are in the store's file, where compaction eventually removes those of replaced entries. */
+  /** Whether the bytes are in the database file, from which compaction removes them once the entry is replaced. */
   readonly isOnDisk?: boolean;
   /** An entry's create revision, for entries that load it lazily. */
   createRevisionAt?(index: number): number;
@@ -78,7 +78,7 @@ export class Packer {
       ),
       { params: PARAMS },
       (error, compressed) => {
-        // after an error, such as too little memory, the entries stay as they are
+        // If compression fails, for example for lack of memory, leave the entries uncompressed.
         if (error) return;
         const pack = new Pack(compressed, ends);
         for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index: index });

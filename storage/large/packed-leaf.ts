@@ -22,8 +22,8 @@ export interface PackedEntry {
 }
 
 /**
- * Undefined if the entry cannot go into a packed leaf: its bytes are not in a pack, or its revision or key is too
- * large.
+ * Pairs an entry with its pack location. Returns undefined if the entry is not in a pack, or its revision or key is too
+ * large for a packed leaf.
  */
 export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
   if (
@@ -69,7 +69,7 @@ export class PackedLeaf {
       before = key;
     }
     this.#packs = [...packs.keys()];
-    // copied into one string, because V8 would otherwise keep all parts
+    // Flatten the string, or V8 would retain every concatenated part.
     this.#text = Buffer.from(text).toString();
   }
 
@@ -113,9 +113,9 @@ export class PackedLeaf {
     return entries;
   }
 
-  /** Searches without building the keys, by comparing only their different parts. */
+  /** Searches for a key by comparing the stored suffixes, without reconstructing full keys. */
   #search(key: string): { readonly offset: number; readonly found: boolean } {
-    /** How many characters the previous key, which is smaller, has in common with the wanted one. */
+    /** The length of the prefix that the previous key shares with the search key. */
     let common = 0;
     for (let i = 0, at = 0; i < this.length; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];

@@ -141,6 +141,6 @@ export class MemoryLog implements RevisionLog {
   }
 }
 
-/** Only the bytes of replaced entries and tombstones count, because the store shares the others. */
+/** Estimates the memory retained only for history. Live entries do not count, because the store holds them anyway. */
 const retainedBytes = ({ type, entry, previous }: MemoryChange): number =>
   OVERHEAD + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);

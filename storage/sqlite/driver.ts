@@ -40,8 +40,8 @@ export interface DriverCandidate {
 }
 
 /**
- * The drivers, the best first. npm installs their binaries and compiles nothing. On Node 20 it leaves out
- * better-sqlite3, whose binary does not run there, so libsql is used.
+ * The drivers in order of preference. None needs a compiler. On Node 20, npm skips better-sqlite3, whose binary does
+ * not run there, so libsql is used.
  */
 export const candidates: readonly DriverCandidate[] = [
   { name: "better-sqlite3", find: betterSqlite3 },
@@ -80,7 +80,7 @@ export function driver(): SqliteDriver {
 
 function betterSqlite3(): SqliteDriver["open"] {
   const require = createRequire(import.meta.url);
-  // the binary of version 13 ends the process on an older Node instead of throwing an error
+  // Check the version first: on older Node versions, better-sqlite3 13 crashes the process instead of throwing.
   if (Number(process.versions.napi) < 10 && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
     throw new Error("better-sqlite3 needs Node 22.14 or newer");
   const Installed = require("better-sqlite3") as new (file: string, options: object) => Database;

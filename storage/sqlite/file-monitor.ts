@@ -39,7 +39,7 @@ export class FileMonitor {
     return this.#loss;
   }
 
-  /** Throws StorageError: lost. */
+  /** Throws a StorageError with code `lost` if a file was removed, moved or replaced. */
   assertIntact(): void {
     if (this.findLoss()) throw this.#loss;
   }

@@ -149,7 +149,7 @@ function readHeader(file: string): Buffer {
   }
 }
 
-/** Undefined if the file does not exist, or cannot be reached. */
+/** Identifies a file by its device and inode. Returns undefined if the file is missing or inaccessible. */
 export function fileIdentity(file: string): string | undefined {
   if (!existsSync(file)) return undefined;
   const stat = statSync(file, { bigint: true, throwIfNoEntry: false });

@@ -42,16 +42,16 @@ function lockSocket(name: string): ReleaseGuard | undefined {
 function bind(name: string): ReleaseGuard | undefined {
   const path = process.platform === "win32" ? `\\\\.\\pipe\\${name}` : `\0${name}`.padEnd(ABSTRACT_NAME_BYTES, "\0");
   const server = createServer((socket) => socket.destroy()).on("error", () => {});
-  // exclusive: workers of node:cluster would otherwise share the handle
+  // Without `exclusive`, node:cluster workers would share the handle.
   server.listen({ path, exclusive: true }).unref();
   return server.listening ? () => void server.close() : undefined;
 }
 
-/** The empty file stays, because two processes could lock different files if it were removed. */
+/** Locks a file in /tmp. The file is never deleted, or two processes could end up locking different files. */
 function lockFile(name: string): ReleaseGuard | undefined {
   const { O_CREAT, O_NOFOLLOW, O_NONBLOCK } = constants;
   try {
-    // not TMPDIR, which can differ between processes
+    // Use /tmp instead of TMPDIR, which can differ between processes.
     const descriptor = openSync(`/tmp/${name}.lock`, O_CREAT | O_EXLOCK | O_NOFOLLOW | O_NONBLOCK, 0o600);
     return () => closeSync(descriptor);
   } catch (error) {

@@ -51,7 +51,10 @@ export function openLibsql(Installed: Libsql, file: string): Database {
   };
 }
 
-/** libsql has no read-only option, and only DETACH closes a file at once. */
+/**
+ * Opens a database read-only by attaching it to an in-memory database. libsql has no read-only option, and only DETACH
+ * closes a file immediately.
+ */
 export function openLibsqlReadOnly(Installed: Libsql, file: string): Database {
   const db = openLibsql(Installed, ":memory:");
   try {
@@ -96,7 +99,7 @@ function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
     try {
       step();
     } catch {
-      // another process uses the file, or the disk is full: the WAL still has all data
+      // Another process is using the file, or the disk is full. Either way the data is safe in the WAL.
     }
   }
 }

@@ -64,7 +64,10 @@ function fetchAll(entries: readonly StoredEntry[]): boolean {
   return true;
 }
 
-/** With a single max(), SQLite takes the other columns from the row with the maximum. */
+/**
+ * Builds the query for the newest row of each key. With a single max(), SQLite takes the other columns from the row
+ * with the maximum.
+ */
 const newestRows = (upTo: "<" | "<="): string =>
   `SELECT key, max(revision) AS revision, deleted FROM log WHERE key > ? AND key ${upTo} ? GROUP BY key ORDER BY key LIMIT ${KEYS_PER_QUERY}`;
 
@@ -115,7 +118,7 @@ class LiveKeyReader {
     const lazyRanges: LazyKeyRange[] = [];
     for (let after = prefix; ; ) {
       const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
-      // as JSON, because some drivers cut a text off at a zero byte
+      // The key is selected as JSON, because some drivers truncate strings at a NUL byte.
       const last = JSON.parse(quoted) as string | null;
       if (last === null) return { lazyRanges, last: after };
       const first = after;

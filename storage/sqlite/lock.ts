@@ -32,11 +32,12 @@ export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
   });
 
 /**
- * A read-only connection gets SQLITE_BUSY if the file is locked. Otherwise, the exclusive mode makes it fail before it
- * opens or creates a WAL, because a read-only descriptor cannot take a write lock.
+ * Tests SQLite's lock with a read-only connection, which gets SQLITE_BUSY if the file is locked. If it is not,
+ * exclusive mode makes the connection fail before it touches the WAL, because a read-only descriptor cannot take a
+ * write lock.
  */
 export function isLockedBySqlite(file: string, { open }: SqliteDriver): boolean {
-  // SQLite would delete the WAL of an empty file
+  // Do not open an empty file, because SQLite would delete its WAL.
   if (!statSync(file, { throwIfNoEntry: false })?.size) return false;
   try {
     const db = open(file, { readOnly: true });

@@ -124,7 +124,7 @@ export class SqliteLog implements RevisionLog {
         entry.content ?? entry.bytes,
       );
     }
-    // OR ROLLBACK: SQLite then keeps no journal to undo the statement alone
+    // OR ROLLBACK saves SQLite from keeping a statement journal.
     this.#inserts[events.length] ??= this.#db.prepare(
       `INSERT OR ROLLBACK INTO log (revision, key, created, previous, deleted, value) VALUES ${events.map(() => "(?, ?, ?, ?, ?, CAST(? AS BLOB))").join()}`,
     );
@@ -181,7 +181,7 @@ export class SqliteLog implements RevisionLog {
   sweep(): boolean {
     const compacted = this.#compacted;
     const swept = this.#meta("swept");
-    // a busy store needs its free pages again at once, and moving pages would only slow it down
+    // Skip vacuuming a busy store, which would reuse its free pages immediately.
     if (swept >= compacted) return this.#appendedBytes > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();

@@ -8,7 +8,7 @@ export interface Migration {
 }
 
 /**
- * In order and without gaps, from version 2 on. A released migration is never changed, because files of that version
+ * The migrations in order, starting at version 2. Never change a released migration, because files of that version
  * exist.
  */
 export const migrations: readonly Migration[] = [

@@ -97,7 +97,10 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   });
 }
 
-/** Opening needs a few pages, and a cluster must start on a full disk so that its user can delete objects. */
+/**
+ * Calls `open`, and retries after deleting the reserve file if the disk is full. The cluster must be able to start on a
+ * full disk, so that the user can delete objects.
+ */
 function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase {
   try {
     return open();
@@ -122,7 +125,8 @@ function openFile(
   let db: Database | undefined;
   try {
     db = sqlite.open(file);
-    // Before the first access, so that the lock is kept between transactions, and the WAL needs no shared memory file.
+    // Set this before the first access, so that the lock is held between transactions and the WAL needs no shared
+    // memory file.
     db.pragma("locking_mode = EXCLUSIVE");
     initializeSchema(db, file, schema, skipsSync ? "OFF" : "NORMAL");
     // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose

@@ -21,7 +21,7 @@ export function isDiskFullError(error: unknown): boolean {
   return code === "ENOSPC" || code === "EDQUOT" || sqliteErrorCode(error) === "SQLITE_FULL" || isDiskFullError(cause);
 }
 
-/** Returns whether there was a reserve. */
+/** Deletes the reserve file. Returns whether it existed. */
 export function removeReserve(database: string): boolean {
   if (!statSync(reserveOf(database), { throwIfNoEntry: false })) return false;
   rmSync(reserveOf(database), { force: true });
@@ -40,7 +40,7 @@ export class FileReserve implements DiskReserve {
     this.#file = reserveOf(database);
   }
 
-  /** Creates the file in the background if it is missing. A disk that is nearly full gets none. */
+  /** Creates the reserve file in the background, unless it exists or the disk is nearly full. */
   async fill(): Promise<void> {
     if (this.monitor?.findLoss()) return;
     if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#hasFreeSpace()) return;
@@ -76,7 +76,7 @@ export class FileReserve implements DiskReserve {
       const { bavail, bsize } = statfsSync(path.dirname(this.#file));
       return bavail * bsize >= MIN_FREE_BYTES;
     } catch {
-      // the file system does not tell its free space, so a write will show it
+      // The file system does not report its free space. Assume there is some, and let a write fail otherwise.
       return true;
     }
   }

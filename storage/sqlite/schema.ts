@@ -13,18 +13,19 @@ export interface SqliteSchema {
   readonly migrations: readonly Migration[];
 }
 
-/** "mkub" */
+/** The ASCII bytes of "mkub". */
 export const APPLICATION_ID = 0x6d6b7562;
 
 export const schema: SqliteSchema = { version: 2, create, migrations };
 
 /**
- * log: one row for each write, never changed. `previous` is the revision of the row that it replaces (0: none), so that
- * a compaction finds removable rows by reading the rows since the last one. The index is enough to find the rows of the
- * state at any revision.
+ * Creates the tables.
  *
- * meta: `compacted` is the floor of readable revisions; `swept` is the revision up to which older rows have been
- * removed.
+ * `log` has one immutable row per write. `previous` is the revision of the replaced row, or 0, so compaction only needs
+ * to scan the rows written since its last run. The index alone identifies the live rows at any revision.
+ *
+ * `meta` stores `compacted`, the oldest readable revision, and `swept`, the revision up to which obsolete rows have
+ * been deleted.
  */
 function create(db: Database): void {
   db.exec(`

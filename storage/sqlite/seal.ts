@@ -17,7 +17,7 @@ export interface Seal {
   readonly made: number;
 }
 
-/** All seals have the same length, so that a new one replaces the old one in place. */
+/** Formats a seal at a fixed length, so that SQLite overwrites the previous seal in place. */
 const formatSeal = ({ id, before, schema, isWhole, made }: Seal): string =>
   `mockube ${id} ${before} ${schema.toString(16).padStart(8, "0")} ${isWhole ? "whole" : "begun"} ${String(made).padStart(15, "0")}`;
 

@@ -15,7 +15,7 @@ const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_
 
 /** Enables incremental vacuum. A file that already has tables needs a VACUUM for this to take effect. */
 export function enableIncrementalVacuum(db: Database): void {
-  // SQLite writes to the file for this, even if the value stays the same
+  // Check first, because this pragma writes to the file even if the value is unchanged.
   if (readPragma(db, "auto_vacuum") !== INCREMENTAL) db.pragma(`auto_vacuum = ${INCREMENTAL}`);
 }
 
@@ -48,6 +48,6 @@ export function vacuumIfMostlyFree(db: Database): void {
     db.pragma("wal_checkpoint(TRUNCATE)");
     db.exec("VACUUM");
   } catch {
-    // VACUUM needs free space for a copy
+    // VACUUM needs space for a copy of the file. If it fails, the file remains usable.
   }
 }

@@ -9,7 +9,7 @@ import { newSealId, readSeal, writeSeal } from "./seal.js";
  * restart after a crash is quick.
  */
 const WAL_BYTES = 16 * 1024 * 1024;
-/** Smaller on a full disk, so that the space of the WAL can be used again. */
+/** The checkpoint threshold on a full disk. It is lower, so that the WAL's space is reused sooner. */
 const WAL_BYTES_WHEN_FULL = 256 * 1024;
 /** Delays the checkpoint that a starting cluster schedules until startup is over. */
 const CHECKPOINT_DELAY_MS = 1000;
@@ -50,13 +50,16 @@ export class Wal {
     this.#limit = isFull ? WAL_BYTES_WHEN_FULL : WAL_BYTES;
   }
 
-  /** To be called before a write. A store that is only read keeps its seal. Throws StorageError: lost. */
+  /**
+   * Call this before each write. The seal is renewed lazily, so a store that is only read keeps its seal. Throws if the
+   * files were lost.
+   */
   beforeWrite(): void {
     this.options.monitor.assertIntact();
     if (!this.#isSealed) this.#rotate("RESTART");
   }
 
-  /** To be called after a successful write of this many rows. A failure here does not affect the write. */
+  /** Call this after a successful write. It checkpoints if the WAL is large, and ignores a failure to do so. */
   afterWrite(rows: number, bytes: number): void {
     this.#bytes += bytes + (2 + rows / 2) * this.#pageSize;
     if (this.#bytes >= this.#limit) this.#tryToRotate("RESTART");
@@ -110,7 +113,7 @@ export class Wal {
     this.#bytes = 0;
   }
 
-  /** Returns whether the whole WAL was copied into the file, so that it begins again. */
+  /** Runs a checkpoint. Returns true if the entire WAL was copied to the database file, so that the WAL restarts. */
   #checkpoint(mode: CheckpointMode): boolean {
     // If the WAL has only a seal, SQLite need not wait for the disk. A power cut that loses the seal also loses only
     // the writes of about the next half minute.

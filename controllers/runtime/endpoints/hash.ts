@@ -36,7 +36,7 @@ function addressFields(a: EndpointAddress): string {
 const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string =>
   `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`}`;
 
-/** Empty lists are nil, as in the structs that RepackSubsets sorts. */
+/** Formats a subset for hashing. Empty lists print as nil, as in the structs that RepackSubsets sorts. */
 export const dumpSubset = (s: EndpointSubset): string =>
   `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", s.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", s.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", s.ports, subsetPortFields)}}`;
 

@@ -57,7 +57,7 @@ export class AllocatedDevices {
   private readonly holders = new Map<string, number>();
   private readonly shared = new SharedDevices();
 
-  /** Replaces what the claim with this UID holds. */
+  /** Sets or clears the allocation of the claim with this UID. */
   set(uid: string, allocation: AllocationResult | undefined): void {
     const old = this.byClaim.get(uid);
     if (old === allocation) return;

@@ -13,7 +13,7 @@ import type {
 import { addQuantity, compareQuantity, formatQuantity, quantityValue } from "../../../api/machinery/quantity.js";
 import type { SharedDevice } from "./allocated.js";
 
-/** The next amount that the range allows. */
+/** Rounds a request up to the next amount that the range allows. */
 function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange): string {
   if (compareQuantity(wanted, min) < 0) return min;
   if (!step) return wanted;

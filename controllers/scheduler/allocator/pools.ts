@@ -11,7 +11,7 @@ import { deviceId } from "./allocated.js";
 
 /** Finds slices without a search through all of them. */
 export interface SliceLister {
-  /** The slices of this node, plus those that are not node-local. */
+  /** Returns the node's slices, plus all slices that are not tied to one node. */
   near(node: string): readonly ResourceSlice[];
   ofPool(driver: string, pool: string): readonly ResourceSlice[];
 }
@@ -19,7 +19,7 @@ export interface SliceLister {
 export interface DevicePool {
   readonly driver: string;
   readonly name: string;
-  /** `incomplete`: the driver has not published all slices yet. */
+  /** Whether the pool can be used. It is `incomplete` until the driver has published all its slices. */
   readonly state: "usable" | "incomplete" | "invalid";
   /** The devices that the node may use, in the order in which they are tried. */
   readonly devices: readonly DeviceCandidate[];
@@ -95,7 +95,7 @@ function buildPool(
 const hasBindingConditions = (pool: DevicePool): boolean =>
   pool.devices.some(({ device }) => device.bindingConditions !== undefined);
 
-/** Pools sorted by driver and name. Those with binding conditions come last. */
+/** Collects the pools available to a node, sorted by driver and name. Pools with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
   const found = new Map<string, ResourceSlice[]>();
   for (const slice of lister.near(node.name)) {

@@ -51,7 +51,10 @@ export interface ClaimSearch {
   readonly chosen: ChosenDevice[];
 }
 
-/** `full`: the claim would exceed its device limit, so backtracking over earlier requests does not help. */
+/**
+ * The result of a search step. `full` means that the claim would exceed its device limit, so trying other devices does
+ * not help.
+ */
 type SearchOutcome = "found" | "none" | "full";
 
 interface SearchPlace {

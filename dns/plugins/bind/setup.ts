@@ -7,8 +7,8 @@ const isLoopback = (address: string): boolean =>
   address === "lo" || address === "::1" || (isIP(address) === 4 && address.startsWith("127."));
 
 /**
- * `bind ADDRESS...`: only loopback is accepted, because the start of the cluster decides where the responder listens.
- * Source: CoreDNS plugin/bind.
+ * Validates `bind ADDRESS...`. Only loopback addresses are accepted, because the listen address is fixed when the
+ * cluster starts. Source: CoreDNS plugin/bind.
  */
 export const setup: PluginSetup = (_directive, _context, all) => {
   for (const { args, line, ...directive } of all) {

@@ -25,8 +25,8 @@ const INCEPTION = 12;
 const MIN_TTL = 5;
 
 /**
- * Whether a signature is not valid yet, or not any more; `now` in seconds. Times are compared as serial numbers (RFC
- * 1982).
+ * Whether the record is a signature outside its validity period. `now` is in seconds. Times are compared as serial
+ * numbers (RFC 1982).
  */
 function isExpired({ data }: ResourceRecord, now: number): boolean {
   if (data.type !== OPAQUE || data.of !== RRSIG || data.bytes.length < INCEPTION + 4) return false;
@@ -56,8 +56,8 @@ function followCnames(answers: readonly ResourceRecord[], from: string): string 
 }
 
 /**
- * Whether the answers contain the requested type, at the end of the CNAME chain (RFC 1034, section 3.6.2). `name`:
- * lower case.
+ * Whether the answers contain the requested type, at the end of the CNAME chain (RFC 1034, section 3.6.2). `name` must
+ * be lower case.
  */
 function answersQuestion(
   { rcode, answers: all }: DnsAnswer,

@@ -28,13 +28,12 @@ export interface CacheOptions {
   /** The TTL of failures in seconds. */
   readonly failureTtl: number;
   /**
-   * A popular answer is requested again before it expires, when `percentage` of its TTL is left. It is popular after
-   * `amount` queries that were at most `within` milliseconds apart. 0: never.
+   * Refreshes a popular answer when `percentage` of its TTL is left. An answer is popular after `amount` queries that
+   * are at most `within` milliseconds apart. An `amount` of 0 disables prefetching.
    */
   readonly prefetch: { readonly amount: number; readonly within: number; readonly percentage: number };
   /**
-   * How long expired answers are still used, in milliseconds, and whether a new answer is requested first; 0: they are
-   * not used.
+   * Serves expired answers for `upTo` milliseconds, where 0 disables this. With `verify`, a refresh is attempted first.
    */
   readonly stale: { readonly upTo: number; readonly verify: boolean };
   /** Sends the original TTL, not the remaining one. */

@@ -50,8 +50,8 @@ const isDenial = (kind: ResponseKind): boolean => kind === "nxdomain" || kind ==
 const clampTtl = ({ maxTtl, minTtl }: CacheLimits, ttl: number): number => Math.min(Math.max(ttl, minTtl), maxTtl);
 
 /**
- * Caches answers for their TTL, and sends them with the remaining TTL. `now`: milliseconds of the cluster's clock.
- * Source: CoreDNS plugin/cache.
+ * Caches answers for their TTL, and sends them with the remaining TTL. `now` returns the cluster's time in
+ * milliseconds. Source: CoreDNS plugin/cache.
  */
 export function cache(options: CacheOptions, now: () => number, counters: CacheCounters): DnsPlugin {
   const { success, denial, prefetch, stale } = options;
@@ -154,7 +154,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       const renewed = negative.get(key) ?? positive.get(key);
       if (renewed && renewed !== item) [renewed.hits, renewed.last] = [item.hits, now()];
     };
-    // in a later turn, so that the client has its answer first
+    // Defer the refresh, so that the client gets its answer first.
     setImmediate(() => {
       Promise.resolve(next({ ...request, transport: "tcp" })).then(done, () => {
         item.refreshing = false;

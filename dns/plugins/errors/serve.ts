@@ -1,7 +1,7 @@
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { typeName } from "../../wire/types.js";
 
-/** Matching errors are counted and reported together after `period`, a duration as in the Corefile. */
+/** A `consolidate` rule. Errors that match its pattern are counted and logged as one line per period. */
 export interface Consolidation {
   readonly pattern: RegExp;
   readonly written: string;
@@ -13,7 +13,7 @@ export interface Consolidation {
 
 export type DnsLogLevel = "warning" | "error" | "info" | "debug";
 
-/** Runs a function later, in real time; returns a function that runs it at once if it has not run. */
+/** Schedules `run` after `ms` of real time. Returns a function that cancels the timer and calls `run` immediately. */
 export type ScheduleFlush = (run: () => void, ms: number) => () => void;
 
 /** Logs failed queries. Source: CoreDNS plugin/errors. */

@@ -7,9 +7,7 @@ export interface Channel {
   send(message: Buffer): void;
   /** Called with each message; the code that waits for an answer sets it. */
   onMessage: (message: Buffer) => void;
-  /**
-   * Called when the channel cannot be used any more: with the reason, or without one if the other side has closed it.
-   */
+  /** Called when the channel becomes unusable. There is no error if the peer closed it. */
   onEnd: (error?: Error) => void;
   close(): void;
 }

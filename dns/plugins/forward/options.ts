@@ -34,7 +34,7 @@ export interface ForwardOptions {
   readonly maxAge: number;
   readonly maxIdle: number;
   readonly readTimeout: number;
-  /** The maximum number of questions at the same time; 0: no limit. */
+  /** The maximum number of concurrent queries, or 0 for no limit. */
   readonly maxConcurrent: number;
   /** Response codes after which the next `forward` is asked. */
   readonly next: readonly number[];

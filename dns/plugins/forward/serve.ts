@@ -80,8 +80,8 @@ const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number =>
 const isTruncated = ({ header, short }: DnsReply): boolean => short === true || (header.flags & FLAG.tc) !== 0;
 
 /**
- * The answer of another server. If it came over UDP and ends too early, an empty truncated answer is passed on, so that
- * the client asks again over TCP.
+ * Converts an upstream reply to an answer. An incomplete UDP reply becomes an empty truncated answer, so that the
+ * client retries over TCP.
  */
 function toAnswer({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
   const has = (bit: number): boolean => (header.flags & bit) !== 0;
@@ -102,9 +102,8 @@ function toAnswer({ header, answers, authorities, additionals, edns, short = fal
 }
 
 /**
- * Asks other servers for names in a zone. `following` is the next `forward` of the same block, if there is one: it is
- * asked for names of other zones, and when an answer has one of the codes in `next`. Source: CoreDNS
- * plugin/forward/forward.go.
+ * Creates the handler for one `forward` directive. `nextForwarder` handles names outside this directive's zone, and
+ * queries whose response code is listed in the `next` option. Source: CoreDNS plugin/forward/forward.go.
  */
 function createForwarder(
   options: ForwardOptions,
@@ -146,7 +145,7 @@ function createForwarder(
         if (++down < all.length) continue;
         servers.countAllDown();
         if (options.failfast) break;
-        // all servers seem down, so the health checks are probably wrong, and one server is tried
+        // If all servers seem down, the health checks are probably wrong, so try a random server.
         server = all[Math.floor(random() * all.length)];
       }
       let reply: DnsReply;
@@ -182,7 +181,7 @@ function createForwarder(
   };
 }
 
-/** All `forward` directives of a block, in their order. */
+/** Chains all `forward` directives of a block into one plugin. */
 export function forward(
   parts: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
 ): DnsPlugin {

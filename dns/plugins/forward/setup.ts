@@ -67,7 +67,8 @@ function serversOf(options: ForwardOptions, context: SetupContext): ForwardConte
 }
 
 /**
- * `forward FROM TO... { … }`, which a block can repeat. Throws CorefileError. Source: CoreDNS plugin/forward/setup.go.
+ * Sets up `forward FROM TO... { … }`, which may occur several times in a block. Throws CorefileError. Source: CoreDNS
+ * plugin/forward/setup.go.
  */
 export const setup: PluginSetup = (_directive, context, all) =>
   forward(

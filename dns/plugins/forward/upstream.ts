@@ -16,9 +16,9 @@ interface UpstreamOptions {
   readonly readTimeout: number;
   /** An unused channel is closed after this time. */
   readonly expire: number;
-  /** A channel older than this is not used again; 0: no limit. */
+  /** The maximum age at which a connection is reused, or 0 for no limit. */
   readonly maxAge: number;
-  /** The maximum number of unused channels that are kept for each protocol; 0: no limit. */
+  /** The maximum number of idle connections per protocol, or 0 for no limit. */
   readonly maxIdle: number;
 }
 
@@ -42,7 +42,7 @@ const DIAL_MS = 5000;
 /** The server closed the connection before it answered. */
 class ConnectionClosedError extends Error {}
 
-/** The answer to a message. The channel can be used again when this resolves. */
+/** Sends a message and waits for the reply with the same ID. The channel is reusable once the promise resolves. */
 function answerOf(
   channel: Channel,
   message: Buffer,
@@ -65,7 +65,7 @@ function answerOf(
     channel.onEnd = end;
     channel.onMessage = (bytes) => {
       const reply = readMessage(bytes);
-      // a late answer to an earlier question, or an unrelated message
+      // Ignore late replies to earlier queries, and unrelated messages.
       if (reply?.header.id !== id) return;
       done();
       resolve(reply);

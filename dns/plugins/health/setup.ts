@@ -20,9 +20,7 @@ function checkLameduck(property: CorefileDirective): void {
   }
 }
 
-/**
- * `health [ADDRESS] { lameduck DURATION }`: answers at /health while the process runs. Source: CoreDNS plugin/health.
- */
+/** Sets up `health [ADDRESS] { lameduck DURATION }`, which serves /health. Source: CoreDNS plugin/health. */
 export const setup: PluginSetup = (_directive, { cluster }, all) => {
   let address = webAddress(ADDRESS, all[0].line);
   for (const directive of all) {

@@ -9,13 +9,13 @@ export interface HostsOptions {
   readonly file: string;
   /** The zones to serve, in lower case without the trailing dot. */
   readonly zones: readonly string[];
-  /** The lines in the Corefile. */
+  /** The hosts entries written inline in the Corefile. */
   readonly inline: string;
   /** The record TTL in seconds. */
   readonly ttl: number;
   /** Whether addresses are resolved to names. */
   readonly reverse: boolean;
-  /** How often the file is checked, in milliseconds; 0: never. */
+  /** The interval at which the file is polled, in milliseconds. 0 disables polling. */
   readonly reload: number;
   /** Unknown names in these zones go to the next plugin. */
   readonly fallthrough: readonly string[];
@@ -83,7 +83,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
       if (ipv4.length + ipv6.length > 0)
         return answer(request, RCODE.NOERROR, type === TYPE.A ? ipv4 : type === TYPE.AAAA ? ipv6 : []);
-      // a hosts file has no SOA, which a negative answer would need
+      // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
       return fallsThrough(name) ? next(request) : answer(request, RCODE.SERVFAIL);
     },
     async start() {

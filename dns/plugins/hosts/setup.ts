@@ -79,7 +79,7 @@ function watched(file: string): HostsFile["read"] {
       last = `${mtimeMs} ${size}`;
       return text;
     } catch {
-      // the last text stays in use after the file was deleted
+      // Keep using the previous contents if the file was deleted.
       return undefined;
     }
   };
@@ -108,7 +108,7 @@ export const setup: PluginSetup = (directive, { block, cluster, folder, log }, a
       timer.unref();
       return () => clearInterval(timer);
     },
-    // treated like a change of the zone, so that cached responses are dropped
+    // Treat this as a zone change, so that cached responses are dropped.
     changed: () => cluster.generation++,
   });
 };

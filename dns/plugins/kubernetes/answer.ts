@@ -15,7 +15,10 @@ import type { ZonePort, ZoneView } from "./zone.js";
  * The settings for answers, as in CoreDNS's `kubernetes cluster.local in-addr.arpa ip6.arpa { pods insecure; ttl 5 }`.
  */
 export interface AnswerOptions {
-  /** Lower case, without the trailing dot. PTR records point into the first zone that is not a reverse zone. */
+  /**
+   * The zones to serve, in lower case without the trailing dot. PTR records point into the first zone that is not a
+   * reverse zone.
+   */
   readonly zones: readonly string[];
   /** The record TTL in seconds. */
   readonly ttl: number;
@@ -38,7 +41,7 @@ const DNS_VERSION_TTL = 28800;
 /** How many CNAME records are followed. */
 const MAX_CHAIN = 10;
 
-/** A target of a name: an address with the name and port for SRV records, or another name. */
+/** What a name resolves to: either an IP address, with a host and port for SRV records, or a CNAME target. */
 type NameTarget =
   | { readonly address: DnsAddress; readonly host: string; readonly port: number; readonly alias?: undefined }
   | { readonly alias: string; readonly address?: undefined };
@@ -47,8 +50,8 @@ type NameTarget =
 type NoSuchName = undefined;
 
 /**
- * A question in its zone: the labels before the zone in lower case, and the zone as the client wrote it. `reverse`: all
- * labels, for names below in-addr.arpa or ip6.arpa.
+ * A query name split at its zone. `base` holds the lower-case labels before the zone, and `zone` keeps the client's
+ * casing. `reverse` holds all labels of a name under in-addr.arpa or ip6.arpa.
  */
 interface ZoneQuery {
   readonly name: string;
@@ -105,7 +108,7 @@ function servicesAt(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | N
   const { base } = query;
   const [service, namespace] = base.slice(-3, -1);
   const leadingLabels = base.slice(0, -3);
-  // the labels before the service: an endpoint, or a port and a protocol, with or without underscores
+  // One label before the Service names an endpoint. Two labels name a port and a protocol, with optional underscores.
   const host = leadingLabels.length === 1 ? leadingLabels[0] : "";
   const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(unprefixed) : ["", ""];
   const found = zone.service(namespace, service);
@@ -201,7 +204,7 @@ function addressRecords(
     }
     const alias = target.alias.replace(/\.$/, "");
     const labels = alias.split(".");
-    // an alias of itself or of a name below itself would never end
+    // Skip a CNAME that points to the name itself or below it, because resolving it would loop.
     if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias))
       continue;
     const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
@@ -268,7 +271,7 @@ function txtRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
   if (query.base.length === 1 && query.base[0] === "dns-version") {
     return { answers: [{ name: query.name, ttl: DNS_VERSION_TTL, data: { type: TYPE.TXT, texts: [DNS_VERSION] } }] };
   }
-  // unlike for other types, names without targets of their own, such as a namespace, get NXDOMAIN for TXT
+  // For TXT only, an intermediate name such as a namespace gets NXDOMAIN instead of NODATA.
   return lookup(query, zone, options)?.length ? { answers: [] } : undefined;
 }
 

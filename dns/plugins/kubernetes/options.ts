@@ -3,16 +3,16 @@ import type { ZoneLabels } from "./zone.js";
 
 /** The settings of a `kubernetes` directive. */
 export interface KubernetesOptions extends AnswerOptions {
-  /** `endpoint_pod_names`: endpoints without a hostname are named after their pod. */
+  /** Whether endpoints without a hostname are named after their pod (`endpoint_pod_names`). */
   readonly podNames: boolean;
-  /** The visible namespaces; empty: all. */
+  /** The namespaces to expose. An empty set exposes all of them. */
   readonly namespaces: ReadonlySet<string>;
   /** Selects the visible services, slices and pods. */
   readonly labels: ((labels: ZoneLabels) => boolean) | undefined;
   readonly namespaceLabels: ((labels: ZoneLabels) => boolean) | undefined;
-  /** `noendpoints`: all endpoints are hidden. */
+  /** Whether all endpoints are hidden (`noendpoints`). */
   readonly noEndpoints: boolean;
-  /** `ignore empty_service`: hides ClusterIP services without ready endpoints. */
+  /** Whether ClusterIP Services without ready endpoints are hidden (`ignore empty_service`). */
   readonly ignoreEmpty: boolean;
   /** Unknown names in these zones go to the next plugin ("" for all). */
   readonly fallthrough: readonly string[];

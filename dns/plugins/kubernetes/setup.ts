@@ -34,7 +34,10 @@ const CONNECTION_PROPERTIES: readonly string[] = [
 ];
 const UNSUPPORTED: readonly string[] = ["zonal", "multicluster"];
 
-/** Reads a label selector, which has fewer forms here than elsewhere. Source: apimachinery ParseToLabelSelector. */
+/**
+ * Parses a label selector, rejecting the operators that a LabelSelector cannot express. Source: apimachinery
+ * ParseToLabelSelector.
+ */
 function selectorOf(text: string): Selector {
   let selector: Selector;
   try {

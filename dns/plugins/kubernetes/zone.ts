@@ -46,7 +46,7 @@ interface EndpointName {
   readonly labels: ZoneLabels;
 }
 
-/** What `answer` reads from the cluster, always in the current state. Namespaces and names are in lower case. */
+/** A live, read-only view of the cluster's DNS data. Namespaces and names are lower case. */
 export interface ZoneView {
   hasNamespace(name: string): boolean;
   service(namespace: string, name: string): ZoneService | undefined;
@@ -205,12 +205,12 @@ const ownerOf = ({ namespace, service }: Slice): string => `${namespace}/${servi
 type Hosts = Map<string, ZoneEndpoint[]>;
 
 /**
- * The names of a cluster, with indexes. It is updated object by object, and `answer` reads it. It has no connections
- * and no timers. Putting an object again replaces the old one; removing an unknown object has no effect.
+ * An in-memory index of the cluster's DNS data, updated one object at a time. Putting an existing object replaces it,
+ * and removing an unknown object does nothing.
  *
- * The serial changes as in CoreDNS (plugin/kubernetes controller.go detectChanges): with every new or removed object,
- * and with an update only if it affects answers: ports and external name of a service, ready endpoints and ports of a
- * slice, addresses of a pod.
+ * As in CoreDNS, the SOA serial changes when an object is added or removed, or when an update affects answers. Such
+ * updates change a Service's ports or external name, a slice's ready endpoints or ports, or a pod's addresses. Source:
+ * plugin/kubernetes controller.go detectChanges.
  */
 export class ClusterZone implements ZoneView {
   #modified: number;
@@ -228,8 +228,8 @@ export class ClusterZone implements ZoneView {
   /** Indexed by `namespace/address`. */
   readonly #pods = new GroupedObjects<ZonePod>(({ addresses }) => addresses);
   /**
-   * The endpoints of `namespace/service` by label, computed at the first question after a change. The key "" has all
-   * endpoints, because no label is empty.
+   * Caches each Service's endpoints by DNS label. Entries are rebuilt at the first query after a change. The empty
+   * label maps to all endpoints.
    */
   readonly #hosts = { host: new Map<string, Hosts>(), podHost: new Map<string, Hosts>() };
 
@@ -301,7 +301,7 @@ export class ClusterZone implements ZoneView {
     this.#hosts.podHost.delete(ownerOf(slice));
   }
 
-  /** Only needed for `pods verified`. */
+  /** Indexes a pod's addresses, which only `pods verified` needs. */
   putPod(object: Pod): void {
     const key = keyOf(object);
     if (ENDED.has(object.status?.phase ?? "")) {

@@ -31,7 +31,7 @@ function flagsOf({ request, answer }: DnsLogEntry): string {
   return flags.flatMap(([name, isSet]) => (isSet ? [name] : [])).join(",");
 }
 
-/** The size of the answer as the plugins made it: without EDNS, with names in full, and not truncated. */
+/** Computes the size of the response without EDNS, name compression or truncation. */
 function sizeOf({ request, answer }: DnsLogEntry): number {
   const { answers, authorities, additionals } = answer;
   return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, NO_SIZE_LIMIT)
@@ -39,13 +39,13 @@ function sizeOf({ request, answer }: DnsLogEntry): number {
 }
 
 /**
- * The size of the query as CoreDNS counts it after the answer, when the query has lost its options (CoreDNS
- * request.SizeAndDo).
+ * Returns the query size that CoreDNS logs. It excludes EDNS options, which CoreDNS strips while writing a response.
+ * Source: CoreDNS request.SizeAndDo.
  */
 const countedSize = ({ size, edns }: DnsRequest, answer: DnsAnswer): number =>
   isBareError(answer) ? size : size - (edns?.options?.length ?? 0);
 
-/** The shortest form of the seconds without an exponent, to the nanosecond, as in Go. */
+/** Formats a duration as decimal seconds with up to nine digits, as Go does. */
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+$/, "")}s`;
 
 const bracketed = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
@@ -72,6 +72,9 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{>rflags}": flagsOf,
 };
 
-/** Formats a line such as `COMMON`. Unknown fields in braces stay; metadata (`{/…}`) is "-", because there is none. */
+/**
+ * Expands the placeholders of a log format. Unknown placeholders are left unchanged. Metadata placeholders (`{/…}`)
+ * become "-", because there is no metadata.
+ */
 export const lineOf = (format: string, entry: DnsLogEntry): string =>
   format.replace(/\{[^{}]*\}/g, (field) => FIELDS[field]?.(entry) ?? (field.startsWith("{/") ? EMPTY : field));

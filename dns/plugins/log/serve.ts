@@ -21,7 +21,8 @@ export function classOf({ rcode, answers, authorities }: DnsAnswer, type: number
 }
 
 /**
- * Logs questions; the first rule for a name decides. `now`: the real time in milliseconds. Source: CoreDNS plugin/log.
+ * Logs each query according to the first rule that matches its name. `now` returns the real time in milliseconds.
+ * Source: CoreDNS plugin/log.
  */
 export const log = (rules: readonly DnsLogRule[], print: Print, now: () => number): DnsPlugin => ({
   name: "log",

@@ -13,8 +13,8 @@ function check(property: CorefileDirective): void {
 }
 
 /**
- * `prometheus [ADDRESS]`: serves the metrics at /metrics; the API server shows them for the whole cluster, too. Source:
- * CoreDNS plugin/metrics.
+ * Sets up `prometheus [ADDRESS]`, which serves /metrics. The API server exposes these metrics too. Source: CoreDNS
+ * plugin/metrics.
  */
 export const setup: PluginSetup = (directive, { cluster, metrics }, all) => {
   requireOnce(all);

@@ -6,10 +6,7 @@ import { pagePlugin, webAddress } from "../web.js";
 const ADDRESS = ":8181";
 const MONITOR: readonly string[] = ["until-ready", "continuously"];
 
-/**
- * Checks `monitor`, whose two values have the same effect here: once the names of the cluster are known, they stay
- * known.
- */
+/** Validates `monitor`. Both of its values behave the same here, because the zone never becomes unsynced. */
 function checkMonitor(property: CorefileDirective): void {
   if (property.name !== "monitor") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   const [type] = argsOf(property, 1);
@@ -17,8 +14,8 @@ function checkMonitor(property: CorefileDirective): void {
 }
 
 /**
- * `ready [ADDRESS] { monitor until-ready|continuously }`: answers at /ready whether all plugins are ready, or which are
- * not. Source: CoreDNS plugin/ready.
+ * Sets up `ready [ADDRESS] { monitor until-ready|continuously }`. /ready responds with OK, or names the plugin that is
+ * not ready. Source: CoreDNS plugin/ready.
  */
 export const setup: PluginSetup = (directive, { cluster, block }, all) => {
   requireOnce(all);

@@ -18,14 +18,15 @@ function intervalOf(directive: CorefileDirective): number {
   return interval;
 }
 
-/** How often the file of these blocks is checked; undefined: never. */
+/** Returns the Corefile's reload interval, or undefined if it has no `reload` directive. */
 export function reloadInterval(blocks: readonly ServerBlock[]): number | undefined {
   const directive = blocks.flatMap(({ directives }) => directives).find(({ name }) => name === "reload");
   return directive && intervalOf(directive);
 }
 
 /**
- * `reload [INTERVAL] [JITTER]`. Changes of a ConfigMap are used at once anyway. Source: CoreDNS plugin/reload/setup.go.
+ * Validates `reload [INTERVAL] [JITTER]`. The interval applies only to files, because ConfigMap changes take effect
+ * immediately. Source: CoreDNS plugin/reload/setup.go.
  */
 export const setup: PluginSetup = (directive) => {
   intervalOf(directive);

@@ -12,7 +12,10 @@ const MAX_REGEXP = 10_000;
 /** Normalizes a name to lower case with a trailing dot. Source: CoreDNS plugin/normalize.go. */
 export const normalized = (name: string): string => `${zoneOf(name)}.`;
 
-/** Inserts the groups of a match: `{1}` is the first. Source: CoreDNS plugin/rewrite/name.go. */
+/**
+ * Replaces the placeholders `{0}`, `{1}` and so on with a match's capture groups. Source: CoreDNS
+ * plugin/rewrite/name.go.
+ */
 function fill(text: string, groups: readonly (string | undefined)[]): string {
   return groups.reduce<string>((filled, group, i) => filled.replaceAll(`{${i}}`, group ?? ""), text);
 }

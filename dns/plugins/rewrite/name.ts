@@ -49,8 +49,8 @@ const nameAndValueRules = (replace: Replace): ResponseRule[] => [
 ];
 
 /**
- * A rule for names: `[MATCH] FROM TO [answer …]`. Throws CorefileError. Source: CoreDNS plugin/rewrite/name.go
- * newNameRule.
+ * Parses a name rule of the form `[MATCH] FROM TO [answer …]`. Throws CorefileError. Source: CoreDNS
+ * plugin/rewrite/name.go newNameRule.
  */
 export function nameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {
   if (args.length < 2) throw new CorefileError(line, "too few arguments for a name rule");
@@ -64,7 +64,8 @@ export function nameRule(stop: boolean, args: readonly string[], line: number): 
     );
   }
   const replace = replaceOf(match, from, to, line);
-  // an exact name is always restored; a suffix is restored by the reverse rule, for any question
+  // An exact match always restores the original name in the answer. With `answer auto`, a suffix match restores it with
+  // the inverse rule, which does not depend on the query.
   const suffix =
     match === "suffix" && answers.auto ? nameAndValueRules(bySuffix(normalized(to), normalized(from))) : [];
   const restoresName = match === "exact" || (answers.auto && match !== "suffix");

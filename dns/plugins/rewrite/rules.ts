@@ -49,7 +49,7 @@ function recordAfter(record: ResourceRecord, undo: ResponseRule): ResourceRecord
   }
 }
 
-/** The answer for the client. The last rule is undone first. */
+/** Applies response rules to an answer, in reverse order. */
 export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]): DnsAnswer {
   const backwards = undo.toReversed();
   const all = (records: readonly ResourceRecord[]): ResourceRecord[] =>

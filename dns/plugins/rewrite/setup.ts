@@ -36,9 +36,12 @@ function parseTtlRange(text: string, line: number): { readonly min: number; read
   return { min, max };
 }
 
-/** A rule that only changes the answer: `[MATCH] NAME …`, with `own` arguments after the name. */
+/**
+ * Creates the parser for a rule that changes only the answer. The syntax is `[MATCH] NAME`, followed by `argCount`
+ * arguments.
+ */
 const answerRule =
-  (kind: string, own: number, undo: (own: readonly string[], line: number) => ResponseRule): RuleReader =>
+  (kind: string, own: number, undo: (args: readonly string[], line: number) => ResponseRule): RuleReader =>
   (stop, args, line) => {
     if (args.length < own + 1) throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
     if (args.length > own + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);

@@ -16,7 +16,7 @@ import type { AnswerTemplate, TemplateContext } from "./text.js";
 /** The settings of one `template`. Zones in lower case, without the trailing dot. */
 export interface Template {
   readonly zones: readonly string[];
-  /** 255 matches all classes. */
+  /** The query class to match. 255 (ANY) matches every class. */
   readonly class: number;
   readonly type: number;
   readonly patterns: readonly { readonly pattern: RegExp; readonly written: string }[];
@@ -87,8 +87,8 @@ async function resolveCnames(
 }
 
 /**
- * Answers with records made from templates and the name in the question. `matched` counts them. Source: CoreDNS
- * plugin/template.
+ * Answers queries with records rendered from templates. Calls `matched` for each match, to update metrics. Source:
+ * CoreDNS plugin/template.
  */
 export function template(
   templates: readonly Template[],

@@ -21,7 +21,7 @@ type TemplatePart = (data: TemplateContext) => string;
 
 const FIELDS = ["Zone", "Name", "Regex", "Class", "Type", "Remote"] as const;
 
-/** Reads the text between two pairs of braces. */
+/** Compiles a template action, which is the text between `{{` and `}}`. */
 function partOf(action: string): TemplatePart {
   const [, field] = /^\.(\w+)$/.exec(action) ?? [];
   const known = FIELDS.find((name) => name === field);

@@ -2,7 +2,9 @@ import { checksum, FLAG, IS_BUCKET, MAGIC, SIZE, VERSION } from "./format.js";
 
 const invalidDatabase = (why: string): Error => new Error(`not an etcd database: ${why}`);
 
-/** The newer of the valid meta pages. One may be invalid if the file was copied during a write. */
+/**
+ * Reads the newest valid meta page. Either of the two meta pages may be invalid if the file was copied during a write.
+ */
 function readMeta(file: Buffer): { readonly pageSize: number; readonly root: number } {
   const metas: { readonly pageSize: number; readonly root: number; readonly transaction: bigint }[] = [];
   // The offset of the second meta page depends on the page size, which is unknown if the first one is damaged.

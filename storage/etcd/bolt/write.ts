@@ -94,7 +94,7 @@ function bucketAt(page: number): Buffer {
   return bucket;
 }
 
-function metaPage(id: number, root: number, freelist: number, flushPage: number): Buffer {
+function metaPage(id: number, root: number, freelist: number, pageCount: number): Buffer {
   const page = Buffer.alloc(PAGE_SIZE);
   page.writeBigUInt64LE(BigInt(id), 0);
   page.writeUInt16LE(FLAG.meta, 8);
@@ -104,8 +104,8 @@ function metaPage(id: number, root: number, freelist: number, flushPage: number)
   meta.writeUInt32LE(PAGE_SIZE, 8);
   meta.writeBigUInt64LE(BigInt(root), 16);
   meta.writeBigUInt64LE(BigInt(freelist), 32);
-  meta.writeBigUInt64LE(BigInt(flushPage), 40);
-  // the transaction id: the meta page with the higher one is valid
+  meta.writeBigUInt64LE(BigInt(pageCount), 40);
+  // Write the transaction ID. Readers use the meta page with the higher ID.
   meta.writeBigUInt64LE(BigInt(id), 48);
   meta.writeBigUInt64LE(checksum(meta.subarray(0, SIZE.meta)), SIZE.meta);
   return page;
