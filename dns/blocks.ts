@@ -17,7 +17,7 @@ export interface DnsRoute {
    * The first plugin after `prometheus`. Metrics attribute all responses to it, even if a later plugin answered
    * (CoreDNS plugin.NextOrFailure).
    */
-  readonly first: string;
+  readonly reportedPlugin: string;
 }
 
 /** The maximum nesting depth of lookups that plugins make while answering a query. */
@@ -30,9 +30,9 @@ export const followsMetricsPlugin = (name: string): boolean => ORDER.indexOf(nam
 
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
   // source: CoreDNS plugin.NextOrFailure
-  const end: DnsHandler = () =>
+  const noNextPlugin: DnsHandler = () =>
     emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, fixed: true });
-  return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), end);
+  return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), noNextPlugin);
 }
 
 /**
@@ -46,25 +46,25 @@ export class Blocks {
    * core/dnsserver EnableChaos.
    */
   readonly anyClass: boolean;
-  readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, first: "" };
+  readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, reportedPlugin: "" };
 
   constructor(blocks: readonly RunningBlock[]) {
     this.anyClass = blocks.some(({ plugins }) => plugins.some(({ name }) => name === "forward"));
     for (const { zones, plugins } of blocks) {
       const handle = plugins.length ? chain(plugins) : () => refused;
-      const first = plugins.find(({ name }) => followsMetricsPlugin(name))?.name ?? "";
-      for (const zone of zones) this.#routes.set(zone, { zone: `${zone}.`, handle, first });
+      const reportedPlugin = plugins.find(({ name }) => followsMetricsPlugin(name))?.name ?? "";
+      for (const zone of zones) this.#routes.set(zone, { zone: `${zone}.`, handle, reportedPlugin });
     }
   }
 
   /** Selects the server block for a query. `name` must be lower case, without the trailing dot. */
   route(name: string, type: number): DnsRoute {
-    let ds: DnsRoute | undefined;
+    let dsRoute: DnsRoute | undefined;
     for (let rest = name; ; ) {
-      const found = this.#routes.get(rest);
-      if (found && type !== TYPE.DS) return found;
-      if (rest === "") return ds ?? found ?? this.#noRoute;
-      ds = found ?? ds;
+      const match = this.#routes.get(rest);
+      if (match && type !== TYPE.DS) return match;
+      if (rest === "") return dsRoute ?? match ?? this.#noRoute;
+      dsRoute = match ?? dsRoute;
       rest = parent(rest);
     }
   }

@@ -78,7 +78,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       family: transport === "udp6" ? "2" : "1",
       type: question.type,
       rcode: answer.rcode,
-      plugin: isBareError(answer) ? "" : route.first,
+      plugin: isBareError(answer) ? "" : route.reportedPlugin,
       signed: wantsSignatures(edns),
     });
 
@@ -86,7 +86,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const started = performance.now();
     const key = bytes.toString("latin1", 2) + transport;
     const cached = validCache().get(key);
-    const ttl = cached?.aging?.left();
+    const ttl = cached?.aging?.remainingTtl();
     if (cached && (ttl !== undefined || !cached.aging)) {
       const reply = reuseAnswer(cached, bytes, random, ttl);
       cached.series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
@@ -95,7 +95,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const incoming = receive(bytes, transport, blocks().anyClass);
     if (!incoming?.query) return incoming?.reply;
     const { query } = incoming;
-    const request = requestOf(query, bytes, transport, peer);
+    const request = toDnsRequest(query, bytes, transport, peer);
     const route = blocks().route(request.name, query.question.type);
     const queryGeneration = cachedGeneration;
     const send = (answer: DnsAnswer): Buffer => {
@@ -119,7 +119,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     };
     // an error in one query must not end the server
     const sendFailure = (error: unknown): Buffer => {
-      metrics.panicked();
+      metrics.countPanic();
       return send(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));
     };
     try {
@@ -131,7 +131,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
   };
 }
 
-function requestOf(
+function toDnsRequest(
   { header, question, edns }: QueryMessage,
   bytes: Buffer,
   transport: Transport,

@@ -8,7 +8,7 @@ import { RCODE } from "./wire/records.js";
 import { MAX_MESSAGE } from "./wire/write.js";
 
 /** Parses a gRPC peer address, such as `ipv4:127.0.0.1:4711` or `[::1]:4711`. */
-function peerOf(text: string): DnsPeer {
+function parsePeer(text: string): DnsPeer {
   const [, address = "", port = "0"] = /^(?:ipv[46]:)?\[?(.*?)\]?:(\d+)$/.exec(text) ?? [];
   return { address, port: Number(port) };
 }
@@ -30,7 +30,7 @@ const query =
     if (bytes.length > MAX_MESSAGE)
       return callback({ code: status.UNKNOWN, details: `dns message exceeds size limit: ${bytes.length}` });
     if (isRejected(bytes)) return callback({ code: status.UNKNOWN, details: "dns request rejected" });
-    const msg = await exchange(bytes, "tcp", peerOf(call.getPeer()));
+    const msg = await exchange(bytes, "tcp", parsePeer(call.getPeer()));
     callback(null, { msg });
   };
 

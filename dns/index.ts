@@ -94,13 +94,13 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     cleanups.push(() => feed.stop());
     if (options.readsAfter) void options.readsAfter.then(feed.begin);
     else feed.begin();
-    const current = (): ClusterZone => {
+    const syncedZone = (): ClusterZone => {
       feed.begin();
       return zone;
     };
     const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
     const metrics = createMetrics();
-    const print = options.print ?? intoLog(log);
+    const print = options.print ?? printToLogger(log);
     const common = {
       cluster: zone,
       clock,
@@ -122,16 +122,16 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       ]),
     );
     for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
-    const all = [server, ...extraServers.values()];
-    const use = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
-      for (const instance of all) await instance.use(blocks, file);
+    const servers = [server, ...extraServers.values()];
+    const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
+      for (const instance of servers) await instance.use(blocks, file);
     };
-    cleanups.push(await useCorefile(options, use));
+    cleanups.push(await useCorefile(options, applyBlocks));
 
-    const exchangeOf = (instance: CorefileServer): DnsExchange => {
+    const createServerExchange = (instance: CorefileServer): DnsExchange => {
       const exchange = createExchange({
         blocks: () => instance.blocks,
-        generation: () => current().generation,
+        generation: () => syncedZone().generation,
         metrics,
         server: SERVER,
         random,
@@ -141,7 +141,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const open = async (instance: CorefileServer, port: number): Promise<Listening> => {
       // loaded here, because a cluster without DNS does not need the sockets' library
       const { listen } = await import("./responder.js");
-      const sockets = await listen(host, port, exchangeOf(instance));
+      const sockets = await listen(host, port, createServerExchange(instance));
       cleanups.push(() => sockets.stop());
       return sockets;
     };
@@ -151,8 +151,8 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
         host,
         port,
         tls,
-        exchange: exchangeOf(server),
-        serving: () => current().synced,
+        exchange: createServerExchange(server),
+        serving: () => syncedZone().synced,
       });
       cleanups.push(() => sockets.stop());
       return sockets.port;
@@ -166,8 +166,8 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       return server.blocks.resolve(request);
     };
     const inPod: DnsResponder["inPod"] = async (pod) =>
-      (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: current(), resolve: ask });
-    return { port, extra, grpcPort, zone, ask, exchange: exchangeOf(server), metrics, inPod, stop: unwind };
+      (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: syncedZone(), resolve: ask });
+    return { port, extra, grpcPort, zone, ask, exchange: createServerExchange(server), metrics, inPod, stop: unwind };
   } catch (error) {
     await unwind();
     throw error;
@@ -177,7 +177,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
 /** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */
 const isSandboxed = ({ outside, corefile }: DnsOptions): boolean => outside === false && corefile === undefined;
 
-const intoLog =
+const printToLogger =
   (log: Logger): Print =>
   (level, line) =>
     log[level === "warning" ? "warn" : level]({}, line);
@@ -216,13 +216,13 @@ async function readCorefile(file: string): Promise<string> {
  */
 async function useFile(
   file: string,
-  blocksOf: (text: string) => readonly ServerBlock[],
-  use: (blocks: readonly ServerBlock[], file: string) => Promise<void>,
+  parseBlocks: (text: string) => readonly ServerBlock[],
+  applyBlocks: (blocks: readonly ServerBlock[], file: string) => Promise<void>,
   report: Print,
 ): Promise<() => void> {
   let text = await readCorefile(file);
-  let blocks = blocksOf(text);
-  await use(blocks, file);
+  let blocks = parseBlocks(text);
+  await applyBlocks(blocks, file);
   let timer: NodeJS.Timeout | undefined;
   let stopped = false;
   const reload = async (): Promise<void> => {
@@ -230,8 +230,8 @@ async function useFile(
       const latest = await readCorefile(file);
       if (latest !== text && !stopped) {
         text = latest;
-        const next = blocksOf(latest);
-        await use(next, file);
+        const next = parseBlocks(latest);
+        await applyBlocks(next, file);
         blocks = next;
         report("info", `${file} is used anew`);
       }
@@ -260,7 +260,7 @@ async function useFile(
  */
 async function useCorefile(
   options: DnsOptions,
-  use: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
+  applyBlocks: (blocks: readonly ServerBlock[], file?: string) => Promise<void>,
 ): Promise<() => void> {
   const { informers, log, print, corefile, upstream } = options;
   const env = isSandboxed(options) ? {} : process.env;
@@ -270,18 +270,18 @@ async function useCorefile(
    * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then
    * forwards addresses outside the cluster, too.
    */
-  const blocksOf = (text: string, file?: string): readonly ServerBlock[] => {
+  const parseBlocks = (text: string, file?: string): readonly ServerBlock[] => {
     const blocks = parseCorefile(text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
       file,
       env,
     });
     return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...outside];
   };
-  const report = print ?? intoLog(log);
-  if (corefile !== undefined) return useFile(corefile, (text) => blocksOf(text, corefile), use, report);
-  const change = async (text: string): Promise<boolean> => {
+  const report = print ?? printToLogger(log);
+  if (corefile !== undefined) return useFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
+  const tryApplyCorefile = async (text: string): Promise<boolean> => {
     try {
-      await use(blocksOf(text));
+      await applyBlocks(parseBlocks(text));
       return true;
     } catch (error) {
       report(
@@ -292,10 +292,10 @@ async function useCorefile(
     }
   };
   // Apply changes one at a time, in order.
-  let last: Promise<unknown> = Promise.resolve();
+  let pendingChange: Promise<unknown> = Promise.resolve();
   const map = watchCorefile(informers, (text) => {
-    last = last.then(() => change(text));
+    pendingChange = pendingChange.then(() => tryApplyCorefile(text));
   });
-  if (map.text === undefined || !(await change(map.text))) await use(blocksOf(defaultText));
+  if (map.text === undefined || !(await tryApplyCorefile(map.text))) await applyBlocks(parseBlocks(defaultText));
   return () => map.stop();
 }

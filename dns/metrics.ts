@@ -37,7 +37,7 @@ export interface ExchangeSeries {
 export interface Metrics {
   series(labels: SeriesLabels): ExchangeSeries;
   /** Counts a plugin that threw an error. */
-  panicked(): void;
+  countPanic(): void;
   /**
    * Returns a plugin's counter, such as `coredns_cache_hits_total`. Calls with the same name must use the same help
    * text and labels.
@@ -48,7 +48,7 @@ export interface Metrics {
   /** Removes all series of a metric. */
   forget(name: string): void;
   /** Returns a plugin's histogram of durations in seconds, for the given name and labels. */
-  times(name: string, help: string, labels: MetricLabels): { observe(seconds: number): void };
+  durationHistogram(name: string, help: string, labels: MetricLabels): { observe(seconds: number): void };
   /** Renders the metrics in the Prometheus text format, version 0.0.4. */
   text(): string;
 }
@@ -139,7 +139,7 @@ export function createMetrics(): Metrics {
   };
   const seriesCache = new Map<string, ExchangeSeries>();
 
-  const seriesOf = ({
+  const createSeries = ({
     server,
     zone,
     view,
@@ -176,18 +176,18 @@ export function createMetrics(): Metrics {
       const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
       let series = seriesCache.get(key);
       if (!series) {
-        series = seriesOf(labels);
+        series = createSeries(labels);
         seriesCache.set(key, series);
       }
       return series;
     },
-    panicked() {
+    countPanic() {
       panics.get({}).value++;
     },
     counter: (name, help, labels) => getOrCreate(name, () => counters(name, help)).get(labels),
     gauge: (name, help, labels) => getOrCreate(name, () => gauges(name, help)).get(labels),
     forget: (name) => void families.delete(name),
-    times: (name, help, labels) => getOrCreate(name, () => histograms(name, help, TIMES)).get(labels),
+    durationHistogram: (name, help, labels) => getOrCreate(name, () => histograms(name, help, TIMES)).get(labels),
     text: () => formatMetrics([...families.values()]),
   };
 }

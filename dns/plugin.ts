@@ -78,7 +78,7 @@ export interface SetupContext {
 export type PluginSetup = (
   directive: CorefileDirective,
   context: SetupContext,
-  all: readonly CorefileDirective[],
+  occurrences: readonly CorefileDirective[],
 ) => DnsPlugin | undefined;
 
 const CODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIMP, RCODE.REFUSED]);
@@ -93,7 +93,7 @@ export const isBareError = ({ rcode, received }: DnsAnswer): boolean => CODES.ha
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });
 
 /** Builds the nested request with which a plugin resolves a CNAME target. */
-export const lookUpOf = (request: DnsRequest, target: string): DnsRequest => ({
+export const nestedRequest = (request: DnsRequest, target: string): DnsRequest => ({
   ...request,
   name: target.toLowerCase(),
   question: { ...request.question, labels: labelsOf(target), class: CLASS_IN },

@@ -6,7 +6,7 @@ import { Blocks } from "./blocks.js";
 import { buildBlocks } from "./corefile/build.js";
 import type { CorefileDirective } from "./corefile/directive.js";
 import { parseCorefile } from "./corefile/parse.js";
-import { isInZone, zoneOf } from "./corefile/zones.js";
+import { isInZone, normalizeZone } from "./corefile/zones.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { createMetrics } from "./metrics.js";
 import {
@@ -61,7 +61,7 @@ const portOf = ({ args: [address = ""] }: CorefileDirective, defaultPort: number
 const forwarding =
   (resolve: DnsHandler): PluginSetup =>
   (_directive, _context, all) => {
-    const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
+    const zones = all.map(({ args: [from = "."] }) => normalizeZone(from));
     // A real upstream server would answer NXDOMAIN for a name that the cluster's DNS refuses.
     const adjust = (answer: DnsAnswer): DnsAnswer =>
       preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);

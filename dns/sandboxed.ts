@@ -1,6 +1,6 @@
 /** The plugins for untrusted Corefiles. They read no files, open no ports and contact no other servers. */
 import type { Registry } from "./corefile/build.js";
-import { isInZone, zoneOf } from "./corefile/zones.js";
+import { isInZone, normalizeZone } from "./corefile/zones.js";
 import type { PluginSetup } from "./plugin.js";
 import { hosts } from "./plugins/hosts/serve.js";
 import { hostsOptions } from "./plugins/hosts/setup.js";
@@ -29,7 +29,7 @@ export const hostsWith =
 
 /** Refuses queries instead of forwarding them. */
 const forward: PluginSetup = (_directive, _context, all) => {
-  const zones = all.map(({ args: [from = "."] }) => zoneOf(from));
+  const zones = all.map(({ args: [from = "."] }) => normalizeZone(from));
   return {
     name: "forward",
     serve: (request, next) =>

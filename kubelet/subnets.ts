@@ -22,9 +22,9 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
   const isFree = (second: number): boolean =>
     !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
   // Computed lazily: the first 256 subnets are always in 10.244.0.0/16, whatever the Service CIDR is.
-  let found: readonly number[] | undefined;
+  let cachedOctets: readonly number[] | undefined;
   const secondOctets = (): readonly number[] =>
-    (found ??= [
+    (cachedOctets ??= [
       DEFAULT_SECOND_OCTET,
       ...Array.from({ length: 255 }, (_, i) => (DEFAULT_SECOND_OCTET + 1 + i) % 256).filter(isFree),
     ]);
@@ -35,8 +35,8 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
     prefixOf: (number) => `10.${number < 256 ? DEFAULT_SECOND_OCTET : secondOctets()[number >> 8]}.${number & 255}`,
     numberOf(prefix) {
       const [first, second, third] = prefix.split(".").map(Number);
-      const at = first !== 10 ? -1 : second === DEFAULT_SECOND_OCTET ? 0 : secondOctets().indexOf(second);
-      return at < 0 ? undefined : 256 * at + third;
+      const block = first !== 10 ? -1 : second === DEFAULT_SECOND_OCTET ? 0 : secondOctets().indexOf(second);
+      return block < 0 ? undefined : 256 * block + third;
     },
   };
 }

@@ -24,35 +24,42 @@ const NANO = -9;
 const REQUEST_FRACTION = 0.5;
 
 /** The usage of a container without requests. */
-const IDLE = { cpu: "1m", memory: "8Mi" } as const;
+const IDLE_USAGE = { cpu: "1m", memory: "8Mi" } as const;
 
-const SCALE = { cpu: NANO, memory: 0 } as const;
-const inUnitsOf = (what: keyof ComputeUsage, amount: unknown): number => Number(inUnits(String(amount), SCALE[what]));
+const UNIT_EXPONENT = { cpu: NANO, memory: 0 } as const;
+const parseUsageQuantity = (resource: keyof ComputeUsage, amount: unknown): number =>
+  Number(inUnits(String(amount), UNIT_EXPONENT[resource]));
 
 /** Reads the usage set by a simulation annotation. Returns undefined if the annotation is absent or invalid. */
-function annotatedAmount(
+function readUsageAnnotation(
   object: Pick<Pod, "metadata">,
-  what: keyof ComputeUsage,
+  resource: keyof ComputeUsage,
   container: Pick<ContainerSpec, "name">,
 ): number | undefined {
-  const text = readContainerAnnotation(object, container, what)?.trim();
-  return text && isQuantity(text) && !text.startsWith("-") ? inUnitsOf(what, text) : undefined;
+  const text = readContainerAnnotation(object, container, resource)?.trim();
+  return text && isQuantity(text) && !text.startsWith("-") ? parseUsageQuantity(resource, text) : undefined;
 }
 
 /**
  * Computes a container's usage of one resource. An annotation takes precedence, then `load` (the pod's share of its
  * Services' load), then a fraction of the request.
  */
-function amountOf(pod: Pod, container: ContainerSpec, what: keyof ComputeUsage, load?: number): number {
-  const idle = inUnitsOf(what, IDLE[what]);
-  const requested = container.resources?.requests?.[what];
-  const fallback = requested === undefined ? idle : Math.round(inUnitsOf(what, requested) * REQUEST_FRACTION);
-  return annotatedAmount(pod, what, container) ?? (load === undefined ? fallback : Math.max(load, idle));
+function simulateResourceUsage(
+  pod: Pod,
+  container: ContainerSpec,
+  resource: keyof ComputeUsage,
+  load?: number,
+): number {
+  const idle = parseUsageQuantity(resource, IDLE_USAGE[resource]);
+  const requested = container.resources?.requests?.[resource];
+  const fallback =
+    requested === undefined ? idle : Math.round(parseUsageQuantity(resource, requested) * REQUEST_FRACTION);
+  return readUsageAnnotation(pod, resource, container) ?? (load === undefined ? fallback : Math.max(load, idle));
 }
 
-const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
-  cpu: amountOf(pod, container, "cpu", load),
-  memory: amountOf(pod, container, "memory"),
+const simulateContainerUsage = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
+  cpu: simulateResourceUsage(pod, container, "cpu", load),
+  memory: simulateResourceUsage(pod, container, "memory"),
 });
 
 /**
@@ -61,17 +68,20 @@ const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsag
  */
 export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, ComputeUsage> {
   const running = new Set(statusesOf(pod).flatMap(({ name, state }) => (state?.running ? [name] : [])));
-  const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
+  const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
   return new Map(
-    all
+    containers
       .filter(({ name }) => running.has(name))
-      .map((container) => [container.name, usageOf(pod, container, container === all[0] ? load : undefined)]),
+      .map((container) => [
+        container.name,
+        simulateContainerUsage(pod, container, container === containers[0] ? load : undefined),
+      ]),
   );
 }
 
-export const sumOfUsage = (all: Iterable<ComputeUsage>): ComputeUsage => {
+export const sumOfUsage = (containers: Iterable<ComputeUsage>): ComputeUsage => {
   let [cpu, memory] = [0, 0];
-  for (const usage of all) {
+  for (const usage of containers) {
     cpu += usage.cpu;
     memory += usage.memory;
   }
@@ -79,7 +89,7 @@ export const sumOfUsage = (all: Iterable<ComputeUsage>): ComputeUsage => {
 };
 
 /** The baseline usage of a node's operating system, container runtime and kubelet. */
-const SYSTEM: ComputeUsage = { cpu: 50_000_000, memory: 512 * 1024 * 1024 };
+const SYSTEM_USAGE: ComputeUsage = { cpu: 50_000_000, memory: 512 * 1024 * 1024 };
 
 /** How often metrics are collected: metrics-server does it every 15 s. */
 const SCRAPE_INTERVAL: PacedDuration = { brisk: 1000, real: 15_000 };
@@ -100,9 +110,9 @@ export function createUsage(pace: Pace, informers: () => Informers): Usages {
   return {
     every: atPace(SCRAPE_INTERVAL, pace),
     containers(pod) {
-      load ??= createLoad(informers(), (service) => annotatedAmount(service, "cpu", { name: "" }));
+      load ??= createLoad(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
       return usageOfContainers(pod, load(pod));
     },
-    node: (_, pods) => sumOfUsage([SYSTEM, pods]),
+    node: (_, pods) => sumOfUsage([SYSTEM_USAGE, pods]),
   };
 }

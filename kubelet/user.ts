@@ -23,7 +23,7 @@ export function verifyRunAsNonRoot(
 }
 
 /** The user in the container's status; undefined if the image's user has no known number. */
-export function userOf(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
+export function buildContainerUser(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
   const {
     runAsUser = user,
     runAsGroup: gid = 0,

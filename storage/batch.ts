@@ -97,8 +97,8 @@ class WriteDraft implements Draft {
     const committed = this.latest.live.list(prefix);
     const changed = this.#changedUnder(prefix);
     if (changed.size === 0) return committed;
-    const others = committed.entries.filter((entry) => !changed.has(entry.key));
-    const entries = [...others, ...[...changed].flatMap((key) => this.#lookup(key) ?? [])];
+    const unchanged = committed.entries.filter((entry) => !changed.has(entry.key));
+    const entries = [...unchanged, ...[...changed].flatMap((key) => this.#lookup(key) ?? [])];
     return { entries: entries.sort((a, b) => compareKeys(a.key, b.key)) };
   }
 

@@ -10,7 +10,7 @@ interface Subscription {
 interface PrefixWatchers {
   readonly prefix: string;
   readonly subscriptions: Set<Subscription>;
-  run: StoreEvent[];
+  batch: StoreEvent[];
 }
 
 /**
@@ -34,7 +34,7 @@ export class Watchers {
     const subscription: Subscription = { onEvents, after };
     let group = this.#groups.get(prefix);
     if (group === undefined) {
-      group = { prefix, subscriptions: new Set(), run: [] };
+      group = { prefix, subscriptions: new Set(), batch: [] };
       this.#groups.set(prefix, group);
       this.#countLength(prefix, 1);
     }
@@ -56,24 +56,24 @@ export class Watchers {
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;
         isWatched = true;
-        if (group.run.length === 0) touched.push(group);
-        group.run.push(event);
+        if (group.batch.length === 0) touched.push(group);
+        group.batch.push(event);
       }
       if (!isWatched) unwatched.push(event);
     }
     for (const group of touched) {
-      const run = group.run;
-      group.run = [];
-      const first = run[0].revision;
-      const last = run[run.length - 1].revision;
+      const batch = group.batch;
+      group.batch = [];
+      const firstRevision = batch[0].revision;
+      const lastRevision = batch[batch.length - 1].revision;
       // The set may change during a callback: a stopped watcher is not called any more, and a new one has seen this
       // commit already.
       for (const subscription of group.subscriptions) {
-        if (subscription.after >= last) continue;
+        if (subscription.after >= lastRevision) continue;
         this.#deliver(
           group.prefix,
           subscription,
-          subscription.after < first ? run : run.filter((event) => event.revision > subscription.after),
+          subscription.after < firstRevision ? batch : batch.filter((event) => event.revision > subscription.after),
         );
       }
     }
@@ -86,9 +86,9 @@ export class Watchers {
     this.#lengths.length = 0;
   }
 
-  #deliver(prefix: string, subscription: Subscription, run: readonly StoreEvent[]): void {
+  #deliver(prefix: string, subscription: Subscription, batch: readonly StoreEvent[]): void {
     try {
-      subscription.onEvents(run);
+      subscription.onEvents(batch);
     } catch (error) {
       // The commit is done, so the other watchers and the callers must still be told.
       this.#remove(prefix, subscription);
@@ -109,12 +109,12 @@ export class Watchers {
     const lengths = this.#lengths;
     let index = 0;
     while (index < lengths.length && lengths[index].length < length) index++;
-    const found = lengths[index];
-    if (found?.length !== length) lengths.splice(index, 0, { length, groups: by, ends: [end] });
-    else if (found.groups + by === 0) lengths.splice(index, 1);
+    const bucket = lengths[index];
+    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: by, ends: [end] });
+    else if (bucket.groups + by === 0) lengths.splice(index, 1);
     else {
-      found.groups += by;
-      if (!found.ends.includes(end)) found.ends.push(end);
+      bucket.groups += by;
+      if (!bucket.ends.includes(end)) bucket.ends.push(end);
     }
   }
 }

@@ -13,7 +13,7 @@ const SERVICE_NAME = "kubernetes.io/service-name";
 const NO_BACKEND: APIServiceBackend = { service: undefined, slices: [] };
 
 interface BackendLookup {
-  of(namespace: string, name: string): APIServiceBackend;
+  find(namespace: string, name: string): APIServiceBackend;
 }
 
 /** The API server's access to aggregated API servers. */
@@ -42,14 +42,14 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       // one server that does not answer must not delay the others
       workers: 5,
       reconcile: async (name) => {
-        const found = apiServices.get("", name);
-        if (!found) return;
-        const ref = found.spec?.service as { namespace: string; name: string } | undefined;
+        const apiService = apiServices.get("", name);
+        if (!apiService) return;
+        const ref = apiService.spec?.service as { namespace: string; name: string } | undefined;
         if (ref) backends ??= watchBackends();
-        const isOutside = ref !== undefined && servers.isOutside(found.spec);
-        const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NO_BACKEND;
-        const shouldCheck = ref !== undefined && !findBackendProblem(found, backend);
-        const discoveryError = shouldCheck ? await servers.check(found.spec) : undefined;
+        const isOutside = ref !== undefined && servers.isOutside(apiService.spec);
+        const backend = ref && backends ? { ...backends.find(ref.namespace, ref.name), isOutside } : NO_BACKEND;
+        const shouldCheck = ref !== undefined && !findBackendProblem(apiService, backend);
+        const discoveryError = shouldCheck ? await servers.check(apiService.spec) : undefined;
         if (discoveryError === undefined) backoff.forget(name);
         // Poll, because a change in an external server causes no informer event.
         const next = shouldCheck
@@ -62,17 +62,17 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
           const status = planAvailability(current, backend, ctx.clock.now(), discoveryError);
           return status && { ...current, status: { ...current.status, ...status } };
         };
-        if (!change(found)) return next;
+        if (!change(apiService)) return next;
         await client.modify("", name, change, { subresource: "status" }).catch(ignoreErrors(isNotFound));
         return next;
       },
     });
     /** Names of aggregated APIs; most clusters have none. */
-    const remote = new Set<string>();
+    const aggregatedNames = new Set<string>();
     const enqueue = (object: APIService): void => {
       const { name = "" } = object.metadata;
-      if (object.spec?.service) remote.add(name);
-      else remote.delete(name);
+      if (object.spec?.service) aggregatedNames.add(name);
+      else aggregatedNames.delete(name);
       queue.add(name);
     };
     /** Watches services only once there is an aggregated API: most clusters have none. */
@@ -80,7 +80,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       const services = ctx.informers.informer(SERVICES);
       const slices = ctx.informers.informer(ENDPOINT_SLICES);
       const enqueueUsersOf = (namespace: string | undefined, service: string | undefined): void => {
-        for (const name of remote) {
+        for (const name of aggregatedNames) {
           const ref = apiServices.get("", name)?.spec?.service;
           if (ref?.namespace === namespace && ref?.name === service) queue.add(name);
         }
@@ -93,14 +93,14 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
         slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name);
       return {
-        of: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
+        find: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
       };
     }
     stops.push(
       apiServices.handle({
         add: enqueue,
         update: enqueue,
-        delete: (object) => remote.delete(object.metadata.name ?? ""),
+        delete: (object) => aggregatedNames.delete(object.metadata.name ?? ""),
       }),
     );
     return stoppable(...stops, queue.stop);

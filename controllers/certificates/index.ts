@@ -99,8 +99,8 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       status: CertificateSigningRequestStatus,
     ): Promise<void> {
       const { resourceVersion, name = "" } = request.metadata;
-      const change = (now: CertificateSigningRequest): CertificateSigningRequest | undefined =>
-        now.metadata.resourceVersion === resourceVersion ? { ...now, status } : undefined;
+      const change = (latest: CertificateSigningRequest): CertificateSigningRequest | undefined =>
+        latest.metadata.resourceVersion === resourceVersion ? { ...latest, status } : undefined;
       await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
     }
 

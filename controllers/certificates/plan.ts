@@ -17,7 +17,7 @@ const MIN_SECONDS = 600;
 
 const conditionsOf = (request: CertificateSigningRequest): readonly CertificateSigningRequestCondition[] =>
   request.status?.conditions ?? [];
-const has = (request: CertificateSigningRequest, type: string): boolean =>
+const hasCondition = (request: CertificateSigningRequest, type: string): boolean =>
   conditionsOf(request).some((c) => c.type === type);
 const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
@@ -30,7 +30,12 @@ interface SelfApproval {
 /** The permissions that would auto-approve a pending CSR. Source: approver/sarapprove.go. */
 export function planApproval(request: CertificateSigningRequest): readonly SelfApproval[] {
   const { status, spec } = request;
-  if (status?.certificate || has(request, "Approved") || has(request, "Denied") || spec?.signerName !== KUBELET_CLIENT)
+  if (
+    status?.certificate ||
+    hasCondition(request, "Approved") ||
+    hasCondition(request, "Denied") ||
+    spec?.signerName !== KUBELET_CLIENT
+  )
     return [];
   const parsed = parseCertificateRequest(spec.request);
   if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
@@ -50,7 +55,8 @@ type Signing = { readonly seconds: number } | { readonly fault: string };
 
 /** Decides whether a built-in signer signs or fails a CSR. Source: signer/signer.go. */
 export function planSigning(request: CertificateSigningRequest): Signing | undefined {
-  if (request.status?.certificate || !has(request, "Approved") || has(request, "Denied")) return undefined;
+  if (request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied"))
+    return undefined;
   if (conditionsOf(request).some((c) => c.type === "Failed" && (c.status ?? "True") === "True")) return undefined;
   const rule = RULES[request.spec?.signerName ?? ""];
   if (!rule) return undefined;

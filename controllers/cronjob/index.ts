@@ -8,7 +8,7 @@ import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { explainCronJob } from "./explanations.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
-import { scheduleOf } from "./schedule.js";
+import { parseCronJobSchedule } from "./schedule.js";
 
 /** Starts Jobs on a schedule. The decisions are made in plan.ts. */
 export const cronJobController: Controller = {
@@ -32,7 +32,7 @@ export const cronJobController: Controller = {
     /** Changing the schedule starts no Job; it only requeues the CronJob for the next scheduled time. */
     const reschedule = (cronJob: CronJob): void => {
       try {
-        const wait = untilNext(cronJob, cronJob.status ?? {}, scheduleOf(cronJob), ctx.clock.now());
+        const wait = untilNext(cronJob, cronJob.status ?? {}, parseCronJobSchedule(cronJob), ctx.clock.now());
         if (Number.isFinite(wait)) queue.addAfter(keyOf(cronJob), wait, "scheduled");
       } catch (error) {
         if (!(error instanceof ScheduleError)) throw error;
@@ -43,7 +43,7 @@ export const cronJobController: Controller = {
     /** When the next Job starts; undefined for never. */
     const nextStart = (cronJob: CronJob): number | undefined | Error => {
       try {
-        return scheduleOf(cronJob).next(ctx.clock.now());
+        return parseCronJobSchedule(cronJob).next(ctx.clock.now());
       } catch (error) {
         if (!(error instanceof ScheduleError)) throw error;
         return error;

@@ -6,8 +6,8 @@ import type { Informer, ResourceClient } from "../../client/client.js";
 import { errorMessage, isAlreadyExists, isNamespaceTerminating } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { finishedConditionType, jobName, jobOf } from "./plan.js";
-import { zoneOf } from "./schedule.js";
+import { buildJob, finishedConditionType, jobName } from "./plan.js";
+import { loadTimeZone } from "./schedule.js";
 
 /** Records an Event about the CronJob. */
 export type RecordCronJobEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
@@ -17,7 +17,7 @@ interface JobControl {
   syncActiveJobs(children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus;
   create(
     cronJob: CronJob,
-    at: number,
+    scheduledAt: number,
     status: CronJobStatus,
     recordEvent: RecordCronJobEvent,
   ): Promise<Job | undefined>;
@@ -52,17 +52,17 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     for (const job of children) {
       const { name, uid } = job.metadata;
       const listed = status.active?.some((ref) => ref.uid === uid) ?? false;
-      const end = finishedConditionType(job);
-      if (!end) {
+      const finishedType = finishedConditionType(job);
+      if (!finishedType) {
         if (!listed)
           recordEvent("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
         continue;
       }
       if (listed) {
         status = withoutActive(status, uid);
-        recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${end}`);
+        recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${finishedType}`);
       }
-      const ended = end === "Complete" ? job.status?.completionTime : undefined;
+      const ended = finishedType === "Complete" ? job.status?.completionTime : undefined;
       if (ended && (parseTime(ended) ?? 0) > (parseTime(status.lastSuccessfulTime) ?? Number.NEGATIVE_INFINITY))
         status = { ...status, lastSuccessfulTime: ended };
     }
@@ -81,20 +81,20 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
    */
   const create = async (
     cronJob: CronJob,
-    at: number,
+    scheduledAt: number,
     status: CronJobStatus,
     recordEvent: RecordCronJobEvent,
   ): Promise<Job | undefined> => {
     const { namespace = "" } = cronJob.metadata;
     try {
-      const job = await jobClient.create(namespace, jobOf(cronJob, at, zoneOf(cronJob)));
+      const job = await jobClient.create(namespace, buildJob(cronJob, scheduledAt, loadTimeZone(cronJob)));
       recordEvent("Normal", "SuccessfulCreate", `Created job ${job.metadata.name}`);
       return job;
     } catch (error) {
       if (isAlreadyExists(error)) {
-        const job = await jobClient.get(namespace, jobName(cronJob, at));
-        const known = status.active?.some((ref) => ref.uid === job.metadata.uid) ?? false;
-        return controllerOf(job)?.uid === cronJob.metadata.uid && !known ? job : undefined;
+        const job = await jobClient.get(namespace, jobName(cronJob, scheduledAt));
+        const isListed = status.active?.some((ref) => ref.uid === job.metadata.uid) ?? false;
+        return controllerOf(job)?.uid === cronJob.metadata.uid && !isListed ? job : undefined;
       }
       if (!isNamespaceTerminating(error))
         recordEvent("Warning", "FailedCreate", `Error creating job: ${errorMessage(error)}`);

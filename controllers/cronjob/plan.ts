@@ -41,31 +41,32 @@ function missedSchedules(
   const { startingDeadlineSeconds: deadline } = cronJob.spec;
   const last = parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
   const since = withDeadline && deadline !== undefined ? Math.max(last, now - milliseconds(deadline)) : last;
-  const first = schedule.next(since);
-  const second = first === undefined ? undefined : schedule.next(first);
-  if (first !== undefined && now < first) return { since, count: 0 };
-  if (first !== undefined && second !== undefined && now < second) return { since, at: first, count: 0 };
-  const intervalSeconds = first === undefined || second === undefined ? 0 : Math.round((second - first) / 1000);
-  if (first === undefined || intervalSeconds < 1)
+  const firstRun = schedule.next(since);
+  const secondRun = firstRun === undefined ? undefined : schedule.next(firstRun);
+  if (firstRun !== undefined && now < firstRun) return { since, count: 0 };
+  if (firstRun !== undefined && secondRun !== undefined && now < secondRun) return { since, at: firstRun, count: 0 };
+  const intervalSeconds =
+    firstRun === undefined || secondRun === undefined ? 0 : Math.round((secondRun - firstRun) / 1000);
+  if (firstRun === undefined || intervalSeconds < 1)
     throw new UnschedulableError("time difference between two schedules is less than 1 second");
-  const count = Math.trunc(Math.trunc((now - first) / 1000) / intervalSeconds) + 1;
+  const count = Math.trunc(Math.trunc((now - firstRun) / 1000) / intervalSeconds) + 1;
   // Search for the most recent start from one interval before the estimate, because intervals can vary.
-  let at: number | undefined;
+  let scheduledAt: number | undefined;
   for (
-    let next = schedule.next(first + (count - 2) * intervalSeconds * 1000);
+    let next = schedule.next(firstRun + (count - 2) * intervalSeconds * 1000);
     next !== undefined && next <= now;
     next = schedule.next(next)
   )
-    at = next;
-  return { since, count, ...(at === undefined ? {} : { at }) };
+    scheduledAt = next;
+  return { since, count, ...(scheduledAt === undefined ? {} : { at: scheduledAt }) };
 }
 
 /** How long until the next start. */
 export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
-    const { since, at, count } = missedSchedules(cronJob, status, schedule, now, false);
-    from = at ?? (count === 0 ? since : now);
+    const { since, at: scheduledAt, count } = missedSchedules(cronJob, status, schedule, now, false);
+    from = scheduledAt ?? (count === 0 ? since : now);
   } catch (error) {
     if (!(error instanceof UnschedulableError)) throw error;
   }
@@ -89,44 +90,48 @@ interface CronJobDecision {
 }
 
 /** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
-export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
-  const { at, count } = missedSchedules(cronJob, status, schedule, now, true);
-  if (at === undefined) return { action: "none", tooMany: false };
+export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
+  const { at: scheduledAt, count } = missedSchedules(cronJob, status, schedule, now, true);
+  if (scheduledAt === undefined) return { action: "none", tooMany: false };
   const tooMany = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
-  if (deadline !== undefined && at + milliseconds(deadline) < now) return { at, action: "late", tooMany };
+  if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
+    return { at: scheduledAt, action: "late", tooMany };
   const active = status.active ?? [];
-  const done = active.some((ref) => ref.name === jobName(cronJob, at)) || parseTime(status.lastScheduleTime) === at;
-  if (done) return { at, action: "none", tooMany };
+  const done =
+    active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
+    parseTime(status.lastScheduleTime) === scheduledAt;
+  if (done) return { at: scheduledAt, action: "none", tooMany };
   return {
-    at,
+    at: scheduledAt,
     action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
     tooMany,
   };
 }
 
 /** The name depends on the scheduled time, so a Job is never created twice. */
-export const jobName = (cronJob: CronJob, at: number): string => `${cronJob.metadata.name}-${Math.floor(at / 60_000)}`;
+export const jobName = (cronJob: CronJob, scheduledAt: number): string =>
+  `${cronJob.metadata.name}-${Math.floor(scheduledAt / 60_000)}`;
 
 /** Formats a time as RFC 3339 in the given time zone. */
-function localTime(at: number, zone: TimeZone): string {
-  const offset = Math.round(zone.offset(at) / 60_000);
-  const local = new Date(at + offset * 60_000).toISOString().slice(0, 19);
+function localTime(scheduledAt: number, zone: TimeZone): string {
+  const offset = Math.round(zone.offset(scheduledAt) / 60_000);
+  const local = new Date(scheduledAt + offset * 60_000).toISOString().slice(0, 19);
   if (offset === 0) return `${local}Z`;
   const twoDigits = (n: number): string => String(n).padStart(2, "0");
   return `${local}${offset < 0 ? "-" : "+"}${twoDigits(Math.trunc(Math.abs(offset) / 60))}:${twoDigits(Math.abs(offset) % 60)}`;
 }
 
 /** Builds the Job for a scheduled time, in the CronJob's time zone. */
-export function jobOf(cronJob: CronJob, at: number, zone: TimeZone): Job {
+export function buildJob(cronJob: CronJob, scheduledAt: number, zone: TimeZone): Job {
   const { metadata = {}, spec } = cronJob.spec.jobTemplate;
   return {
     apiVersion: "batch/v1",
     kind: "Job",
     metadata: {
-      name: jobName(cronJob, at),
+      name: jobName(cronJob, scheduledAt),
       ...(metadata.labels ? { labels: { ...metadata.labels } } : {}),
-      annotations: { ...metadata.annotations, [SCHEDULED_AT]: localTime(at, zone) },
+      annotations: { ...metadata.annotations, [SCHEDULED_AT]: localTime(scheduledAt, zone) },
       ownerReferences: [controllerRef(cronJob, CRON_JOB)],
     },
     spec: structuredClone(spec) as Job["spec"],

@@ -11,8 +11,8 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { createJobControl, type RecordCronJobEvent } from "./job-control.js";
-import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, untilNext } from "./plan.js";
-import { scheduleOf, zoneOf } from "./schedule.js";
+import { CRON_JOB, findJobsOverLimit, planCronJob, referenceTo, UnschedulableError, untilNext } from "./plan.js";
+import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
 
 interface CronJobDeps {
   /** A client that authenticates as the controller's service account. */
@@ -43,7 +43,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     let status = initialStatus;
     const { spec } = cronJob;
     try {
-      zoneOf(cronJob);
+      loadTimeZone(cronJob);
     } catch (error) {
       if (!(error instanceof ZoneError)) throw error;
       recordEvent("Warning", "UnknownTimeZone", `invalid timeZone: ${JSON.stringify(spec.timeZone)}: ${error.message}`);
@@ -58,7 +58,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       );
     let schedule: Schedule;
     try {
-      schedule = scheduleOf(cronJob);
+      schedule = parseCronJobSchedule(cronJob);
     } catch (error) {
       if (!(error instanceof ScheduleError)) throw error;
       recordEvent(
@@ -69,9 +69,9 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       return undefined;
     }
     const now = clock.now();
-    let due: ReturnType<typeof decide>;
+    let due: ReturnType<typeof planCronJob>;
     try {
-      due = decide(cronJob, status, schedule, now);
+      due = planCronJob(cronJob, status, schedule, now);
     } catch (error) {
       if (!(error instanceof UnschedulableError)) throw error;
       recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);

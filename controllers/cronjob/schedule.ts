@@ -4,17 +4,17 @@ import { loadLocation, type TimeZone, UTC, ZoneError } from "../../api/machinery
 import type { CronJob } from "../../client/api.js";
 
 /** Loads the zone named in `spec.timeZone`, or returns UTC. Throws ZoneError. */
-export const zoneOf = (cronJob: CronJob): TimeZone =>
+export const loadTimeZone = (cronJob: CronJob): TimeZone =>
   cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 
 /**
  * Parses a CronJob's schedule, or throws ScheduleError. Ignores an unknown time zone, which the controller checks
  * earlier.
  */
-export function scheduleOf(cronJob: CronJob): Schedule {
+export function parseCronJobSchedule(cronJob: CronJob): Schedule {
   let zone = UTC;
   try {
-    zone = zoneOf(cronJob);
+    zone = loadTimeZone(cronJob);
   } catch (error) {
     if (!(error instanceof ZoneError)) throw error;
   }

@@ -70,9 +70,9 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
 
   /** Deletes the CRD's objects, and returns the objects that still exist. */
   const deleteObjects = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
-    const found = await listObjects(definition);
-    if (!found || found.items.length === 0) return [];
-    const { ref, items } = found;
+    const listing = await listObjects(definition);
+    if (!listing || listing.items.length === 0) return [];
+    const { ref, items } = listing;
     watchObjects(definition.metadata.name ?? "", ref);
     const resource = client.resource(ref);
     const errors: unknown[] = [];
@@ -93,9 +93,9 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
     async run(name) {
       const definition = await change(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
       try {
-        const left = hasObjects(definition) ? await deleteObjects(definition) : [];
-        notes.state(name, explainTerminatingDefinition(definition, left));
-        if (left.length > 0) return { requeueAfterMs: RESYNC_MS };
+        const remaining = hasObjects(definition) ? await deleteObjects(definition) : [];
+        notes.state(name, explainTerminatingDefinition(definition, remaining));
+        if (remaining.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {
         const failure = {
           reason: "InstanceDeletionFailed",

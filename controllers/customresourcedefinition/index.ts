@@ -37,29 +37,29 @@ export const customResourceDefinitionController: Controller = {
      * CRDs with a status write in flight. Their names are reserved, so that another CRD cannot claim them meanwhile.
      */
     const planned = new Map<string, CustomResourceDefinition>();
-    const othersOf = (name: string): CustomResourceDefinition[] =>
+    const listOtherDefinitions = (name: string): CustomResourceDefinition[] =>
       definitions
         .list()
         .flatMap((other) => (other.metadata.name === name ? [] : [planned.get(other.metadata.name ?? "") ?? other]));
 
     const reconcile = async (name: string): Promise<ReconcileResult> => {
-      const found = definitions.get("", name);
-      if (!found) {
+      const definition = definitions.get("", name);
+      if (!definition) {
         notes.state(name);
         return undefined;
       }
       const next = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
-        const status = planStatus(current, () => othersOf(name), ctx.clock.now());
+        const status = planStatus(current, () => listOtherDefinitions(name), ctx.clock.now());
         if (!status) return undefined;
         const changed = { ...current, status };
         planned.set(name, changed);
         return changed;
       };
       try {
-        const changed = next(found);
-        if (changed) await change(name, (current) => (current === found ? changed : next(current)));
-        if (awaitsCleanup(found)) return await cleanup.run(name);
-        notes.state(name, explainUnservedDefinition(changed ?? found));
+        const changed = next(definition);
+        if (changed) await change(name, (current) => (current === definition ? changed : next(current)));
+        if (awaitsCleanup(definition)) return await cleanup.run(name);
+        notes.state(name, explainUnservedDefinition(changed ?? definition));
         return undefined;
       } catch (error) {
         if (!isNotFound(error)) throw error;

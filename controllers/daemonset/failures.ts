@@ -10,7 +10,7 @@ interface FailureBackoff {
   since: number;
 }
 
-export class Failures {
+export class FailedPodBackoff {
   private readonly entries = new Map<string, FailureBackoff>();
 
   /** Milliseconds to wait before replacing a failed pod. Returning 0 also advances the backoff. */

@@ -60,7 +60,7 @@ const templateGeneration = (set: DaemonSet): string | undefined =>
   parseInt64(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "")?.toString();
 
 /** The pod for a node. The scheduler binds it: its affinity allows only this node. */
-export function podFor(set: DaemonSet, node: string, hash: string): Pod {
+export function buildDaemonPod(set: DaemonSet, node: string, hash: string): Pod {
   const pod = podFromTemplate(set.spec.template, set, DAEMON_SET);
   const generation = templateGeneration(set);
   Object.assign(pod.metadata.labels as object, {

@@ -93,9 +93,9 @@ export function planDaemonSetUpkeep(
     } else if (nodePods) remove.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
-  const known = new Set(nodes.map(nameOf));
+  const existingNodes = new Set(nodes.map(nameOf));
   for (const [node, stranded] of pods)
-    if (!known.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
+    if (!existingNodes.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
   return { create, delete: remove, ended, retryMs };
 }
 
@@ -158,13 +158,13 @@ function replaceInPlace(
   const working: string[] = [];
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
-    const found = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
-    if (!found || Boolean(found.fresh) === Boolean(found.stale)) unavailableCount++;
-    else if (found.fresh) unavailableCount += available(found.fresh) ? 0 : 1;
-    else if (found.stale && !available(found.stale)) {
-      unavailableOldPods.push(nameOf(found.stale));
+    const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    if (!pair || Boolean(pair.fresh) === Boolean(pair.stale)) unavailableCount++;
+    else if (pair.fresh) unavailableCount += available(pair.fresh) ? 0 : 1;
+    else if (pair.stale && !available(pair.stale)) {
+      unavailableOldPods.push(nameOf(pair.stale));
       unavailableCount++;
-    } else if (found.stale && unavailableCount < limit) working.push(nameOf(found.stale));
+    } else if (pair.stale && unavailableCount < limit) working.push(nameOf(pair.stale));
   }
   return { create: [], delete: [...unavailableOldPods, ...working.slice(0, Math.max(0, limit - unavailableCount))] };
 }
@@ -184,12 +184,12 @@ function replaceBySurge(
   let surging = 0;
   let working = 0;
   for (const nodeName of nodeNames) {
-    const found = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
-    if (!found) {
+    const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    if (!pair) {
       surging++;
       continue;
     }
-    const { fresh, stale } = found;
+    const { fresh, stale } = pair;
     const first = stale ?? fresh;
     if (first && available(first)) working++;
     if (!stale) continue;

@@ -20,8 +20,8 @@ import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { explainDaemonSet } from "./explanations.js";
-import { Failures } from "./failures.js";
-import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
+import { FailedPodBackoff } from "./failures.js";
+import { buildDaemonPod, DAEMON_SET, targetNode } from "./nodes.js";
 import {
   type DaemonSetPlan,
   type DaemonSetState,
@@ -51,9 +51,9 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     informer: informers.informer(CONTROLLER_REVISIONS),
     pods: podClient,
   });
-  const failures = new Failures();
+  const failures = new FailedPodBackoff();
 
-  const ownPods = (set: DaemonSet): Promise<Pod[]> => {
+  const claimPods = (set: DaemonSet): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     return claimObjects({
       owner: set,
@@ -68,7 +68,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   const readState = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
     const byNode = new Map<string, Pod[]>();
-    for (const pod of await ownPods(set)) {
+    for (const pod of await claimPods(set)) {
       // Ignore a terminated pod that is only waiting for a finalizer.
       if (isPodTerminal(pod) && isTerminating(pod)) continue;
       const node = targetNode(pod);
@@ -80,14 +80,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   /** Attempts the planned creations and deletions, then throws their aggregated errors. */
   const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
     const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
-      podControl.create(set, podFor(set, plan.create[i], hash)),
+      podControl.create(set, buildDaemonPod(set, plan.create[i], hash)),
     );
     const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
     const failure = aggregate([...errors, ...deletions.flatMap((d) => (d.status === "rejected" ? [d.reason] : []))]);
     if (failure) throw failure;
   };
 
-  const report = (set: DaemonSet, { ended }: DaemonSetUpkeep): void => {
+  const recordEndedPods = (set: DaemonSet, { ended }: DaemonSetUpkeep): void => {
     const about = withGvk(set, DAEMON_SET);
     for (const { pod, node } of ended) {
       const which = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
@@ -106,12 +106,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const state = await readState(set, hash);
     const key = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
     const upkeep = planDaemonSetUpkeep(state, (node) => failures.wait(key(node), state.now));
-    report(set, upkeep);
+    recordEndedPods(set, upkeep);
     await applyPlan(state, upkeep);
     // If pods were created or deleted, the rolling update continues in the sync that this triggers.
     const settled = upkeep.create.length === 0 && upkeep.delete.length === 0;
     if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await applyPlan(state, rollingUpdate(state));
-    await revisions.cleanUp(old, await ownPods(set), set.spec.revisionHistoryLimit ?? 10);
+    await revisions.cleanUp(old, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
     return upkeep.retryMs;
   };
 
@@ -125,11 +125,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     )
       return;
     // Keep the latest collision count, which the revision sync writes separately.
-    const next = (now: DaemonSet): DaemonSet => ({
-      ...now,
+    const next = (latest: DaemonSet): DaemonSet => ({
+      ...latest,
       status: {
         ...status,
-        ...(now.status?.collisionCount === undefined ? {} : { collisionCount: now.status.collisionCount }),
+        ...(latest.status?.collisionCount === undefined ? {} : { collisionCount: latest.status.collisionCount }),
       },
     });
     await modifyIfSameUid(setClient, set, next, "status").catch(ignoreErrors(isNotFound));
@@ -140,7 +140,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const set = sets.get(namespace, name);
     // Revisions may be deleted before the pods of a terminating DaemonSet, so an explanation could be wrong.
     if (!set || set.metadata.deletionTimestamp) return notes.state(key);
-    const { hash, old } = await revisions.sync(set, () => ownPods(set));
+    const { hash, old } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;
     let failure: unknown;
     try {

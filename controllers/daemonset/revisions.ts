@@ -55,14 +55,14 @@ export class DaemonRevisions {
       resource: revisions,
       fresh: () => this.deps.sets.get(namespace, name),
     });
-    const labelled = await Promise.all(claimed.map((revision) => this.labelled(revision)));
+    const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
     const text = patchText(set.spec.template);
     const old = labelled.filter((revision) => dataText(revision) !== text);
-    const same = sortRevisions(labelled.filter((revision) => dataText(revision) === text));
+    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === text));
     const number = nextRevision(sortRevisions(old));
-    const current = same.at(-1);
-    if (!current) return { hash: hashOf(await this.snapshot(set, number)), old };
-    if (same.length > 1) await this.mergeDuplicates(current, same.slice(0, -1), await pods());
+    const current = matching.at(-1);
+    if (!current) return { hash: hashOf(await this.createRevision(set, number)), old };
+    if (matching.length > 1) await this.mergeDuplicates(current, matching.slice(0, -1), await pods());
     if (current.revision < number)
       await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
         latest.revision < number ? { ...latest, revision: number as number } : undefined,
@@ -71,7 +71,7 @@ export class DaemonRevisions {
   }
 
   /** Adds the hash label to a revision that predates the label, using the revision's name as the hash. */
-  private async labelled(revision: ControllerRevision): Promise<ControllerRevision> {
+  private async ensureHashLabel(revision: ControllerRevision): Promise<ControllerRevision> {
     const { namespace = "", name = "", labels } = revision.metadata;
     if (labels?.[REVISION_HASH] !== undefined) return revision;
     return this.deps.revisions.modify(namespace, name, (latest) => ({
@@ -80,7 +80,7 @@ export class DaemonRevisions {
     }));
   }
 
-  private async snapshot(set: DaemonSet, number: Int64): Promise<ControllerRevision> {
+  private async createRevision(set: DaemonSet, number: Int64): Promise<ControllerRevision> {
     const { namespace = "", name: parent = "", annotations } = set.metadata;
     const hash = computeHash(set.spec.template, set.status?.collisionCount, this.deps.release);
     const name = `${parent}-${hash}`;
@@ -123,7 +123,7 @@ export class DaemonRevisions {
   /** Deletes duplicate revisions of a template, after relabelling pods with the hash of the revision that is kept. */
   private async mergeDuplicates(
     kept: ControllerRevision,
-    others: readonly ControllerRevision[],
+    duplicates: readonly ControllerRevision[],
     pods: readonly Pod[],
   ): Promise<void> {
     const hash = hashOf(kept);
@@ -132,7 +132,8 @@ export class DaemonRevisions {
       const patch = { metadata: { labels: { [REVISION_HASH]: hash } } };
       await this.deps.pods.patch(metadata.namespace ?? "", metadata.name ?? "", "application/merge-patch+json", patch);
     }
-    for (const { metadata } of others) await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
+    for (const { metadata } of duplicates)
+      await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
   }
 
   /** Deletes the oldest revisions without pods, so that at most `limit` old ones stay. */

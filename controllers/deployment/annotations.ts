@@ -68,13 +68,13 @@ export function withReplicas(
  * they are up to date.
  */
 export function newSetAnnotations(
-  d: Deployment,
+  deployment: Deployment,
   current: DeploymentAnnotations | undefined,
   newRevision: Int64,
 ): DeploymentAnnotations | undefined {
   const next: Record<string, string> = { ...current };
   let changed = false;
-  for (const [key, value] of Object.entries(d.metadata.annotations ?? {})) {
+  for (const [key, value] of Object.entries(deployment.metadata.annotations ?? {})) {
     if (UNCOPIED_ANNOTATIONS.has(key) || next[key] === value) continue;
     next[key] = value;
     changed = true;
@@ -107,10 +107,10 @@ function appendRevision(history: string, revision: string): string | undefined {
 }
 
 /** Computes the Deployment's annotations after a rollback. They come from `set`, except for UNCOPIED_ANNOTATIONS. */
-export function annotationsAfterRollback(d: Deployment, set: ReplicaSet): Record<string, string> {
-  const own = Object.entries(d.metadata.annotations ?? {}).filter(
+export function annotationsAfterRollback(deployment: Deployment, set: ReplicaSet): Record<string, string> {
+  const preserved = Object.entries(deployment.metadata.annotations ?? {}).filter(
     ([key]) => UNCOPIED_ANNOTATIONS.has(key) && key !== ROLLBACK_TO,
   );
   const copied = Object.entries(set.metadata.annotations ?? {}).filter(([key]) => !UNCOPIED_ANNOTATIONS.has(key));
-  return Object.fromEntries([...own, ...copied]);
+  return Object.fromEntries([...preserved, ...copied]);
 }

@@ -34,12 +34,12 @@ export interface Sets {
   readonly oldSets: readonly ReplicaSet[];
 }
 
-export const allOf = ({ newSet, oldSets }: Sets): ReplicaSet[] => (newSet ? [...oldSets, newSet] : [...oldSets]);
-const activeOf = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => sizeOf(set) > 0);
+export const allSets = ({ newSet, oldSets }: Sets): ReplicaSet[] => (newSet ? [...oldSets, newSet] : [...oldSets]);
+const activeSets = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => sizeOf(set) > 0);
 
 const texts = new WeakMap<object, string>();
 /** Serializes a pod template without its hash label. */
-function templateText(template: PodTemplateSpec): string {
+function serializeTemplate(template: PodTemplateSpec): string {
   let text = texts.get(template);
   if (text === undefined) {
     const { labels, ...metadata } = template.metadata ?? {};
@@ -50,44 +50,45 @@ function templateText(template: PodTemplateSpec): string {
   return text;
 }
 export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
-  templateText(a ?? {}) === templateText(b ?? {});
+  serializeTemplate(a ?? {}) === serializeTemplate(b ?? {});
 
 /** Splits ReplicaSets into new and old. If several match the Deployment's template, the oldest counts as new. */
-export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
+export function splitNewAndOld(deployment: Deployment, sets: readonly ReplicaSet[]): Sets {
   const sorted = [...sets].sort(byAge);
-  const newSet = sorted.find((set) => sameTemplate(set.spec.template, d.spec.template));
+  const newSet = sorted.find((set) => sameTemplate(set.spec.template, deployment.spec.template));
   return { newSet, oldSets: sorted.filter((set) => set !== newSet) };
 }
 
 /** Whether `spec.replicas` differs from the desired-replicas annotation of an active ReplicaSet. */
-export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
-  activeOf(allOf(sets)).some((set) => {
+export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
+  activeSets(allSets(sets)).some((set) => {
     const annotated = getIntAnnotation(set, DESIRED_REPLICAS);
-    return annotated !== undefined && annotated !== desiredReplicas(d);
+    return annotated !== undefined && annotated !== desiredReplicas(deployment);
   });
 
 /**
  * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If the new ReplicaSet is saturated,
  * the old ones are scaled to 0. Otherwise all are scaled proportionally.
  */
-export function planScaling(d: Deployment, sets: Sets): Scale[] {
-  const all = allOf(sets);
+export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
+  const all = allSets(sets);
   if (all.length === 0) return [];
-  const active = activeOf(all);
+  const active = activeSets(all);
   if (active.length <= 1) {
     const set = active[0] ?? sets.newSet ?? [...sets.oldSets].sort(byAge).at(-1)!;
-    return sizeOf(set) === desiredReplicas(d) ? [] : [{ set, to: desiredReplicas(d) }];
+    return sizeOf(set) === desiredReplicas(deployment) ? [] : [{ set, to: desiredReplicas(deployment) }];
   }
-  if (isSaturated(d, sets.newSet)) return activeOf(sets.oldSets).map((set) => ({ set, to: 0 }));
-  if (!isRollingUpdate(d)) return [];
-  return proportionalSizes(d, active).map(({ set, size }) => ({ set, to: size, force: true }));
+  if (isSaturated(deployment, sets.newSet)) return activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
+  if (!isRollingUpdate(deployment)) return [];
+  return proportionalSizes(deployment, active).map(({ set, size }) => ({ set, to: size, force: true }));
 }
 
 /** Plans the scale-up half of a rolling update, adding as many new pods as maxSurge allows. */
-export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
+export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const size = sizeOf(newSet);
-  const desired = desiredReplicas(d);
-  const to = size > desired ? desired : size === desired ? size : newSetSize(d, totalSize(allOf(sets)), size);
+  const desired = desiredReplicas(deployment);
+  const to =
+    size > desired ? desired : size === desired ? size : newSetSize(deployment, totalSize(allSets(sets)), size);
   return to === size ? [] : [{ set: newSet, to }];
 }
 
@@ -95,13 +96,13 @@ export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale
  * Plans the scale-down half of a rolling update. Removes unhealthy old pods first, then as many healthy pods as
  * maxUnavailable allows. A ReplicaSet can appear in the result once for each step.
  */
-export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
-  const old = activeOf(sets.oldSets).sort(byAge);
+export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
+  const old = activeSets(sets.oldSets).sort(byAge);
   if (old.length === 0) return [];
-  const minAvailable = desiredReplicas(d) - maxUnavailable(d);
+  const minAvailable = desiredReplicas(deployment) - maxUnavailable(deployment);
   const newUnavailable = sizeOf(newSet) - (newSet.status?.availableReplicas ?? 0);
   // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
-  const maxScaleDown = totalSize(allOf(sets)) - minAvailable - newUnavailable;
+  const maxScaleDown = totalSize(allSets(sets)) - minAvailable - newUnavailable;
   if (maxScaleDown <= 0) return [];
 
   const sizes = new Map(old.map((set) => [set, sizeOf(set)]));
@@ -138,12 +139,12 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
 }
 
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
-export const planRecreate = (sets: Sets): Scale[] => activeOf(sets.oldSets).map((set) => ({ set, to: 0 }));
+export const planRecreate = (sets: Sets): Scale[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
 
 /** Old sets beyond the history limit that have no pods left, lowest revision first. */
-export function planCleanup(d: Deployment, sets: Sets): ReplicaSet[] {
+export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
   const alive = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
-  const surplus = alive.length - (d.spec.revisionHistoryLimit ?? 0);
+  const surplus = alive.length - (deployment.spec.revisionHistoryLimit ?? 0);
   if (surplus <= 0) return [];
   const compare = (a: ReplicaSet, b: ReplicaSet): number => {
     const [ra, rb] = [revisionOf(a), revisionOf(b)];

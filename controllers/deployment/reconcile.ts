@@ -31,7 +31,7 @@ import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { explainFailedSync, explainRollout } from "./explanations.js";
 import {
-  allOf,
+  allSets,
   HASH_LABEL,
   isScalingEvent,
   planCleanup,
@@ -42,7 +42,7 @@ import {
   type Scale,
   type Sets,
   sameTemplate,
-  sortSets,
+  splitNewAndOld,
 } from "./plan.js";
 import { desiredReplicas, sizeOf } from "./replica-counts.js";
 import { DEPLOYMENT, newReplicaSet, refreshNewSet, scaleSet } from "./sets.js";
@@ -80,18 +80,18 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   addControllerIndex(resources.pods);
   return async (key) => {
     const { namespace, name } = splitKey(key);
-    const d = informer.get(namespace, name);
-    if (!d) return deps.notes.state(key);
-    const own = await claimObjects({
-      owner: d,
+    const deployment = informer.get(namespace, name);
+    if (!deployment) return deps.notes.state(key);
+    const owned = await claimObjects({
+      owner: deployment,
       gvk: DEPLOYMENT,
-      selector: labelSelectorAsSelector(d.spec.selector),
+      selector: labelSelectorAsSelector(deployment.spec.selector),
       kind: "ReplicaSet",
-      candidates: [...ownedBy(resources.sets, d.metadata.uid ?? ""), ...orphans(resources.sets, namespace)],
+      candidates: [...ownedBy(resources.sets, deployment.metadata.uid ?? ""), ...orphans(resources.sets, namespace)],
       resource: resources.replicaSets,
       fresh: () => resources.deployments.get(namespace, name),
     });
-    const sync = new Sync(resources, d, own);
+    const sync = new DeploymentSync(resources, deployment, owned);
     try {
       const result = await sync.run();
       deps.notes.state(key, sync.explain());
@@ -99,87 +99,94 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       // The Deployment was deleted during the sync.
       if (isNotFound(error) && !informer.get(namespace, name)) return;
-      deps.notes.state(key, [explainFailedSync(d, errorMessage(error))]);
+      deps.notes.state(key, [explainFailedSync(deployment, errorMessage(error))]);
       throw error;
     }
   };
 }
 
 /** One sync of one Deployment. Its fields are updated after each write, so that later steps see the result. */
-class Sync {
+class DeploymentSync {
   constructor(
-    private readonly r: DeploymentContext,
-    private d: Deployment,
-    private own: readonly ReplicaSet[],
+    private readonly context: DeploymentContext,
+    private deployment: Deployment,
+    private ownedSets: readonly ReplicaSet[],
   ) {}
 
   async run(): Promise<ReconcileResult> {
-    if (this.d.metadata.deletionTimestamp) {
+    if (this.deployment.metadata.deletionTimestamp) {
       await this.syncNewSet(false);
-      return this.report(calculateStatus(this.d, allOf(this.sets()), this.sets().newSet, this.r.clock.now()));
+      return this.updateStatus(
+        calculateStatus(this.deployment, allSets(this.sets()), this.sets().newSet, this.context.clock.now()),
+      );
     }
-    const pause = pauseCondition(this.d, this.r.clock.now());
+    const pause = pauseCondition(this.deployment, this.context.clock.now());
     if (pause) await this.writeCondition(pause);
-    if (this.d.spec.paused) {
+    if (this.deployment.spec.paused) {
       await this.syncNewSet(false);
       return this.scaleOnly();
     }
-    if (rollbackTo(this.d) !== undefined) return this.rollback();
+    if (rollbackTo(this.deployment) !== undefined) return this.rollback();
     await this.syncNewSet(false);
-    if (isScalingEvent(this.d, this.sets())) return this.scaleOnly();
-    return this.d.spec.strategy?.type === "Recreate" ? this.recreate() : this.roll();
+    if (isScalingEvent(this.deployment, this.sets())) return this.scaleOnly();
+    return this.deployment.spec.strategy?.type === "Recreate" ? this.recreate() : this.rollingUpdate();
   }
 
   /** Explains what the rollout is still waiting for. */
   explain(): DecisionStatement[] {
     const sets = this.sets();
-    return explainRollout(this.d, sets, this.d.spec.strategy?.type === "Recreate" && this.hasOldPods(sets));
+    return explainRollout(
+      this.deployment,
+      sets,
+      this.deployment.spec.strategy?.type === "Recreate" && this.hasOldPods(sets),
+    );
   }
 
   private sets(): Sets {
-    return sortSets(this.d, this.own);
+    return splitNewAndOld(this.deployment, this.ownedSets);
   }
 
   /** Scales the ReplicaSets and updates the status, without advancing the rollout. */
   private async scaleOnly(): Promise<ReconcileResult> {
     const sets = this.sets();
-    await this.scaleAll(planScaling(this.d, sets));
-    if (this.d.spec.paused && rollbackTo(this.d) === undefined) await this.cleanup(sets);
-    return this.report(calculateStatus(this.d, allOf(sets), sets.newSet, this.r.clock.now()));
+    await this.scaleAll(planScaling(this.deployment, sets));
+    if (this.deployment.spec.paused && rollbackTo(this.deployment) === undefined) await this.cleanup(sets);
+    return this.updateStatus(calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()));
   }
 
-  private async roll(): Promise<ReconcileResult> {
+  private async rollingUpdate(): Promise<ReconcileResult> {
     await this.syncNewSet(true);
     const sets = this.sets();
     const newSet = sets.newSet!;
-    if ((await this.scaleAll(planNewSet(this.d, newSet, sets))) > 0) return this.reportRollout(sets);
+    if ((await this.scaleAll(planNewSet(this.deployment, newSet, sets))) > 0) return this.updateRolloutStatus(sets);
     // As upstream, ignore errors here: the next sync retries.
-    const shrunk = await this.scaleAll(planOldSets(this.d, newSet, sets)).catch(() => 0);
-    if (shrunk > 0) return this.reportRollout(sets);
-    if (isComplete(this.d, this.d.status)) await this.cleanup(sets);
-    return this.reportRollout(sets);
+    const shrunk = await this.scaleAll(planOldSets(this.deployment, newSet, sets)).catch(() => 0);
+    if (shrunk > 0) return this.updateRolloutStatus(sets);
+    if (isComplete(this.deployment, this.deployment.status)) await this.cleanup(sets);
+    return this.updateRolloutStatus(sets);
   }
 
   private async recreate(): Promise<ReconcileResult> {
     let sets = this.sets();
-    if ((await this.scaleAll(planRecreate(sets))) > 0 || this.hasOldPods(sets)) return this.reportRollout(sets);
+    if ((await this.scaleAll(planRecreate(sets))) > 0 || this.hasOldPods(sets)) return this.updateRolloutStatus(sets);
     if (!sets.newSet) {
       await this.syncNewSet(true);
       sets = this.sets();
     }
     const newSet = sets.newSet!;
-    if (sizeOf(newSet) !== desiredReplicas(this.d)) await this.scaleAll([{ set: newSet, to: desiredReplicas(this.d) }]);
-    if (isComplete(this.d, this.d.status)) await this.cleanup(sets);
-    return this.reportRollout(sets);
+    if (sizeOf(newSet) !== desiredReplicas(this.deployment))
+      await this.scaleAll([{ set: newSet, to: desiredReplicas(this.deployment) }]);
+    if (isComplete(this.deployment, this.deployment.status)) await this.cleanup(sets);
+    return this.updateRolloutStatus(sets);
   }
 
   /** Whether an old ReplicaSet still has or reports pods. Terminating pods count, but finished ones do not. */
   private hasOldPods({ newSet, oldSets }: Sets): boolean {
     if (oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return true;
-    return this.own.some(
+    return this.ownedSets.some(
       (set) =>
         set.metadata.uid !== newSet?.metadata.uid &&
-        ownedBy(this.r.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
+        ownedBy(this.context.pods, set.metadata.uid ?? "").some((pod) => !isPodTerminal(pod)),
     );
   }
 
@@ -190,9 +197,12 @@ class Sync {
   private async scaleAll(steps: readonly Scale[]): Promise<number> {
     let scaled = 0;
     for (const step of steps) {
-      const set = this.own.find((own) => own.metadata.uid === step.set.metadata.uid) ?? step.set;
+      const set = this.ownedSets.find((owned) => owned.metadata.uid === step.set.metadata.uid) ?? step.set;
       const from = sizeOf(set);
-      const changed = await scaleSet(this.r.replicaSets, this.r.recorder, this.d, { ...step, set });
+      const changed = await scaleSet(this.context.replicaSets, this.context.recorder, this.deployment, {
+        ...step,
+        set,
+      });
       if (!changed) continue;
       this.replace(changed);
       if (from !== step.to) scaled++;
@@ -201,9 +211,11 @@ class Sync {
   }
 
   private async cleanup(sets: Sets): Promise<void> {
-    if (!hasHistoryLimit(this.d)) return;
-    for (const { metadata } of planCleanup(this.d, sets)) {
-      await this.r.replicaSets.delete(metadata.namespace ?? "", metadata.name ?? "").catch(ignoreErrors(isNotFound));
+    if (!hasHistoryLimit(this.deployment)) return;
+    for (const { metadata } of planCleanup(this.deployment, sets)) {
+      await this.context.replicaSets
+        .delete(metadata.namespace ?? "", metadata.name ?? "")
+        .catch(ignoreErrors(isNotFound));
     }
   }
 
@@ -217,40 +229,46 @@ class Sync {
       if (create) await this.createNewSet(oldSets);
       return;
     }
-    const refreshed = refreshNewSet(this.r.replicaSets, this.d, newSet, oldSets);
+    const refreshed = refreshNewSet(this.context.replicaSets, this.deployment, newSet, oldSets);
     if (refreshed) {
       // This write triggers another sync, which updates the Deployment's revision.
       this.replace(await refreshed);
       return;
     }
-    const found =
-      hasProgressDeadline(this.d) && !findCondition(this.d.status?.conditions, "Progressing")
+    const foundCondition =
+      hasProgressDeadline(this.deployment) && !findCondition(this.deployment.status?.conditions, "Progressing")
         ? condition(
             "Progressing",
             "True",
             "FoundNewReplicaSet",
             `Found new replica set "${newSet.metadata.name}"`,
-            this.r.clock.now(),
+            this.context.clock.now(),
           )
         : undefined;
-    await this.writeRevision(newSet.metadata.annotations?.[REVISION], found);
+    await this.writeRevision(newSet.metadata.annotations?.[REVISION], foundCondition);
   }
 
   private async createNewSet(oldSets: readonly ReplicaSet[]): Promise<void> {
-    const d = this.d;
-    const wanted = newReplicaSet(d, oldSets, this.r.release);
+    const deployment = this.deployment;
+    const wanted = newReplicaSet(deployment, oldSets, this.r.release);
     const { namespace = "", name } = wanted.metadata;
-    const now = this.r.clock.now();
+    const now = this.context.clock.now();
     let existed = false;
     let created: ReplicaSet;
     try {
-      created = await this.r.replicaSets.create(namespace, wanted);
+      created = await this.context.replicaSets.create(namespace, wanted);
     } catch (error) {
       if (isAlreadyExists(error)) {
-        const existing = await this.r.replicaSets.get(namespace, name ?? "");
-        if (controllerOf(existing)?.uid !== d.metadata.uid || !sameTemplate(existing.spec.template, d.spec.template)) {
+        const existing = await this.context.replicaSets.get(namespace, name ?? "");
+        if (
+          controllerOf(existing)?.uid !== deployment.metadata.uid ||
+          !sameTemplate(existing.spec.template, deployment.spec.template)
+        ) {
           // Hash collision: increment the collision count, so that the retry gets a different name.
-          await this.writeStatus({ ...d.status, collisionCount: (d.status?.collisionCount ?? 0) + 1 });
+          await this.writeStatus({
+            ...deployment.status,
+            collisionCount: (deployment.status?.collisionCount ?? 0) + 1,
+          });
           throw error;
         }
         existed = true;
@@ -258,24 +276,24 @@ class Sync {
       } else {
         if (!isNamespaceTerminating(error)) {
           const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
-          if (hasProgressDeadline(d)) {
+          if (hasProgressDeadline(deployment)) {
             await this.writeCondition(condition("Progressing", "False", "ReplicaSetCreateError", message, now)).catch(
               () => {},
             );
           }
-          this.r.recorder.event(withGvk(d, DEPLOYMENT), "Warning", "ReplicaSetCreateError", message);
+          this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Warning", "ReplicaSetCreateError", message);
         }
         throw error;
       }
     }
-    this.own = [...this.own, created];
+    this.ownedSets = [...this.ownedSets, created];
     const size = sizeOf(created);
     if (!existed && size > 0) {
       const message = `Scaled up replica set ${created.metadata.name} from 0 to ${size}`;
-      this.r.recorder.event(withGvk(d, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
+      this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
     }
     const createdCondition =
-      !existed && hasProgressDeadline(d)
+      !existed && hasProgressDeadline(deployment)
         ? condition(
             "Progressing",
             "True",
@@ -290,13 +308,13 @@ class Sync {
   /** The deprecated rollback through an annotation. Source: pkg/controller/deployment/rollback.go. */
   private async rollback(): Promise<ReconcileResult> {
     await this.syncNewSet(true);
-    const all = allOf(this.sets());
-    const revision = rollbackTo(this.d) || lastRevision(all);
+    const all = allSets(this.sets());
+    const revision = rollbackTo(this.deployment) || lastRevision(all);
     const warn = (reason: string, message: string): void =>
-      this.r.recorder.event(withGvk(this.d, DEPLOYMENT), "Warning", reason, message);
+      this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
     const target = revision === 0 ? undefined : all.find((set) => revisionOf(set) === revision);
-    const { namespace = "", name = "" } = this.d.metadata;
-    const unchanged = target !== undefined && sameTemplate(target.spec.template, this.d.spec.template);
+    const { namespace = "", name = "" } = this.deployment.metadata;
+    const unchanged = target !== undefined && sameTemplate(target.spec.template, this.deployment.spec.template);
     if (revision === 0) warn("DeploymentRollbackRevisionNotFound", "Unable to find last revision.");
     else if (!target) warn("DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.");
     else if (unchanged)
@@ -304,7 +322,7 @@ class Sync {
         "DeploymentRollbackTemplateUnchanged",
         `The rollback revision contains the same template as current deployment "${name}"`,
       );
-    await this.r.deployments.modify(namespace, name, (current) => {
+    await this.context.deployments.modify(namespace, name, (current) => {
       const { [ROLLBACK_TO]: _, ...annotations } = current.metadata.annotations ?? {};
       if (!target || unchanged) return { ...current, metadata: { ...current.metadata, annotations } };
       const template = structuredClone(target.spec.template ?? { spec: { containers: [] } });
@@ -316,8 +334,8 @@ class Sync {
       };
     });
     if (target && !unchanged) {
-      this.r.recorder.event(
-        withGvk(this.d, DEPLOYMENT),
+      this.context.recorder.event(
+        withGvk(this.deployment, DEPLOYMENT),
         "Normal",
         "DeploymentRollback",
         `Rolled back deployment "${name}" to revision ${revision}`,
@@ -326,31 +344,34 @@ class Sync {
   }
 
   private replace(set: ReplicaSet): void {
-    this.own = this.own.map((own) => (own.metadata.uid === set.metadata.uid ? set : own));
+    this.ownedSets = this.ownedSets.map((owned) => (owned.metadata.uid === set.metadata.uid ? set : owned));
   }
 
-  private async reportRollout({ newSet, oldSets }: Sets): Promise<ReconcileResult> {
-    const now = this.r.clock.now();
-    const status = calculateRolloutStatus(this.d, allOf({ newSet, oldSets }), newSet, now);
-    if (!sameStatus(this.d.status, status)) return this.report(status);
-    const after = nextProgressCheck(this.d, status, now);
+  private async updateRolloutStatus({ newSet, oldSets }: Sets): Promise<ReconcileResult> {
+    const now = this.context.clock.now();
+    const status = calculateRolloutStatus(this.deployment, allSets({ newSet, oldSets }), newSet, now);
+    if (!sameStatus(this.deployment.status, status)) return this.updateStatus(status);
+    const after = nextProgressCheck(this.deployment, status, now);
     return after === undefined ? undefined : { requeueAfterMs: after };
   }
 
-  private async report(status: DeploymentStatus): Promise<ReconcileResult> {
-    if (!sameStatus(this.d.status, status)) await this.writeStatus(status);
+  private async updateStatus(status: DeploymentStatus): Promise<ReconcileResult> {
+    if (!sameStatus(this.deployment.status, status)) await this.writeStatus(status);
     return undefined;
   }
 
   private async writeCondition(next: DeploymentCondition): Promise<void> {
-    await this.writeStatus({ ...this.d.status, conditions: [...withCondition(this.d.status?.conditions ?? [], next)] });
+    await this.writeStatus({
+      ...this.deployment.status,
+      conditions: [...withCondition(this.deployment.status?.conditions ?? [], next)],
+    });
   }
 
   private async writeRevision(revision: string | undefined, next: DeploymentCondition | undefined): Promise<void> {
-    const known = revision === undefined || this.d.metadata.annotations?.[REVISION] === revision;
-    if (known && !next) return;
-    const conditions = next ? { conditions: [...withCondition(this.d.status?.conditions ?? [], next)] } : {};
-    await this.writeStatus({ ...this.d.status, ...conditions }, known ? undefined : revision);
+    const isRevisionCurrent = revision === undefined || this.deployment.metadata.annotations?.[REVISION] === revision;
+    if (isRevisionCurrent && !next) return;
+    const conditions = next ? { conditions: [...withCondition(this.deployment.status?.conditions ?? [], next)] } : {};
+    await this.writeStatus({ ...this.deployment.status, ...conditions }, isRevisionCurrent ? undefined : revision);
   }
 
   /**
@@ -366,8 +387,8 @@ class Sync {
           : { ...current.metadata, annotations: { ...current.metadata.annotations, [REVISION]: revision } },
       status,
     });
-    await modifyIfSameUid(this.r.deployments, this.d, change, "status");
-    this.d = change(this.d);
+    await modifyIfSameUid(this.context.deployments, this.deployment, change, "status");
+    this.deployment = change(this.deployment);
   }
 }
 
@@ -375,4 +396,5 @@ class Sync {
  * Reads the revision from the rollback annotation, where 0 means the previous revision. Returns undefined if no
  * rollback is requested.
  */
-const rollbackTo = (d: Deployment): Int64 | undefined => parseInt64(d.metadata.annotations?.[ROLLBACK_TO] ?? "");
+const rollbackTo = (deployment: Deployment): Int64 | undefined =>
+  parseInt64(deployment.metadata.annotations?.[ROLLBACK_TO] ?? "");

@@ -7,25 +7,26 @@ import { parseTime } from "../../client/helpers/time.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
 import { DESIRED_REPLICAS, getIntAnnotation, MAX_REPLICAS } from "./annotations.js";
 
-export const desiredReplicas = (d: Deployment): number => d.spec.replicas ?? 1;
+export const desiredReplicas = (deployment: Deployment): number => deployment.spec.replicas ?? 1;
 export const sizeOf = (set: ReplicaSet): number => set.spec.replicas ?? 1;
-export const isRollingUpdate = (d: Deployment): boolean => d.spec.strategy?.type === "RollingUpdate";
+export const isRollingUpdate = (deployment: Deployment): boolean => deployment.spec.strategy?.type === "RollingUpdate";
 
 /**
  * Resolves maxSurge and maxUnavailable. If both are 0, one pod may be unavailable, or the rollout could never start.
  */
-function fenceposts(d: Deployment): { surge: number; unavailable: number } {
-  const { maxSurge, maxUnavailable } = d.spec.strategy?.rollingUpdate ?? {};
-  const surge = scaledValueFromIntOrPercent(maxSurge, desiredReplicas(d), true);
-  const unavailable = scaledValueFromIntOrPercent(maxUnavailable, desiredReplicas(d), false);
+function resolveSurgeAndUnavailable(deployment: Deployment): { surge: number; unavailable: number } {
+  const { maxSurge, maxUnavailable } = deployment.spec.strategy?.rollingUpdate ?? {};
+  const surge = scaledValueFromIntOrPercent(maxSurge, desiredReplicas(deployment), true);
+  const unavailable = scaledValueFromIntOrPercent(maxUnavailable, desiredReplicas(deployment), false);
   return { surge, unavailable: surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
-export const maxSurge = (d: Deployment): number => (isRollingUpdate(d) ? fenceposts(d).surge : 0);
+export const maxSurge = (deployment: Deployment): number =>
+  isRollingUpdate(deployment) ? resolveSurgeAndUnavailable(deployment).surge : 0;
 
-export function maxUnavailable(d: Deployment): number {
-  if (!isRollingUpdate(d) || desiredReplicas(d) === 0) return 0;
-  return Math.min(fenceposts(d).unavailable, desiredReplicas(d));
+export function maxUnavailable(deployment: Deployment): number {
+  if (!isRollingUpdate(deployment) || desiredReplicas(deployment) === 0) return 0;
+  return Math.min(resolveSurgeAndUnavailable(deployment).unavailable, desiredReplicas(deployment));
 }
 
 export const totalSize = (sets: readonly ReplicaSet[]): number => sets.reduce((sum, set) => sum + sizeOf(set), 0);
@@ -36,10 +37,11 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
  * Returns the allowed size of the new ReplicaSet. `total` is the replica count of all ReplicaSets, including the new
  * one.
  */
-export function newSetSize(d: Deployment, total: number, current: number): number {
-  const desired = desiredReplicas(d);
-  if (!isRollingUpdate(d)) return desired;
-  const room = desired + scaledValueFromIntOrPercent(d.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
+export function newSetSize(deployment: Deployment, total: number, current: number): number {
+  const desired = desiredReplicas(deployment);
+  if (!isRollingUpdate(deployment)) return desired;
+  const room =
+    desired + scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
   return room <= 0 ? current : current + Math.min(room, desired - current);
 }
 
@@ -49,28 +51,31 @@ export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
   ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : a.metadata.name === b.metadata.name ? 0 : 1);
 
 /** Whether the ReplicaSet's size, available count and desired-replicas annotation all equal `spec.replicas`. */
-export const isSaturated = (d: Deployment, set: ReplicaSet | undefined): boolean =>
+export const isSaturated = (deployment: Deployment, set: ReplicaSet | undefined): boolean =>
   set !== undefined &&
-  sizeOf(set) === desiredReplicas(d) &&
-  set.metadata.annotations?.[DESIRED_REPLICAS] === String(desiredReplicas(d)) &&
-  (set.status?.availableReplicas ?? 0) === desiredReplicas(d);
+  sizeOf(set) === desiredReplicas(deployment) &&
+  set.metadata.annotations?.[DESIRED_REPLICAS] === String(desiredReplicas(deployment)) &&
+  (set.status?.availableReplicas ?? 0) === desiredReplicas(deployment);
 
 const round = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
 
 /** How many pods a set gains or loses, in proportion to its share of the Deployment's former size. */
-function fraction(d: Deployment, set: ReplicaSet): number {
-  if (desiredReplicas(d) === 0) return -sizeOf(set);
-  const before = getIntAnnotation(set, MAX_REPLICAS) || (d.status?.replicas ?? 0);
+function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
+  if (desiredReplicas(deployment) === 0) return -sizeOf(set);
+  const before = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
   if (before === 0) return 0;
-  return round((sizeOf(set) * (desiredReplicas(d) + maxSurge(d))) / before) - sizeOf(set);
+  return round((sizeOf(set) * (desiredReplicas(deployment) + maxSurge(deployment))) / before) - sizeOf(set);
 }
 
 /**
  * Distributes the change in replicas among the active ReplicaSets by size; the largest takes the remainder. The result
  * is in scaling order.
  */
-export function proportionalSizes(d: Deployment, active: readonly ReplicaSet[]): { set: ReplicaSet; size: number }[] {
-  const allowed = desiredReplicas(d) > 0 ? desiredReplicas(d) + maxSurge(d) : 0;
+export function proportionalSizes(
+  deployment: Deployment,
+  active: readonly ReplicaSet[],
+): { set: ReplicaSet; size: number }[] {
+  const allowed = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
   const add = allowed - totalSize(active);
   const sets = [...active];
   // Among sets of one size, the newer grows first and the older shrinks first.
@@ -80,7 +85,7 @@ export function proportionalSizes(d: Deployment, active: readonly ReplicaSet[]):
   const sizes = sets.map((set) => {
     let share = 0;
     if (add !== 0 && sizeOf(set) !== 0 && add !== added) {
-      const part = fraction(d, set);
+      const part = proportionalChange(deployment, set);
       share = add > 0 ? Math.min(part, add - added) : Math.max(part, add - added);
     }
     added += share;

@@ -23,27 +23,30 @@ const setName = (deployment: string, hash: string): string =>
   `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
 
 /** Builds the ReplicaSet for the Deployment's template. */
-export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[], release: Release): ReplicaSet {
-  const template = structuredClone(d.spec.template);
-  const hash = computeHash(template, d.status?.collisionCount, release);
+export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaSet[], release: Release): ReplicaSet {
+  const template = structuredClone(deployment.spec.template);
+  const hash = computeHash(template, deployment.status?.collisionCount, release);
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash };
   template.metadata = { ...template.metadata, labels };
-  const selector = { ...d.spec.selector, matchLabels: { ...d.spec.selector?.matchLabels, [HASH_LABEL]: hash } };
-  const annotations = newSetAnnotations(d, undefined, nextRevision(oldSets));
-  const desired = desiredReplicas(d);
+  const selector = {
+    ...deployment.spec.selector,
+    matchLabels: { ...deployment.spec.selector?.matchLabels, [HASH_LABEL]: hash },
+  };
+  const annotations = newSetAnnotations(deployment, undefined, nextRevision(oldSets));
+  const desired = desiredReplicas(deployment);
   return {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
     metadata: {
-      name: setName(d.metadata.name ?? "", hash),
-      namespace: d.metadata.namespace,
+      name: setName(deployment.metadata.name ?? "", hash),
+      namespace: deployment.metadata.namespace,
       labels,
-      annotations: { ...annotations, ...withReplicas(undefined, desired, desired + maxSurge(d)) },
-      ownerReferences: [controllerRef(d, DEPLOYMENT)],
+      annotations: { ...annotations, ...withReplicas(undefined, desired, desired + maxSurge(deployment)) },
+      ownerReferences: [controllerRef(deployment, DEPLOYMENT)],
     },
     spec: {
-      replicas: newSetSize(d, totalSize(oldSets), 0),
-      ...(d.spec.minReadySeconds ? { minReadySeconds: d.spec.minReadySeconds } : {}),
+      replicas: newSetSize(deployment, totalSize(oldSets), 0),
+      ...(deployment.spec.minReadySeconds ? { minReadySeconds: deployment.spec.minReadySeconds } : {}),
       selector,
       template,
     },
@@ -59,12 +62,12 @@ const annotated = (
 /** Updates the new set's annotations and minReadySeconds; undefined when they are already up to date. */
 export function refreshNewSet(
   client: ResourceClient<ReplicaSet>,
-  d: Deployment,
+  deployment: Deployment,
   set: ReplicaSet,
   oldSets: readonly ReplicaSet[],
 ): Promise<ReplicaSet> | undefined {
-  const annotations = newSetAnnotations(d, set.metadata.annotations, nextRevision(oldSets));
-  const minReadySeconds = d.spec.minReadySeconds ?? 0;
+  const annotations = newSetAnnotations(deployment, set.metadata.annotations, nextRevision(oldSets));
+  const minReadySeconds = deployment.spec.minReadySeconds ?? 0;
   if (!annotations && (set.spec.minReadySeconds ?? 0) === minReadySeconds) return undefined;
   return modifyIfSameUid(client, set, (current) => {
     const { minReadySeconds: _, ...spec } = current.spec;
@@ -80,13 +83,13 @@ export function refreshNewSet(
 export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,
-  d: Deployment,
+  deployment: Deployment,
   { set, to, force }: Scale,
 ): Promise<ReplicaSet | undefined> {
   const from = sizeOf(set);
   if (!force && from === to) return undefined;
-  const desired = desiredReplicas(d);
-  const counts = withReplicas(set.metadata.annotations, desired, desired + maxSurge(d));
+  const desired = desiredReplicas(deployment);
+  const counts = withReplicas(set.metadata.annotations, desired, desired + maxSurge(deployment));
   if (from === to && !counts) return undefined;
   const scaled = await modifyIfSameUid(client, set, (current) => ({
     ...current,
@@ -95,7 +98,7 @@ export async function scaleSet(
   }));
   if (from !== to) {
     const message = `Scaled ${from < to ? "up" : "down"} replica set ${scaled.metadata.name} from ${from} to ${to}`;
-    recorder.event(withGvk(d, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
+    recorder.event(withGvk(deployment, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
   }
   return scaled;
 }

@@ -11,10 +11,10 @@ import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./re
 const MAX_INT32 = 0x7fffffff;
 type DeploymentConditions = readonly DeploymentCondition[];
 
-export const hasProgressDeadline = (d: Deployment): boolean =>
-  d.spec.progressDeadlineSeconds !== undefined && d.spec.progressDeadlineSeconds !== MAX_INT32;
-export const hasHistoryLimit = (d: Deployment): boolean =>
-  d.spec.revisionHistoryLimit !== undefined && d.spec.revisionHistoryLimit !== MAX_INT32;
+export const hasProgressDeadline = (deployment: Deployment): boolean =>
+  deployment.spec.progressDeadlineSeconds !== undefined && deployment.spec.progressDeadlineSeconds !== MAX_INT32;
+export const hasHistoryLimit = (deployment: Deployment): boolean =>
+  deployment.spec.revisionHistoryLimit !== undefined && deployment.spec.revisionHistoryLimit !== MAX_INT32;
 
 export const condition = (
   type: string,
@@ -62,15 +62,15 @@ function terminating(sets: readonly ReplicaSet[]): number | undefined {
 
 /** Computes the replica counts and the Available condition. `sets` includes the new ReplicaSet. */
 export function calculateStatus(
-  d: Deployment,
+  deployment: Deployment,
   sets: readonly ReplicaSet[],
   newSet: ReplicaSet | undefined,
   now: number,
 ): DeploymentStatus {
   const available = totalAvailable(sets);
   const conditions = withCondition(
-    d.status?.conditions ?? [],
-    available >= desiredReplicas(d) - maxUnavailable(d)
+    deployment.status?.conditions ?? [],
+    available >= desiredReplicas(deployment) - maxUnavailable(deployment)
       ? condition("Available", "True", "MinimumReplicasAvailable", "Deployment has minimum availability.", now)
       : condition(
           "Available",
@@ -81,7 +81,7 @@ export function calculateStatus(
         ),
   );
   return omitZeroValues({
-    observedGeneration: d.metadata.generation,
+    observedGeneration: deployment.metadata.generation,
     replicas: sum(sets, (set) => set.status?.replicas),
     updatedReplicas: newSet?.status?.replicas,
     readyReplicas: sum(sets, (set) => set.status?.readyReplicas),
@@ -89,7 +89,7 @@ export function calculateStatus(
     unavailableReplicas: Math.max(0, totalSize(sets) - available),
     terminatingReplicas: terminating(sets),
     conditions: [...conditions],
-    collisionCount: d.status?.collisionCount,
+    collisionCount: deployment.status?.collisionCount,
   });
 }
 
@@ -108,19 +108,19 @@ export const sameStatus = (a: DeploymentStatus | undefined, b: DeploymentStatus)
   canonicalJson(a ?? {}) === canonicalJson(b);
 
 /** Whether the current generation is fully rolled out, with all replicas updated and available and no old pods left. */
-export function isComplete(d: Deployment, status: DeploymentStatus | undefined): boolean {
-  const desired = desiredReplicas(d);
+export function isComplete(deployment: Deployment, status: DeploymentStatus | undefined): boolean {
+  const desired = desiredReplicas(deployment);
   return (
     (status?.updatedReplicas ?? 0) === desired &&
     (status?.replicas ?? 0) === desired &&
     (status?.availableReplicas ?? 0) === desired &&
-    (status?.observedGeneration ?? 0) >= (d.metadata.generation ?? 0)
+    (status?.observedGeneration ?? 0) >= (deployment.metadata.generation ?? 0)
   );
 }
 
 /** Whether the rollout has more updated, ready or available pods, or fewer old ones, than in the last status. */
-function isProgressing(d: Deployment, next: DeploymentStatus): boolean {
-  const old = d.status ?? {};
+function isProgressing(deployment: Deployment, next: DeploymentStatus): boolean {
+  const old = deployment.status ?? {};
   const outdated = (s: DeploymentStatus): number => (s.replicas ?? 0) - (s.updatedReplicas ?? 0);
   return (
     (next.updatedReplicas ?? 0) > (old.updatedReplicas ?? 0) ||
@@ -131,39 +131,39 @@ function isProgressing(d: Deployment, next: DeploymentStatus): boolean {
 }
 
 /** Whether the progress deadline has been exceeded. */
-function isTimedOut(d: Deployment, conditions: DeploymentConditions, now: number): boolean {
+function isTimedOut(deployment: Deployment, conditions: DeploymentConditions, now: number): boolean {
   const progress = findCondition(conditions, "Progressing");
   if (!progress || progress.reason === "NewReplicaSetAvailable") return false;
   if (progress.reason === "ProgressDeadlineExceeded") return true;
-  return (parseTime(progress.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 < now;
+  return (parseTime(progress.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 < now;
 }
 
 /** Computes the status during a rollout, including the Progressing and ReplicaFailure conditions. */
 export function calculateRolloutStatus(
-  d: Deployment,
+  deployment: Deployment,
   sets: readonly ReplicaSet[],
   newSet: ReplicaSet | undefined,
   now: number,
 ): DeploymentStatus {
-  const status = calculateStatus(d, sets, newSet, now);
+  const status = calculateStatus(deployment, sets, newSet, now);
   let conditions: DeploymentConditions = status.conditions ?? [];
-  const current = findCondition(d.status?.conditions, "Progressing");
+  const current = findCondition(deployment.status?.conditions, "Progressing");
   const finished =
     (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
-  if (!hasProgressDeadline(d)) conditions = withoutCondition(conditions, "Progressing");
+  if (!hasProgressDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
   else if (!finished) {
-    const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${d.metadata.name}"`;
-    if (isComplete(d, status)) {
+    const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+    if (isComplete(deployment, status)) {
       conditions = withCondition(
         conditions,
         condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
       );
-    } else if (isProgressing(d, status)) {
+    } else if (isProgressing(deployment, status)) {
       // Replace the condition even if it is unchanged, because the progress deadline runs from its timestamp.
       const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
       if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
       conditions = [...withoutCondition(conditions, "Progressing"), next];
-    } else if (isTimedOut(d, conditions, now)) {
+    } else if (isTimedOut(deployment, conditions, now)) {
       conditions = withCondition(
         conditions,
         condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now),
@@ -183,13 +183,18 @@ function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | unde
 }
 
 /** Milliseconds until the deadline has to be checked again; undefined when there is no need. */
-export function nextProgressCheck(d: Deployment, status: DeploymentStatus, now: number): number | undefined {
-  const current = findCondition(d.status?.conditions, "Progressing");
-  if (!hasProgressDeadline(d) || !current || isComplete(d, status) || current.reason === "ProgressDeadlineExceeded")
+export function nextProgressCheck(deployment: Deployment, status: DeploymentStatus, now: number): number | undefined {
+  const current = findCondition(deployment.status?.conditions, "Progressing");
+  if (
+    !hasProgressDeadline(deployment) ||
+    !current ||
+    isComplete(deployment, status) ||
+    current.reason === "ProgressDeadlineExceeded"
+  )
     return undefined;
   // A completed rollout cannot time out, even if it loses pods (DeploymentTimedOut), so it needs no recheck.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
-  const after = (parseTime(current.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
+  const after = (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
   // Add a second, as upstream does, so that the deadline has passed at the next check.
   return after < 1000 ? Math.max(after, 0) + 1 : after + 1000;
 }
@@ -198,14 +203,14 @@ export function nextProgressCheck(d: Deployment, status: DeploymentStatus, now: 
  * The Progressing condition for a Deployment that was paused or resumed since the last sync; undefined when it has not
  * changed.
  */
-export function pauseCondition(d: Deployment, now: number): DeploymentCondition | undefined {
-  if (!hasProgressDeadline(d)) return undefined;
-  const current = findCondition(d.status?.conditions, "Progressing");
+export function pauseCondition(deployment: Deployment, now: number): DeploymentCondition | undefined {
+  if (!hasProgressDeadline(deployment)) return undefined;
+  const current = findCondition(deployment.status?.conditions, "Progressing");
   if (current?.reason === "ProgressDeadlineExceeded") return undefined;
   const wasPaused = current?.reason === "DeploymentPaused";
-  if (d.spec.paused && !wasPaused)
+  if (deployment.spec.paused && !wasPaused)
     return condition("Progressing", "Unknown", "DeploymentPaused", "Deployment is paused", now);
-  if (!d.spec.paused && wasPaused)
+  if (!deployment.spec.paused && wasPaused)
     return condition("Progressing", "Unknown", "DeploymentResumed", "Deployment is resumed", now);
   return undefined;
 }

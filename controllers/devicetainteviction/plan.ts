@@ -22,7 +22,7 @@ export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlic
 
 export const isEvicting = ({ taints = [] }: Device): boolean => taints.some(({ effect }) => effect === "NoExecute");
 
-function deviceOf({ driver, pool, device }: DeviceRequestAllocationResult, slicesOf: PoolLookup): Device | undefined {
+function findDevice({ driver, pool, device }: DeviceRequestAllocationResult, slicesOf: PoolLookup): Device | undefined {
   const slices = slicesOf(driver, pool);
   const newest = Math.max(...slices.map(({ spec }) => spec.pool.generation));
   for (const { spec } of slices) {
@@ -33,7 +33,7 @@ function deviceOf({ driver, pool, device }: DeviceRequestAllocationResult, slice
 }
 
 /** Returns how many seconds a taint is tolerated, given the NoExecute tolerations that match it. */
-function secondsFor(tolerations: readonly DeviceToleration[]): number {
+function toleratedSeconds(tolerations: readonly DeviceToleration[]): number {
   if (tolerations.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return Number.POSITIVE_INFINITY;
   return tolerations.length === 0
     ? 0
@@ -43,13 +43,13 @@ function secondsFor(tolerations: readonly DeviceToleration[]): number {
 /** The eviction time for the pods of a claim, in milliseconds since the epoch; Infinity for never. */
 export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): number {
   const times = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
-    (deviceOf(result, slicesOf)?.taints ?? [])
+    (findDevice(result, slicesOf)?.taints ?? [])
       .filter(({ effect }) => effect === "NoExecute")
       .map((taint) => {
         const tolerations = (result.tolerations ?? []).filter(
           (toleration) => toleration.effect === "NoExecute" && tolerates(toleration, taint),
         );
-        return (parseTime(taint.timeAdded) ?? 0) + secondsFor(tolerations) * 1000;
+        return (parseTime(taint.timeAdded) ?? 0) + toleratedSeconds(tolerations) * 1000;
       }),
   );
   return Math.min(...times);

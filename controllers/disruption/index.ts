@@ -21,13 +21,13 @@ import { indexBySelector, listByLabels } from "../runtime/label-index.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { explainBudget } from "./explanations.js";
 import {
+  buildStatus,
   countHealthyPods,
-  expectation,
+  expectedCounts,
   failedStatus,
   findDisruptedPods,
   getDisruptionTimeout,
   needsControllerScale,
-  statusOf,
 } from "./plan.js";
 import { createScaleFinder } from "./scale.js";
 
@@ -50,7 +50,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const client = controllerClient(ctx.client, "disruption-controller");
     const budgetClient = client.resource(POD_DISRUPTION_BUDGETS);
     const podClient = client.resource(PODS);
-    const scaleOf = createScaleFinder(client, served);
+    const findExpectedScale = createScaleFinder(client, served);
     const recorder = ctx.recorder("controllermanager");
 
     const recordEvent = (
@@ -77,7 +77,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       let scale = 0;
       if (needsControllerScale(budget.spec)) {
         try {
-          const { total, unmanaged } = await scaleOf(selectedPods);
+          const { total, unmanaged } = await findExpectedScale(selectedPods);
           scale = total;
           const selector = formatLabelSelectorAsGo(budget.spec.selector);
           if (unmanaged.length > 0)
@@ -110,9 +110,9 @@ export const disruptionController = (served: ServedResources): Controller => ({
         );
       await write(
         budget,
-        statusOf(
+        buildStatus(
           budget,
-          expectation(budget.spec, selectedPods.length, scale),
+          expectedCounts(budget.spec, selectedPods.length, scale),
           countHealthyPods(selectedPods, disruptions.pods, now),
           disruptions.pods,
           now,
@@ -179,26 +179,26 @@ export const disruptionController = (served: ServedResources): Controller => ({
     /** Enqueues the pod's budget. If several budgets match, picks the first and records a warning. */
     const enqueueBudget = (pod: Pod): void => {
       if (!pod.metadata.labels) return;
-      const found = candidateBudgets(pod).filter((budget) => selects(budget, pod));
-      const [first] = found;
+      const matching = candidateBudgets(pod).filter((budget) => selects(budget, pod));
+      const [first] = matching;
       if (!first) return;
-      if (found.length > 1) {
+      if (matching.length > 1) {
         const { namespace, name } = pod.metadata;
         const message = `Pod ${JSON.stringify(namespace)}/${JSON.stringify(name)} matches multiple PodDisruptionBudgets.  Chose ${JSON.stringify(first.metadata.name)} arbitrarily.`;
         recorder.event(withGvk(pod, POD), "Warning", "MultiplePodDisruptionBudgets", message);
       }
       queue.add(keyOf(first));
     };
-    const changed = (pod: Pod): void => {
+    const onPodChange = (pod: Pod): void => {
       enqueueBudget(pod);
       if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleQueue.add(keyOf(pod));
     };
 
-    const remove = [
+    const stops = [
       ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, explainBudget)),
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
-      pods.handle({ canWait: true, add: changed, update: changed, delete: enqueueBudget }),
+      pods.handle({ canWait: true, add: onPodChange, update: onPodChange, delete: enqueueBudget }),
     ];
-    return stoppable(...remove, queue.stop, staleQueue.stop);
+    return stoppable(...stops, queue.stop, staleQueue.stop);
   },
 });

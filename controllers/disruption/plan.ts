@@ -28,7 +28,7 @@ interface Expectation {
 }
 
 /** The expected and desired healthy pod counts. `scale` is the total replica count of the pods' controllers. */
-export function expectation(
+export function expectedCounts(
   { minAvailable, maxUnavailable }: PodDisruptionBudget["spec"],
   pods: number,
   scale: number,
@@ -79,7 +79,7 @@ export const countHealthyPods = (
   }).length;
 
 /** Builds the new status. If no pods are expected, no disruptions are allowed, as pods may be about to be created. */
-export function statusOf(
+export function buildStatus(
   budget: PodDisruptionBudget,
   { expected, desired }: Expectation,
   currentHealthy: number,

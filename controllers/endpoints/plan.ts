@@ -24,7 +24,7 @@ const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 /** The maximum number of addresses one Endpoints object may hold. */
 const MAX_ADDRESSES = 1000;
 
-function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
+function buildAddress(service: Service, pod: Pod): EndpointAddress | undefined {
   const family: string =
     service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
   const ip = podIPs(pod).find((a) => a.includes(":") === (family === "IPv6"));
@@ -45,7 +45,7 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
   const subsets: EndpointSubset[] = [];
   for (const pod of pods) {
     if (!shouldPodBeInEndpoints(pod, publishNotReady)) continue;
-    const address = addressOf(service, pod);
+    const address = buildAddress(service, pod);
     if (!address) continue;
     const add = (ports: EndpointPort[]): void => {
       subsets.push(
@@ -74,8 +74,8 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
   return repackSubsets(subsets);
 }
 
-const count = (subsets: readonly EndpointSubset[], of: "addresses" | "notReadyAddresses"): number =>
-  subsets.reduce((n, s) => n + (s[of]?.length ?? 0), 0);
+const count = (subsets: readonly EndpointSubset[], field: "addresses" | "notReadyAddresses"): number =>
+  subsets.reduce((n, s) => n + (s[field]?.length ?? 0), 0);
 
 /**
  * Truncates the subsets proportionally to `max` addresses, preferring ready ones. Returns the same list if it fits.
@@ -94,11 +94,11 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
     const kept = (s[field] ?? []).slice(0, share);
     left -= kept.length;
     const { addresses, notReadyAddresses: _, ...rest } = s;
-    const first = cutReady ? kept : (addresses ?? []);
-    const second = cutReady ? [] : kept;
+    const keptReady = cutReady ? kept : (addresses ?? []);
+    const keptNotReady = cutReady ? [] : kept;
     return {
-      ...(first.length > 0 ? { addresses: first } : {}),
-      ...(second.length > 0 ? { notReadyAddresses: second } : {}),
+      ...(keptReady.length > 0 ? { addresses: keptReady } : {}),
+      ...(keptNotReady.length > 0 ? { notReadyAddresses: keptNotReady } : {}),
       ...rest,
     };
   });
@@ -109,8 +109,8 @@ function labelsAreCorrect(
   service: Readonly<Record<string, string>>,
 ): boolean {
   if (labels[MANAGED_BY] !== CONTROLLER_NAME) return false;
-  const own = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
-  return own.length === Object.keys(service).length && own.every((k) => labels[k] === service[k]);
+  const serviceLabels = Object.keys(labels).filter((k) => k !== HEADLESS_SERVICE_LABEL && k !== MANAGED_BY);
+  return serviceLabels.length === Object.keys(service).length && serviceLabels.every((k) => labels[k] === service[k]);
 }
 
 /** Serializes subsets for comparison, ignoring each target's resourceVersion. */
@@ -145,7 +145,7 @@ export function planEndpoints(
   time: string | undefined,
 ): Endpoints | undefined {
   const subsets = subsetsFor(service, pods);
-  const own = service.metadata.labels ?? {};
+  const serviceLabels = service.metadata.labels ?? {};
   const total = current
     ? count(current.subsets ?? [], "addresses") + count(current.subsets ?? [], "notReadyAddresses")
     : 0;
@@ -153,7 +153,7 @@ export function planEndpoints(
     current &&
     (serializeSubsets(current.subsets ?? []) === serializeSubsets(subsets) ||
       serializeSubsets(repackSubsets(current.subsets ?? [])) === serializeSubsets(subsets)) &&
-    labelsAreCorrect(current.metadata.labels ?? {}, own) &&
+    labelsAreCorrect(current.metadata.labels ?? {}, serviceLabels) &&
     total <= MAX_ADDRESSES &&
     current.metadata.annotations?.[OVER_CAPACITY] === undefined
   ) {
@@ -166,7 +166,7 @@ export function planEndpoints(
     ...(truncated === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
     ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}),
   };
-  const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = own;
+  const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = serviceLabels;
   const { annotations: ____, ...metadata } = current?.metadata ?? {
     name: service.metadata.name,
     namespace: service.metadata.namespace,

@@ -92,11 +92,11 @@ export function withHints(
       ),
     };
   }
-  const found = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
-  if ("message" in found) {
+  const topologyHints = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
+  if ("message" in topologyHints) {
     state.drop(type);
     return {
-      event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: found.message },
+      event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: topologyHints.message },
       changes: changeAll(input, withoutHints),
     };
   }
@@ -107,10 +107,14 @@ export function withHints(
         reason: "TopologyAwareHintsEnabled",
         message: "Topology Aware Hints has been enabled",
       } as const);
-  state.put(type, found.perZone);
+  state.put(type, topologyHints.perZone);
   const created = changes.create.length;
   return {
     event,
-    changes: { create: found.slices.slice(0, created), update: found.slices.slice(created), delete: changes.delete },
+    changes: {
+      create: topologyHints.slices.slice(0, created),
+      update: topologyHints.slices.slice(created),
+      delete: changes.delete,
+    },
   };
 }

@@ -7,16 +7,16 @@ import {
   type AddressType,
   endpointKey,
   endpointsOf,
-  identity,
   MANAGED_BY,
   orNull,
   portsKey,
-  recycle,
+  reuseDeletedSlices,
   SERVICE_NAME,
   type SliceChanges,
   sameEndpoint,
   sameMap,
   sortPorts,
+  updatePrecondition,
 } from "./slices.js";
 
 export const MIRRORING_NAME = "endpointslicemirroring-controller.k8s.io";
@@ -75,7 +75,7 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
     (slices[0] ? changes.update : changes.create).push(mirrorSlice(endpoints, group, slices[0]));
   }
   for (const [key, slices] of byKey) if (!groups.has(key)) changes.delete.push(...slices);
-  return { ...recycle(changes, () => true), warnings };
+  return { ...reuseDeletedSlices(changes, () => true), warnings };
 }
 
 function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
@@ -152,7 +152,7 @@ function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old: EndpointSl
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",
     metadata: {
-      ...(old ? identity(old) : { generateName: `${source}-` }),
+      ...(old ? updatePrecondition(old) : { generateName: `${source}-` }),
       namespace,
       labels: { ...endpoints.metadata.labels, [SERVICE_NAME]: source, [MANAGED_BY]: MIRRORING_NAME },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),

@@ -10,7 +10,7 @@ import {
   newSlice,
   ownedBy,
   portsKey,
-  recycle,
+  reuseDeletedSlices,
   type SliceChanges,
   sameEndpoint,
   sliceLabels,
@@ -98,8 +98,8 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   const events: HintEvent[] = [];
   const hints = input.hints?.copy() ?? new HintState();
   const all: SliceChanges = { create: [], update: [], delete: [] };
-  const others = input.existing.filter((s) => !(types as string[]).includes(s.addressType));
-  for (const { addressType } of others) hints.drop(addressType as AddressType);
+  const unsupportedSlices = input.existing.filter((s) => !(types as string[]).includes(s.addressType));
+  for (const { addressType } of unsupportedSlices) hints.drop(addressType as AddressType);
   for (const type of types) {
     const { changes, event } = planAddressType(input, type, errors, hints);
     if (event) events.push({ ...event, message: `${event.message}, addressType: ${type}` });
@@ -107,7 +107,7 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
     all.update.push(...changes.update);
     all.delete.push(...changes.delete);
   }
-  all.delete.push(...others);
+  all.delete.push(...unsupportedSlices);
   return { ...all, errors, hints, events };
 }
 
@@ -159,7 +159,7 @@ function planAddressType(
   const touched = new Set([...changes.update, ...changes.delete].map((s) => s.metadata.name));
   const unchanged = existing.filter((s) => !touched.has(s.metadata.name));
   const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
-  return { ...hinted, changes: recycle(hinted.changes, (slice) => ownedBy(slice, service)) };
+  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
 }
 
 /** Distributes the endpoints of one set of ports over its slices. Source: reconcileByPortMapping. */
@@ -183,7 +183,7 @@ function placeGroup(
       kept.push(wanted);
       left.delete(key);
     }
-    const { labels, moved: relabelled } = sliceLabels(slice, service, CONTROLLER_NAME);
+    const { labels, isOutdated: relabelled } = sliceLabels(slice, service, CONTROLLER_NAME);
     if (changed || kept.length !== endpointsOf(slice).length) {
       if (kept.length === 0) changes.delete.push(slice);
       else updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });

@@ -70,15 +70,15 @@ export function sliceLabels(
   slice: EndpointSlice | undefined,
   service: Service,
   manager: string,
-): { labels: Record<string, string>; moved: boolean } {
-  const own = unreserved(service.metadata.labels);
+): { labels: Record<string, string>; isOutdated: boolean } {
+  const serviceLabels = unreserved(service.metadata.labels);
   const labels = {
-    ...own,
+    ...serviceLabels,
     ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}),
     [SERVICE_NAME]: service.metadata.name ?? "",
     [MANAGED_BY]: manager,
   };
-  return { labels, moved: slice === undefined || !sameMap(unreserved(slice.metadata.labels), own) };
+  return { labels, isOutdated: slice === undefined || !sameMap(unreserved(slice.metadata.labels), serviceLabels) };
 }
 
 /** A new slice of a service, without endpoints. */
@@ -118,7 +118,7 @@ export function withTriggerTime(slice: EndpointSlice, time: string | undefined):
 }
 
 /** The metadata for a conditional update of a slice. */
-export const identity = ({
+export const updatePrecondition = ({
   metadata: { name, resourceVersion },
 }: EndpointSlice): Pick<ObjectMeta, "name" | "resourceVersion"> => ({
   name,
@@ -129,7 +129,7 @@ export const identity = ({
  * Turns pairs of a delete and a create into one update, if address type and owner allow it. Source:
  * Reconciler.finalize.
  */
-export function recycle(changes: SliceChanges, canReuse: (slice: EndpointSlice) => boolean): SliceChanges {
+export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];
   const update = [...changes.update];
   const rest: EndpointSlice[] = [];
@@ -137,7 +137,7 @@ export function recycle(changes: SliceChanges, canReuse: (slice: EndpointSlice) 
     const next = create.at(-1);
     if (next && next.addressType === old.addressType && canReuse(old)) {
       create.pop();
-      update.push({ ...next, metadata: { ...next.metadata, ...identity(old) } });
+      update.push({ ...next, metadata: { ...next.metadata, ...updatePrecondition(old) } });
     } else rest.push(old);
   }
   return { create, update, delete: rest };

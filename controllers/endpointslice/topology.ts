@@ -107,27 +107,27 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
   );
 }
 
-const readyOf = (slice: EndpointSlice): readonly Endpoint[] =>
+const readyEndpoints = (slice: EndpointSlice): readonly Endpoint[] =>
   endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
 
 /** Counts a slice's hints by zone. Returns undefined if they are no longer valid. Source: getHintsByZone. */
-function hintsOf(
+function countValidHints(
   slice: EndpointSlice,
   allocatedByZone: ReadonlyMap<string, number>,
   allocations: ReadonlyMap<string, ZoneAllocation>,
 ): PerZone | undefined {
-  const found: PerZone = new Map();
-  for (const { hints } of readyOf(slice)) {
+  const counts: PerZone = new Map();
+  for (const { hints } of readyEndpoints(slice)) {
     if (!hints?.forZones?.length) return undefined;
-    for (const { name } of hints.forZones) add(found, name, 1);
+    for (const { name } of hints.forZones) add(counts, name, 1);
   }
   const fits = ([zone, count]: [string, number]): boolean =>
     count + (allocatedByZone.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
-  return [...found].every(fits) ? found : undefined;
+  return [...counts].every(fits) ? counts : undefined;
 }
 
 /** The number of endpoints that each zone gives away or receives. Source: getGivingAndReceivingZones. */
-function exchanges(
+function planTransfers(
   allocations: ReadonlyMap<string, ZoneAllocation>,
   allocatedByZone: ReadonlyMap<string, number>,
 ): { readonly gives: PerZone; readonly gets: PerZone } {
@@ -168,22 +168,22 @@ export function hintsByTopology(
   shares: ZoneShares | undefined,
 ): TopologyHints | { readonly message: string } {
   const allocations = allocate(
-    [...written, ...unchanged].reduce((sum, slice) => sum + readyOf(slice).length, 0),
+    [...written, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0),
     shares,
   );
   if (typeof allocations === "string") return { message: allocations };
   const perZone: PerZone = new Map();
   const slices = [...written];
   for (const slice of unchanged) {
-    const hints = hintsOf(slice, perZone, allocations);
+    const hints = countValidHints(slice, perZone, allocations);
     if (hints) for (const [zone, count] of hints) add(perZone, zone, count);
     else slices.push(slice);
   }
-  for (const endpoint of slices.flatMap(readyOf)) {
+  for (const endpoint of slices.flatMap(readyEndpoints)) {
     if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
     add(perZone, endpoint.zone, 1);
   }
-  const { gives, gets } = exchanges(allocations, perZone);
+  const { gives, gets } = planTransfers(allocations, perZone);
   const hint = (endpoint: Endpoint): Endpoint => {
     const from = endpoint.zone;
     if (!endpoint.conditions?.ready || !from) return endpoint;

@@ -70,14 +70,14 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       const region = nodes.list()[0]?.metadata.labels?.[REGION];
       const isTaken = (ip: string): boolean => services.byIndex(BY_ADDRESS, ip).length > 0;
       const present = addressesOf(service);
-      const found = present.length > 0 ? present : balancerAddresses(environment, service, { region, isTaken });
-      if (typeof found === "string") throw new Error(`failed to ensure load balancer: ${found}`);
+      const ingress = present.length > 0 ? present : balancerAddresses(environment, service, { region, isTaken });
+      if (typeof ingress === "string") throw new Error(`failed to ensure load balancer: ${ingress}`);
       recordEvent("EnsuredLoadBalancer", "Ensured load balancer");
       if (present.length === 0)
         await modifyIfSameUid(
           client,
           service,
-          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress: found } } }),
+          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress: ingress } } }),
           "status",
         );
     };

@@ -65,7 +65,7 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, regi
 /** Ranges reserved for documentation, so no real host has these addresses. Source: RFC 5737. */
 const NETWORKS = ["203.0.113", "198.51.100"];
 
-interface BalancerFacts {
+interface BalancerContext {
   readonly region: string | undefined;
   isTaken(address: string): boolean;
 }
@@ -74,7 +74,7 @@ interface BalancerFacts {
 export function balancerAddresses(
   environment: ClusterEnvironment,
   service: Service,
-  { region, isTaken }: BalancerFacts,
+  { region, isTaken }: BalancerContext,
 ): LoadBalancerIngress[] | string {
   const { ports = [], loadBalancerIP } = service.spec ?? {};
   if (environment === "eks") {

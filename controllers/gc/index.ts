@@ -32,7 +32,8 @@ import {
 
 const USER = "system:serviceaccount:kube-system:generic-garbage-collector";
 /** Events are never collected: DefaultIgnoredResources in graph_builder.go. */
-const ignored = (r: ResourceRef): boolean => r.resource === "events" && (r.group === "" || r.group === "events.k8s.io");
+const isIgnored = (r: ResourceRef): boolean =>
+  r.resource === "events" && (r.group === "" || r.group === "events.k8s.io");
 
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
 export function createGarbageCollector(resources: ServedResources): Controller {
@@ -67,7 +68,7 @@ class GarbageCollector implements RunningController {
       workers: 64,
       reconcile: (key) => this.reconcile(parseGraphKey(key)),
     });
-    this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
+    this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.explain(object));
     this.syncMonitors();
     this.unsubscribe = resources.onChange?.(() => {
       for (const key of this.unmapped) this.queue.add(key);
@@ -77,7 +78,7 @@ class GarbageCollector implements RunningController {
       // Owners of the newly served kinds can now be resolved.
       for (const graphKey of this.graph.all())
         if (
-          this.object(graphKey)?.metadata.ownerReferences?.some((ref) =>
+          this.getObject(graphKey)?.metadata.ownerReferences?.some((ref) =>
             added.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
           )
         )
@@ -94,7 +95,7 @@ class GarbageCollector implements RunningController {
 
   /** Starts to watch new resources, and returns them. */
   private syncMonitors(): ResourceMonitor[] {
-    const wanted = this.resources.list().filter((r) => !ignored(r));
+    const wanted = this.resources.list().filter((r) => !isIgnored(r));
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
       const f: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
       this.monitors.set(groupResourceKey(resource), f);
@@ -106,9 +107,9 @@ class GarbageCollector implements RunningController {
       const id = groupResourceKey(f.resource);
       const removeHandler = f.informer.handle(
         {
-          add: (o) => this.added(id, o),
-          update: (o, old) => this.updated(id, o, old),
-          delete: (o) => this.deleted(id, o),
+          add: (object) => this.onAdd(id, object),
+          update: (object, old) => this.onUpdate(id, object, old),
+          delete: (object) => this.onDelete(id, object),
         },
         // Objects whose JSON contains neither string need no collection. Omitting the opening quote makes the search
         // faster.
@@ -122,12 +123,12 @@ class GarbageCollector implements RunningController {
     return added;
   }
 
-  private why(about: NamedObject): DecisionStatement[] {
+  private explain(about: NamedObject): DecisionStatement[] {
     const f = [...this.monitors.values()].find(({ resource }) => resource.kind === about.kind);
     const object = f?.informer.get(about.namespace ?? "", about.name);
     if (!object?.metadata.deletionTimestamp) return [];
     const blocking = this.graph.dependentsOf(object.metadata.uid).filter((graphKey) => {
-      const dependent = this.object(graphKey);
+      const dependent = this.getObject(graphKey);
       return dependent !== undefined && blocks(dependent, object);
     });
     const named = blocking.map(
@@ -140,15 +141,15 @@ class GarbageCollector implements RunningController {
     return explainDeletion(about, object, named);
   }
 
-  private graphKey(resource: string, o: ApiObject): GraphKey {
-    return { resource, namespace: o.metadata.namespace ?? "", name: o.metadata.name ?? "" };
+  private graphKey(resource: string, object: ApiObject): GraphKey {
+    return { resource, namespace: object.metadata.namespace ?? "", name: object.metadata.name ?? "" };
   }
 
   private enqueue(graphKey: GraphKey): void {
     this.queue.add(formatGraphKey(graphKey));
   }
 
-  private ownerOf(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
+  private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
     const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!f) return { owner: { is: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
@@ -163,69 +164,70 @@ class GarbageCollector implements RunningController {
     };
   }
 
-  private added(resource: string, o: ApiObject): void {
-    const graphKey = this.graphKey(resource, o);
-    const refs = o.metadata.ownerReferences;
+  private onAdd(resource: string, object: ApiObject): void {
+    const graphKey = this.graphKey(resource, object);
+    const refs = object.metadata.ownerReferences;
     if (refs?.length) {
       this.graph.link(graphKey, refs);
       const suspect = refs.some((ref) => {
-        const { owner } = this.ownerOf(ref, graphKey.namespace);
+        const { owner } = this.resolveOwner(ref, graphKey.namespace);
         return owner.is === "absent" || (owner.is === "there" && deletingDependents(owner.object));
       });
       if (suspect) this.enqueue(graphKey);
-      if (!graphKey.namespace) this.reportForeignOwners(graphKey, o, refs);
+      if (!graphKey.namespace) this.reportForeignOwners(graphKey, object, refs);
     }
-    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(graphKey);
+    if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object)) this.enqueue(graphKey);
   }
 
-  private collects(o: ApiObject): boolean {
-    return o.metadata.finalizers?.some((f) => f === ORPHAN || f === FOREGROUND) ?? false;
+  private hasCollectorFinalizer(object: ApiObject): boolean {
+    return object.metadata.finalizers?.some((f) => f === ORPHAN || f === FOREGROUND) ?? false;
   }
 
-  private updated(resource: string, o: ApiObject, old: ApiObject): void {
-    if (!sameReferences(o.metadata.ownerReferences, old.metadata.ownerReferences)) {
-      const graphKey = this.graphKey(resource, o);
+  private onUpdate(resource: string, object: ApiObject, old: ApiObject): void {
+    if (!sameReferences(object.metadata.ownerReferences, old.metadata.ownerReferences)) {
+      const graphKey = this.graphKey(resource, object);
       this.graph.unlink(graphKey, old.metadata.ownerReferences);
-      this.graph.link(graphKey, o.metadata.ownerReferences);
-      if (!graphKey.namespace) this.reportForeignOwners(graphKey, o, o.metadata.ownerReferences);
+      this.graph.link(graphKey, object.metadata.ownerReferences);
+      if (!graphKey.namespace) this.reportForeignOwners(graphKey, object, object.metadata.ownerReferences);
       // A former owner may have been waiting for this object, and the new owners may not exist.
       this.enqueueOwners(old);
       this.enqueue(graphKey);
     }
-    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(this.graphKey(resource, o));
+    if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object))
+      this.enqueue(this.graphKey(resource, object));
   }
 
-  private deleted(resource: string, o: ApiObject): void {
-    const graphKey = this.graphKey(resource, o);
-    this.graph.unlink(graphKey, o.metadata.ownerReferences);
+  private onDelete(resource: string, object: ApiObject): void {
+    const graphKey = this.graphKey(resource, object);
+    this.graph.unlink(graphKey, object.metadata.ownerReferences);
     this.unmapped.delete(formatGraphKey(graphKey));
-    for (const dependent of this.graph.dependentsOf(o.metadata.uid)) this.enqueue(dependent);
-    this.enqueueOwners(o);
+    for (const dependent of this.graph.dependentsOf(object.metadata.uid)) this.enqueue(dependent);
+    this.enqueueOwners(object);
   }
 
-  private enqueueOwners(o: ApiObject): void {
-    for (const ref of o.metadata.ownerReferences ?? []) {
-      const { owner, graphKey } = this.ownerOf(ref, o.metadata.namespace ?? "");
+  private enqueueOwners(object: ApiObject): void {
+    for (const ref of object.metadata.ownerReferences ?? []) {
+      const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
       if (graphKey && owner.is === "there" && deletingDependents(owner.object)) this.enqueue(graphKey);
     }
   }
 
-  private object(graphKey: GraphKey): ApiObject | undefined {
+  private getObject(graphKey: GraphKey): ApiObject | undefined {
     return this.monitors.get(graphKey.resource)?.informer.get(graphKey.namespace, graphKey.name);
   }
 
   private async reconcile(graphKey: GraphKey): Promise<ReconcileResult> {
-    const object = this.object(graphKey);
+    const object = this.getObject(graphKey);
     if (!object) return;
     const owners = (object.metadata.ownerReferences ?? []).map((ref): [OwnerReference, OwnerState] => {
       if (this.resources.serves?.(ref.apiVersion, ref.kind) !== false)
-        return [ref, this.ownerOf(ref, graphKey.namespace).owner];
+        return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
       // Upstream looks an owner up in the version of the reference (operations.go apiResource).
       this.unmapped.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
     const keys = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = keys.map((p) => this.object(p)).filter((d): d is ApiObject => d !== undefined);
+    const dependents = keys.map((p) => this.getObject(p)).filter((d): d is ApiObject => d !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
     this.reportForeignOwners(
@@ -233,10 +235,10 @@ class GarbageCollector implements RunningController {
       object,
       owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
     );
-    await this.act(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
+    await this.applyDecision(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
   }
 
-  private async act(
+  private async applyDecision(
     graphKey: GraphKey,
     object: ApiObject,
     decision: GarbageDecision,
@@ -265,44 +267,44 @@ class GarbageCollector implements RunningController {
   }
 
   /** Changes metadata of the object, if it still has this UID. */
-  private async change(
+  private async modifyObject(
     graphKey: GraphKey,
     uid: string | undefined,
-    change: (o: ApiObject) => ApiObject | undefined,
+    change: (object: ApiObject) => ApiObject | undefined,
   ): Promise<void> {
     await this.resource(graphKey)
-      .modify(graphKey.namespace, graphKey.name, (o) =>
-        uid === undefined || o.metadata.uid === uid ? change(o) : undefined,
+      .modify(graphKey.namespace, graphKey.name, (object) =>
+        uid === undefined || object.metadata.uid === uid ? change(object) : undefined,
       )
       .catch(ignoreErrors(isNotFound));
   }
 
   private dropReferences(graphKey: GraphKey, uids: readonly string[], uid?: string): Promise<void> {
-    return this.change(graphKey, uid, (o) => {
-      const kept = (o.metadata.ownerReferences ?? []).filter((r) => !uids.includes(r.uid));
-      if (kept.length === (o.metadata.ownerReferences ?? []).length) return undefined;
-      const { ownerReferences: _, ...metadata } = o.metadata;
-      return { ...o, metadata: kept.length > 0 ? { ...metadata, ownerReferences: kept } : metadata };
+    return this.modifyObject(graphKey, uid, (object) => {
+      const kept = (object.metadata.ownerReferences ?? []).filter((r) => !uids.includes(r.uid));
+      if (kept.length === (object.metadata.ownerReferences ?? []).length) return undefined;
+      const { ownerReferences: _, ...metadata } = object.metadata;
+      return { ...object, metadata: kept.length > 0 ? { ...metadata, ownerReferences: kept } : metadata };
     });
   }
 
   private dropFinalizer(graphKey: GraphKey, object: ApiObject, finalizer: string): Promise<void> {
-    return this.change(graphKey, object.metadata.uid, (o) => {
-      const kept = (o.metadata.finalizers ?? []).filter((f) => f !== finalizer);
-      if (kept.length === (o.metadata.finalizers ?? []).length) return undefined;
-      const { finalizers: _, ...metadata } = o.metadata;
-      return { ...o, metadata: kept.length > 0 ? { ...metadata, finalizers: kept } : metadata };
+    return this.modifyObject(graphKey, object.metadata.uid, (object) => {
+      const kept = (object.metadata.finalizers ?? []).filter((f) => f !== finalizer);
+      if (kept.length === (object.metadata.finalizers ?? []).length) return undefined;
+      const { finalizers: _, ...metadata } = object.metadata;
+      return { ...object, metadata: kept.length > 0 ? { ...metadata, finalizers: kept } : metadata };
     });
   }
 
   private unblock(graphKey: GraphKey): Promise<void> {
-    return this.change(graphKey, undefined, (o) => {
-      const refs = o.metadata.ownerReferences ?? [];
+    return this.modifyObject(graphKey, undefined, (object) => {
+      const refs = object.metadata.ownerReferences ?? [];
       if (!refs.some((r) => r.blockOwnerDeletion)) return undefined;
       return {
-        ...o,
+        ...object,
         metadata: {
-          ...o.metadata,
+          ...object.metadata,
           ownerReferences: refs.map((r) => (r.blockOwnerDeletion ? { ...r, blockOwnerDeletion: false } : r)),
         },
       };
@@ -327,7 +329,7 @@ class GarbageCollector implements RunningController {
       });
     } catch (error) {
       if (!isConflict(error)) throw error;
-      const current = this.object(graphKey);
+      const current = this.getObject(graphKey);
       if (current?.metadata.uid !== uid) return;
       if (!sameReferences(current?.metadata.ownerReferences, object.metadata.ownerReferences)) throw error;
       await resource.delete(graphKey.namespace, graphKey.name, { propagationPolicy, preconditions: { uid } });
@@ -343,7 +345,9 @@ class GarbageCollector implements RunningController {
       const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
       if (
         !f?.resource.namespaced ||
-        !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== graphKey.namespace)
+        !f.informer
+          .list()
+          .some((object) => object.metadata.uid === ref.uid && object.metadata.namespace !== graphKey.namespace)
       )
         continue;
       const { group, version, kind } = (this.monitors.get(graphKey.resource) as ResourceMonitor).resource;

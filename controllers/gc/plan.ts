@@ -22,11 +22,12 @@ export type GarbageDecision =
   | { readonly do: "drop references"; readonly uids: readonly string[] }
   | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
 
-const has = (object: ApiObject, finalizer: string): boolean => object.metadata.finalizers?.includes(finalizer) ?? false;
+const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
+  object.metadata.finalizers?.includes(finalizer) ?? false;
 
 /** Whether the object is being deleted, and waits for its dependents. */
 export const deletingDependents = (object: ApiObject): boolean =>
-  object.metadata.deletionTimestamp !== undefined && has(object, FOREGROUND);
+  object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, FOREGROUND);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
 export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
@@ -42,15 +43,15 @@ export function decide(
   dependents: readonly ApiObject[],
 ): GarbageDecision {
   if (object.metadata.deletionTimestamp) {
-    if (has(object, ORPHAN)) return { do: "orphan dependents" };
-    if (!has(object, FOREGROUND)) return { do: "nothing" };
+    if (hasFinalizer(object, ORPHAN)) return { do: "orphan dependents" };
+    if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
     return dependents.some((d) => blocks(d, object)) ? { do: "wait for dependents" } : { do: "drop finalizer" };
   }
   if (owners.length === 0 || owners.some(([, o]) => o.is === "unknown")) return { do: "nothing" };
-  const solid = owners.filter(([, o]) => o.is === "there" && !deletingDependents(o.object));
+  const liveOwners = owners.filter(([, o]) => o.is === "there" && !deletingDependents(o.object));
   const waiting = owners.filter(([, o]) => o.is === "there" && deletingDependents(o.object));
-  if (solid.length > 0) {
-    const rest = owners.filter((o) => !solid.includes(o));
+  if (liveOwners.length > 0) {
+    const rest = owners.filter((o) => !liveOwners.includes(o));
     return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([r]) => r.uid) };
   }
   // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
@@ -58,7 +59,7 @@ export function decide(
     return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
   return {
     do: "delete",
-    policy: has(object, ORPHAN) ? "Orphan" : has(object, FOREGROUND) ? "Foreground" : "Background",
+    policy: hasFinalizer(object, ORPHAN) ? "Orphan" : hasFinalizer(object, FOREGROUND) ? "Foreground" : "Background",
     unblock: false,
   };
 }

@@ -7,7 +7,7 @@ import type { Controller, Timer } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createEventSeriesRecorder } from "../../client/events/series.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { type AddressFacts, planAddress, planService } from "./plan.js";
+import { type AddressListers, planAddress, planService } from "./plan.js";
 
 const NAME = "ipallocator-repair-controller";
 /** How often all objects are checked: an IPAddress that a client deletes is restored at the next check. */
@@ -21,7 +21,7 @@ export const ipAddressRepairController: Controller = {
     const addresses = ctx.informers.informer(IP_ADDRESSES);
     const cidrs = ctx.informers.informer(SERVICE_CIDRS);
     const event = createEventSeriesRecorder(ctx, client, NAME);
-    const facts: AddressFacts = {
+    const listers: AddressListers = {
       address: (name) => addresses.get("", name),
       service: (namespace, name) => services.get(namespace, name),
       inRange: (address) => findServiceCIDRsOf(address, cidrs.list()).length > 0,
@@ -36,7 +36,7 @@ export const ipAddressRepairController: Controller = {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         if (!service) return;
-        for (const { address, write, finding } of planService(service, facts)) {
+        for (const { address, write, finding } of planService(service, listers)) {
           if (finding) event(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
           if (write === "recreate") await removeAddress(address);
           if (write) await client.resource(IP_ADDRESSES).create("", addressObject(address, service));
@@ -48,7 +48,7 @@ export const ipAddressRepairController: Controller = {
       workers: 5,
       reconcile: async (name) => {
         const object = addresses.get("", name);
-        const plan = object && planAddress(object, facts, ctx.clock.now());
+        const plan = object && planAddress(object, listers, ctx.clock.now());
         if (!object || !plan) return;
         if ("againMs" in plan) return { requeueAfterMs: plan.againMs };
         event(object, "Warning", plan.remove.reason, "IPAddressAllocation", plan.remove.note);
@@ -57,10 +57,10 @@ export const ipAddressRepairController: Controller = {
     });
     // the allocator writes Service and IPAddress together, so most changes need no repair
     const enqueueService = (service: Service): void => {
-      if (planService(service, facts).length > 0) serviceQueue.add(keyOf(service));
+      if (planService(service, listers).length > 0) serviceQueue.add(keyOf(service));
     };
     const enqueueAddress = (object: IPAddress): void => {
-      if (planAddress(object, facts, ctx.clock.now())) addressQueue.add(keyOf(object));
+      if (planAddress(object, listers, ctx.clock.now())) addressQueue.add(keyOf(object));
     };
     const stops = [
       services.handle({ canWait: true, add: enqueueService, update: enqueueService }),

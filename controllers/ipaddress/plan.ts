@@ -27,7 +27,7 @@ interface AddressFix {
   readonly finding?: AddressProblem;
 }
 
-export interface AddressFacts {
+export interface AddressListers {
   address(name: string): IPAddress | undefined;
   service(namespace: string, name: string): Service | undefined;
   /** Whether the address is in the range of a ServiceCIDR. */
@@ -37,10 +37,10 @@ export interface AddressFacts {
 const hasClusterIP = (service: Service | undefined, address: string): boolean =>
   (service?.spec?.clusterIPs ?? []).includes(address);
 
-function planClusterIP(service: Service, address: string, facts: AddressFacts): AddressFix | undefined {
+function planClusterIP(service: Service, address: string, listers: AddressListers): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
   const shown = `[${familyOf(address)}]: ${address}`;
-  if (!facts.inRange(address))
+  if (!listers.inRange(address))
     return {
       address,
       finding: {
@@ -48,7 +48,7 @@ function planClusterIP(service: Service, address: string, facts: AddressFacts): 
         note: `Cluster IP ${shown} is not within any configured Service CIDR; please recreate service`,
       },
     };
-  const object = facts.address(address);
+  const object = listers.address(address);
   if (!object)
     return {
       address,
@@ -56,7 +56,7 @@ function planClusterIP(service: Service, address: string, facts: AddressFacts): 
       finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${shown} is not allocated; repairing` },
     };
   const parent: Partial<ParentReference> = object.spec?.parentRef ?? {};
-  const wrong: AddressFix = {
+  const wrongReferenceFix: AddressFix = {
     address,
     write: "recreate",
     finding: {
@@ -64,12 +64,12 @@ function planClusterIP(service: Service, address: string, facts: AddressFacts): 
       note: `the ClusterIP ${shown} for Service ${namespace}/${name} has a wrong reference; repairing`,
     },
   };
-  if (parent.group || parent.resource !== "services") return wrong;
+  if (parent.group || parent.resource !== "services") return wrongReferenceFix;
   const labelled = hasAllocatorLabels(object, address);
   const isOwned = (parent.namespace ?? "") === namespace && parent.name === name;
   if (isOwned) return labelled ? undefined : { address, write: "recreate" };
-  const other = facts.service(parent.namespace ?? "", parent.name ?? "");
-  if (!other) return wrong;
+  const other = listers.service(parent.namespace ?? "", parent.name ?? "");
+  if (!other) return wrongReferenceFix;
   const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
   return {
     address,
@@ -79,16 +79,16 @@ function planClusterIP(service: Service, address: string, facts: AddressFacts): 
 }
 
 /** The repairs for the addresses of one Service. */
-export function planService(service: Service, facts: AddressFacts): AddressFix[] {
+export function planService(service: Service, listers: AddressListers): AddressFix[] {
   const addresses: readonly string[] = service.spec?.clusterIPs ?? [];
   if (service.spec?.type === "ExternalName" || addresses[0] === "None") return [];
-  return addresses.flatMap((text) => (parseIPSloppy(text) && planClusterIP(service, addressName(text), facts)) || []);
+  return addresses.flatMap((text) => (parseIPSloppy(text) && planClusterIP(service, addressName(text), listers)) || []);
 }
 
 /** What happens to one IPAddress: it is deleted with an Event, or checked again later. */
 type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
 
-export function planAddress(object: IPAddress, facts: Pick<AddressFacts, "service">, now: number): AddressPlan {
+export function planAddress(object: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {
   if (!isAllocated(object)) return undefined;
   const address = object.metadata.name ?? "";
   const { group = "", resource = "", namespace = "", name = "" } = object.spec?.parentRef ?? {};
@@ -100,7 +100,7 @@ export function planAddress(object: IPAddress, facts: Pick<AddressFacts, "servic
       `IPAddress ${address} appears to have been modified, not referencing a Service ${shown}: cleaning up`,
     );
   }
-  const service = facts.service(namespace, name);
+  const service = listers.service(namespace, name);
   const age = now - Date.parse(object.metadata.creationTimestamp ?? "");
   if (!service) {
     if (age <= GRACE_MS) return { againMs: GRACE_MS - age + 1 };

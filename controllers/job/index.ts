@@ -52,15 +52,15 @@ export const jobController: Controller = {
         if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
     };
 
-    const deleted = (pod: Pod): void => {
+    const onPodDelete = (pod: Pod): void => {
       const job = jobOf(pod);
       if (!job || isJobFinished(job.status?.conditions)) {
         if (isTracked(pod)) orphanQueue.add(keyOf(pod));
       } else enqueue(job);
     };
-    const changed = (pod: Pod): void => {
+    const onPodChange = (pod: Pod): void => {
       if (pod.metadata.deletionTimestamp) {
-        deleted(pod);
+        onPodDelete(pod);
         return;
       }
       const job = jobOf(pod);
@@ -71,7 +71,7 @@ export const jobController: Controller = {
       for (const other of jobs.list(pod.metadata.namespace)) if (selects(other, pod.metadata.labels)) enqueue(other);
     };
 
-    const remove = [
+    const stops = [
       jobs.handle({
         add: enqueue,
         update(job) {
@@ -85,15 +85,15 @@ export const jobController: Controller = {
       }),
       pods.handle({
         canWait: true,
-        add: changed,
+        add: onPodChange,
         update(pod, old) {
           const before = controllerOf(old)?.uid === controllerOf(pod)?.uid ? undefined : jobOf(old);
           if (before) enqueue(before);
-          changed(pod);
+          onPodChange(pod);
         },
-        delete: deleted,
+        delete: onPodDelete,
       }),
     ];
-    return stoppable(...remove, queue.stop, orphanQueue.stop);
+    return stoppable(...stops, queue.stop, orphanQueue.stop);
   },
 };

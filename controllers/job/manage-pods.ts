@@ -13,7 +13,7 @@ import { isPodReady } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { createPodControl } from "../runtime/pod-control.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
-import { JOB, podOf } from "./new-pod.js";
+import { buildJobPod, JOB } from "./new-pod.js";
 import type { JobPlan } from "./plan.js";
 import { FINALIZER, isTracked } from "./pods.js";
 import type { Survey } from "./survey.js";
@@ -84,7 +84,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
       const index = indexes?.[i];
       return podControl.create(
         job,
-        podOf(job, index, index === undefined ? undefined : survey.indexes?.awaited.get(index)),
+        buildJobPod(job, index, index === undefined ? undefined : survey.indexes?.awaited.get(index)),
       );
     });
     return { active: survey.active.length + successes, ready, terminating, failure: errors[0] };

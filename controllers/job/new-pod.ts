@@ -19,9 +19,9 @@ const INDEX_VARIABLE = "JOB_COMPLETION_INDEX";
 const MAX_PREFIX = 58;
 
 function generateName(job: Job, index: number): string {
-  const end = `-${index}-`;
-  const prefix = `${job.metadata.name}${end}`;
-  return prefix.length > MAX_PREFIX ? prefix.slice(0, MAX_PREFIX - end.length) + end : prefix;
+  const suffix = `-${index}-`;
+  const prefix = `${job.metadata.name}${suffix}`;
+  return prefix.length > MAX_PREFIX ? prefix.slice(0, MAX_PREFIX - suffix.length) + suffix : prefix;
 }
 
 function withIndexVariable<T extends Container>(container: T): T {
@@ -45,7 +45,7 @@ function failureCounts(job: Job, replaced: Pod | undefined): Record<string, stri
  * Builds a pod from the Job's template. For an Indexed Job, `replaced` is the last failed pod with the same `index`, if
  * any.
  */
-export function podOf(job: Job, index?: number, replaced?: Pod): Pod {
+export function buildJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   const pod = podFromTemplate(job.spec.template, job, JOB);
   const { metadata } = pod;
   if (!metadata.finalizers?.includes(FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), FINALIZER];

@@ -124,7 +124,7 @@ export interface JobPlan {
 const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
 
 /** The pods to delete: those without a valid index first, then duplicates of an index. */
-function surplus(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
+function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
   const out: Pod[] = [];
   let left = active;
   if (isIndexed(job)) {
@@ -163,9 +163,9 @@ function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: numb
 /** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
 export function plan(job: Job, survey: Survey, now: number): JobPlan {
   const { active } = survey;
-  if (job.spec.suspend) return { delete: surplus(job, active, active.length), create: 0 };
+  if (job.spec.suspend) return { delete: selectPodsToDelete(job, active, active.length), create: 0 };
   const wanted = wantedActive(job, survey);
-  const podsToDelete = surplus(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
+  const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
   if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
   const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0), BURST);
   if (missing <= 0) return EMPTY_PLAN;

@@ -31,15 +31,15 @@ export function isValidIndex(index: number | undefined, job: Job): index is numb
   return index !== undefined && index < (job.spec.completions ?? 0);
 }
 
-function count(pod: Pod, annotation: string): number {
+function readCountAnnotation(pod: Pod, annotation: string): number {
   const text = pod.metadata.annotations?.[annotation] ?? "";
   const n = /^[+-]?\d+$/.test(text) ? Number(text) : 0;
   return n < 0 || n > MAX_INT32 ? 0 : n;
 }
 
 /** The number of earlier failures of the pod's index that count toward the backoff limit. */
-export const indexFailures = (pod: Pod): number => count(pod, FAILURE_COUNT);
-export const ignoredIndexFailures = (pod: Pod): number => count(pod, IGNORED_FAILURE_COUNT);
+export const indexFailures = (pod: Pod): number => readCountAnnotation(pod, FAILURE_COUNT);
+export const ignoredIndexFailures = (pod: Pod): number => readCountAnnotation(pod, IGNORED_FAILURE_COUNT);
 export const allIndexFailures = (pod: Pod): number => indexFailures(pod) + ignoredIndexFailures(pod);
 
 /** Whether pods are replaced only once they have failed, and not while they are being deleted. */
@@ -75,11 +75,11 @@ export function finishTime(pod: Pod): number {
     (pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name),
   );
   const ended = latestEnd(undefined, pod.status?.containerStatuses ?? []);
-  const all = latestEnd(
+  const lastExit = latestEnd(
     ended,
     (pod.status?.initContainerStatuses ?? []).filter((s) => sidecars.has(s.name)),
   );
-  if (all !== undefined) return all;
+  if (lastExit !== undefined) return lastExit;
   const ready = podCondition(pod, "Ready");
   const unready = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
   if (unready !== undefined) return unready;

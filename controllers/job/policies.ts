@@ -34,7 +34,7 @@ function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement):
 }
 
 /** Describes the match for a FailJob message. Returns undefined if the rule does not match. */
-function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
+function describeMatch(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {
     const container = matchExitCodes(pod, rule.onExitCodes);
@@ -54,11 +54,12 @@ function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
  */
 export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod: Pod): FailureVerdict {
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
-    const what = matched(rule, pod);
-    if (what === undefined) continue;
+    const description = describeMatch(rule, pod);
+    if (description === undefined) continue;
     if (rule.action === "Ignore") return { counts: false, failsIndex: false };
     if (rule.action === "FailIndex") return { counts: true, failsIndex: true };
-    if (rule.action === "FailJob") return { ...COUNTED, failsJob: `${what} matching FailJob rule at index ${i}` };
+    if (rule.action === "FailJob")
+      return { ...COUNTED, failsJob: `${description} matching FailJob rule at index ${i}` };
     return COUNTED;
   }
   return COUNTED;

@@ -11,7 +11,7 @@ import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
 import { condition, deadline, earlyFinishCondition, isComplete, plan } from "./plan.js";
 import { survey } from "./survey.js";
-import { track, withCondition } from "./track.js";
+import { planTracking, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
 
 /** Whether another controller manages the Job. */
@@ -91,7 +91,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
     deps.notes.state(key, finished ? undefined : explainRunningJob(job, observed, now, waitMs, podCounts.failure));
     status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
-    await trackStatus(job, observed, track({ ...job, status }, status, observed, finished, now), () =>
+    await trackStatus(job, observed, planTracking({ ...job, status }, status, observed, finished, now), () =>
       records.set(key, observed.record),
     ).catch(ignoreErrors(isNotFound));
     if (podCounts.failure !== undefined) throw podCounts.failure;

@@ -53,11 +53,11 @@ function uncounted(
   counted: readonly string[] | undefined,
   finished: (pod: Pod) => boolean,
 ): Pod[] {
-  const known = new Set(counted ?? []);
+  const countedUids = new Set(counted ?? []);
   return pods.filter(
     (pod) =>
       isTracked(pod) &&
-      !known.has(pod.metadata.uid ?? "") &&
+      !countedUids.has(pod.metadata.uid ?? "") &&
       (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
       finished(pod),
   );

@@ -9,7 +9,7 @@ import type { ResourceClient } from "../../client/client.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
 import type { Survey } from "./survey.js";
-import { count, finish, type Tracking, trackedUids } from "./track.js";
+import { addTerminalCondition, countReleasedPods, type Tracking, trackedUids } from "./track.js";
 
 /** The status as it is stored, without counters that are zero. */
 function omitZeroValues(status: JobStatus): JobStatus {
@@ -75,13 +75,13 @@ export function createStatusTracker(
     const tracked = trackedUids(survey.pods);
     for (const [i, pod] of release.entries())
       if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
-    const counted = count(status, tracked);
+    const counted = countReleasedPods(status, tracked);
     const failure = firstFailure(results);
     if (failure !== undefined) {
       await save(counted);
       throw failure;
     }
-    const finished = final && !more ? finish(counted, final, status.terminating ?? 0) : undefined;
+    const finished = final && !more ? addTerminalCondition(counted, final, status.terminating ?? 0) : undefined;
     await save(finished ?? counted);
     if (finished && final) recordFinish(current, final);
   };

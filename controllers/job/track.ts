@@ -18,7 +18,7 @@ const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
 /**
  * Moves pods without the finalizer from the lists of UIDs to the counters. Returns the same status when there are none.
  */
-export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
+export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   const left = {
     succeeded: succeeded.filter((uid) => tracked.has(uid)),
@@ -65,7 +65,7 @@ function canRemoveFinalizer(
 }
 
 /** Plans the status update and finalizer removals. `finished` is the condition that ends the Job, if any. */
-export function track(
+export function planTracking(
   job: Job,
   before: JobStatus,
   survey: Survey,
@@ -76,10 +76,10 @@ export function track(
   const pods = indexed
     ? [...survey.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
     : survey.pods;
-  let status = count(before, trackedUids(pods));
+  let status = countReleasedPods(before, trackedUids(pods));
   const succeeded = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(status.uncountedTerminatedPods?.failed ?? [])];
-  const known = {
+  const recorded = {
     succeeded: new Set(before.uncountedTerminatedPods?.succeeded),
     failed: new Set(before.uncountedTerminatedPods?.failed),
   };
@@ -94,16 +94,20 @@ export function track(
     const uid = uidOf(pod);
     const index = completionIndex(pod);
     const valid = !indexed || isValidIndex(index, job);
-    if (isPodSucceeded(pod) && !known.failed.has(uid)) {
+    if (isPodSucceeded(pod) && !recorded.failed.has(uid)) {
       // Recording the index already prevents counting a success twice.
       if (indexed && valid && index !== undefined && !survey.indexes?.before.has(index)) {
         doneIndexes.push(index);
         changed = true;
-      } else if (!indexed && !known.succeeded.has(uid)) {
+      } else if (!indexed && !recorded.succeeded.has(uid)) {
         succeeded.push(uid);
         changed = true;
       }
-    } else if ((isFailed || (finished && finished.type !== "SuccessCriteriaMet")) && !known.failed.has(uid) && valid) {
+    } else if (
+      (isFailed || (finished && finished.type !== "SuccessCriteriaMet")) &&
+      !recorded.failed.has(uid) &&
+      valid
+    ) {
       // Once a Job is finished, all pods that have not ended by then count as failed.
       if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).counts) {
         failed.push(uid);
@@ -168,7 +172,11 @@ function addInterimCondition(
  * Adds the terminal condition, and the completion time on success. Returns undefined while pods are uncounted or
  * terminating.
  */
-export function finish(status: JobStatus, final: JobCondition, terminating: number): JobStatus | undefined {
+export function addTerminalCondition(
+  status: JobStatus,
+  final: JobCondition,
+  terminating: number,
+): JobStatus | undefined {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if (succeeded.length + failed.length > 0 || terminating > 0) return undefined;
   return {

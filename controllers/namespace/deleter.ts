@@ -21,7 +21,7 @@ const FINALIZER = "kubernetes";
 
 interface ResourcesDeleter {
   /** Deletes the objects of these resources, and returns what is left. */
-  empty(resources: readonly ServedResource[], namespace: string): Promise<Content>;
+  deleteContents(resources: readonly ServedResource[], namespace: string): Promise<Content>;
   /** Writes what is left into the conditions of the namespace. */
   report(namespace: Namespace, content: Content): Promise<void>;
   /** Removes the finalizer, which lets the namespace be deleted. */
@@ -72,7 +72,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     return { left: informer.list(namespace), errors };
   };
 
-  const empty = async (list: readonly ServedResource[], namespace: string): Promise<Content> => {
+  const deleteContents = async (list: readonly ServedResource[], namespace: string): Promise<Content> => {
     const errors: string[] = [];
     const remaining = new Map<string, number>();
     const finalizers = new Map<string, number>();
@@ -92,5 +92,5 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     return { errors, remaining, finalizers };
   };
 
-  return { empty, report, finalize, forget: (namespace) => notes.state(namespace) };
+  return { deleteContents, report, finalize, forget: (namespace) => notes.state(namespace) };
 }

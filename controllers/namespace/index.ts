@@ -97,8 +97,8 @@ function start(
           );
       }
       if (!(namespace.spec?.finalizers ?? []).length) return undefined;
-      const all = resources.list().filter((r) => r.namespaced);
-      const pods = all.find(isPods);
+      const namespaced = resources.list().filter((r) => r.namespaced);
+      const pods = namespaced.find(isPods);
       if (pods) {
         const informer = ctx.informers.informer(PODS);
         const estimate = podEstimate(
@@ -106,7 +106,7 @@ function start(
           parseTime(namespace.metadata.deletionTimestamp) ?? 0,
           ctx.clock.now(),
         );
-        const content = await deleter.empty([pods], name);
+        const content = await deleter.deleteContents([pods], name);
         // OrderedNamespaceDeletion: other objects stay while a pod may still need them, and the conditions do not count
         // them yet.
         if (content.remaining.size > 0) {
@@ -114,18 +114,18 @@ function start(
           return { requeueAfterMs: (Math.floor((estimate || FINALIZER_ESTIMATE) / 2) + 1) * 1000 };
         }
       }
-      const own = await deleter.empty(
-        all.filter((r) => !isPods(r)),
+      const local = await deleter.deleteContents(
+        namespaced.filter((r) => !isPods(r)),
         name,
       );
       const aggregated = await others?.(name);
       const content = aggregated
         ? {
-            ...own,
-            remaining: new Map([...own.remaining, ...aggregated.remaining]),
-            errors: [...own.errors, ...aggregated.errors],
+            ...local,
+            remaining: new Map([...local.remaining, ...aggregated.remaining]),
+            errors: [...local.errors, ...aggregated.errors],
           }
-        : own;
+        : local;
       await deleter.report(namespace, content);
       if (content.errors.length > 0) throw new Error(content.errors.join(", "));
       if (content.remaining.size > 0) return { requeueAfterMs: (Math.floor(FINALIZER_ESTIMATE / 2) + 1) * 1000 };

@@ -27,7 +27,7 @@ const OK_CONDITIONS: readonly (readonly [type: string, reason: string, message: 
   ["NamespaceFinalizersRemaining", "ContentHasNoFinalizers", "All content-preserving finalizers finished"],
 ];
 
-const listed = (counts: ReadonlyMap<string, number>, text: (name: string, count: number) => string): string =>
+const formatCounts = (counts: ReadonlyMap<string, number>, text: (name: string, count: number) => string): string =>
   [...counts]
     .filter(([, count]) => count > 0)
     .map(([name, count]) => text(name, count))
@@ -35,26 +35,26 @@ const listed = (counts: ReadonlyMap<string, number>, text: (name: string, count:
     .join(", ");
 
 function findProblems(content: Content): Map<string, { reason: string; message: string }> {
-  const found = new Map<string, { reason: string; message: string }>();
+  const problems = new Map<string, { reason: string; message: string }>();
   if (content.remaining.size > 0) {
-    found.set("NamespaceContentRemaining", {
+    problems.set("NamespaceContentRemaining", {
       reason: "SomeResourcesRemain",
-      message: `Some resources are remaining: ${listed(content.remaining, (resource, n) => `${resource} has ${n} resource instances`)}`,
+      message: `Some resources are remaining: ${formatCounts(content.remaining, (resource, n) => `${resource} has ${n} resource instances`)}`,
     });
   }
   if (content.finalizers.size > 0) {
-    found.set("NamespaceFinalizersRemaining", {
+    problems.set("NamespaceFinalizersRemaining", {
       reason: "SomeFinalizersRemain",
-      message: `Some content in the namespace has finalizers remaining: ${listed(content.finalizers, (finalizer, n) => `${finalizer} in ${n} resource instances`)}`,
+      message: `Some content in the namespace has finalizers remaining: ${formatCounts(content.finalizers, (finalizer, n) => `${finalizer} in ${n} resource instances`)}`,
     });
   }
   if (content.errors.length > 0) {
-    found.set("NamespaceDeletionContentFailure", {
+    problems.set("NamespaceDeletionContentFailure", {
       reason: "ContentDeletionFailed",
       message: `Failed to delete all resource types, ${content.errors.length} remaining: ${[...content.errors].sort().join(", ")}`,
     });
   }
-  return found;
+  return problems;
 }
 
 /**
@@ -65,11 +65,11 @@ export function conditionsAfter(
   content: Content,
   now: string,
 ): NamespaceCondition[] | undefined {
-  const found = findProblems(content);
+  const problems = findProblems(content);
   const next = [...old];
   let changed = false;
   for (const [type, reason, message] of OK_CONDITIONS) {
-    const problem = found.get(type);
+    const problem = problems.get(type);
     const wanted: NamespaceCondition = {
       type,
       status: problem ? "True" : "False",

@@ -69,9 +69,9 @@ const AWS: Readonly<Record<string, string>> = {
 export function ebsLimit(machine: string): number {
   const [family = "", size = ""] = machine.split(".");
   const [, sizes] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
-  const [defaultLimit = "27", ...others] = sizes?.split(" ") ?? [];
-  const other = others.find((entry) => entry.startsWith(`${size}=`));
-  return Math.max(1, Number(other?.slice(size.length + 1) ?? defaultLimit) - 1);
+  const [defaultLimit = "27", ...overrides] = sizes?.split(" ") ?? [];
+  const override = overrides.find((entry) => entry.startsWith(`${size}=`));
+  return Math.max(1, Number(override?.slice(size.length + 1) ?? defaultLimit) - 1);
 }
 
 /** Disk limits of newer GCP machine series, by maximum CPU count. */

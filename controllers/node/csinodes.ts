@@ -64,7 +64,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
   ],
 };
 
-export function csiNodeOf({ metadata, spec }: Node, environment: ClusterEnvironment): CSINodeFields {
+export function buildCSINode({ metadata, spec }: Node, environment: ClusterEnvironment): CSINodeFields {
   const { name = "", uid = "", labels = {} } = metadata;
   const id = spec?.providerID?.split("/").at(-1) || `i-${uid.replaceAll("-", "").slice(0, 17)}`;
   const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE] ?? "", id };
@@ -91,7 +91,7 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
       const node = nodes.get("", name);
       if (!node || node.metadata.deletionTimestamp || csiNodes.get("", name)) return;
       const client = ctx.client.as(`system:node:${name}`, "kubelet").resource(CSI_NODES);
-      await client.create("", csiNodeOf(node, environment)).catch(ignoreErrors(isAlreadyExists));
+      await client.create("", buildCSINode(node, environment)).catch(ignoreErrors(isAlreadyExists));
     },
   });
   const add = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");

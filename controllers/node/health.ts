@@ -19,7 +19,7 @@ export const STARTUP_GRACE_MS = 60_000;
  * wrong.
  */
 export interface NodeHealth {
-  readonly probe: number;
+  readonly lastSeenAt: number;
   /** Whether the node had a Ready condition, and the heartbeat in it. */
   readonly reported: boolean;
   readonly heartbeat?: string;
@@ -44,9 +44,9 @@ export function observe(
     (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
   const hasNewHeartbeat =
     lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
-  const before = saved?.probe ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
+  const before = saved?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
-    probe: hasNewHeartbeat ? now : before,
+    lastSeenAt: hasNewHeartbeat ? now : before,
     reported: ready !== undefined,
     heartbeat: ready?.lastHeartbeatTime,
     renewTime: renewed ? renewTime : saved?.renewTime,
@@ -54,8 +54,8 @@ export function observe(
 }
 
 /** Whether the node has not reported for too long. */
-export const isUnresponsive = ({ probe, reported }: NodeHealth, now: number): boolean =>
-  now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
+export const isUnresponsive = ({ lastSeenAt, reported }: NodeHealth, now: number): boolean =>
+  now > lastSeenAt + (reported ? GRACE_MS : STARTUP_GRACE_MS);
 
 /** The conditions that the kubelet reports. NetworkUnavailable is excluded, because the control plane sets it. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];

@@ -21,7 +21,7 @@ export const nodeLifecycleController: Controller = {
     const client = controllerClient(ctx.client, "node-controller").resource(NODES);
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const recorder = ctx.recorder("node-controller");
-    const known = new Set<string>();
+    const registered = new Set<string>();
     const recordEvent = (node: Node, reason: string, text: string): void => {
       const { name, uid } = node.metadata;
       recorder.event(
@@ -65,15 +65,15 @@ export const nodeLifecycleController: Controller = {
     const stop = nodes.handle({
       add: (node) => {
         const name = node.metadata.name ?? "";
-        if (!wereKnown && !known.has(name))
+        if (!wereKnown && !registered.has(name))
           recordEvent(node, "RegisteredNode", `Registered Node ${name} in Controller`);
-        known.add(name);
+        registered.add(name);
         enqueue(node);
       },
       update: enqueue,
       delete: (node) => {
         const name = node.metadata.name ?? "";
-        if (known.delete(name)) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
+        if (registered.delete(name)) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
       },
     });
     wereKnown = false;

@@ -37,7 +37,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   /** Nodes whose pods may not all be marked as not ready, because of an error or a restart. */
   const unmarked = new Set<string>();
   const zones = new Zones();
-  let last: number | undefined;
+  let lastCheckAt: number | undefined;
   const podsOn = indexByNode(pods);
 
   /** Source: MarkPodsNotReady. */
@@ -110,7 +110,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const change = zones.update(all, now);
     if (change === "stop")
       for (const node of all) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
-    if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, probe: now });
+    if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, lastSeenAt: now });
   };
 
   /** Source: markNodeAsReachable. */
@@ -138,10 +138,12 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       const now = ctx.clock.now();
       // When the clock has jumped (after the machine slept, for example), no node could report meanwhile. Go's
       // monotonic clock does not count that time either.
-      const clockJumpMs = last === undefined || now - last < 2 * PERIOD_MS ? 0 : now - last - PERIOD_MS;
+      const clockJumpMs =
+        lastCheckAt === undefined || now - lastCheckAt < 2 * PERIOD_MS ? 0 : now - lastCheckAt - PERIOD_MS;
       if (clockJumpMs > 0)
-        for (const [name, health] of healths) healths.set(name, { ...health, probe: health.probe + clockJumpMs });
-      last = now;
+        for (const [name, health] of healths)
+          healths.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
+      lastCheckAt = now;
       const results = await Promise.allSettled(nodes.list().map((node) => check(node, now)));
       for (const r of results) {
         if (r.status === "rejected" && !isNotFound(r.reason))

@@ -38,7 +38,7 @@ export function zoneState(ready: number, unready: number): ZoneState {
 interface Bucket {
   readonly rate: number;
   tokens: number;
-  at: number;
+  refilledAt: number;
 }
 
 interface NodeZone {
@@ -52,8 +52,8 @@ const rateOf = (state: ZoneState, size: number): number =>
 /** Takes a token and returns 0, or returns the milliseconds until there is one. */
 function takeToken(bucket: Bucket, now: number): number {
   if (bucket.rate === 0) return Number.POSITIVE_INFINITY;
-  bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.at) / 1000) * bucket.rate);
-  bucket.at = now;
+  bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.refilledAt) / 1000) * bucket.rate);
+  bucket.refilledAt = now;
   // allow for floating-point error
   if (bucket.tokens < 1 - 1e-9) return Math.ceil(((1 - bucket.tokens) / bucket.rate) * 1000);
   bucket.tokens = 0;
@@ -74,7 +74,8 @@ export class Zones {
     for (const node of nodes) {
       const key = zoneOf(node);
       present.add(key);
-      if (!this.zones.has(key)) this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, at: now } });
+      if (!this.zones.has(key))
+        this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, refilledAt: now } });
       if (node.metadata.labels?.["node.kubernetes.io/exclude-disruption"] !== undefined) continue;
       const count = counts.get(key) ?? { ready: 0, unready: 0 };
       counts.set(key, count);
@@ -109,6 +110,6 @@ export class Zones {
    */
   private setEvictionRate(zone: NodeZone, rate: number, now: number): void {
     if (zone.bucket.rate === rate) return;
-    zone.bucket = { rate, tokens: takeToken(zone.bucket, now) === 0 ? 1 : 0, at: now };
+    zone.bucket = { rate, tokens: takeToken(zone.bucket, now) === 0 ? 1 : 0, refilledAt: now };
   }
 }

@@ -52,9 +52,9 @@ export interface PodGCInput {
 
 /** Which pods the controller deletes now. */
 export function planCollection({ pods, nodeOf, quarantine, threshold, now }: PodGCInput): Collected[] {
-  const found = new Map<Pod, Collected>();
+  const collected = new Map<Pod, Collected>();
   const collect = (pod: Pod, orphan = false): void => {
-    if (!found.has(pod)) found.set(pod, { pod, orphan });
+    if (!collected.has(pod)) collected.set(pod, { pod, orphan });
   };
   if (threshold > 0) {
     const terminated = pods.filter(isTerminated);
@@ -73,5 +73,5 @@ export function planCollection({ pods, nodeOf, quarantine, threshold, now }: Pod
     if (!nodeOf(node)) gone.add(node);
   }
   if (gone.size > 0) for (const pod of pods) if (gone.has(pod.spec.nodeName ?? "")) collect(pod, true);
-  return [...found.values()];
+  return [...collected.values()];
 }

@@ -8,12 +8,12 @@ import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js
 import { createReconcile } from "./reconcile.js";
 
 /** Maintains the replica count of ReplicaSets. The decisions are made in plan.ts and rank.ts. */
-export const replicaSetController: Controller = controllerOfSets(REPLICA_SET);
+export const replicaSetController: Controller = createReplicaController(REPLICA_SET);
 
 /** Runs the ReplicaSet logic for ReplicationControllers, as upstream does. */
-export const replicationControllerController: Controller = controllerOfSets(REPLICATION_CONTROLLER);
+export const replicationControllerController: Controller = createReplicaController(REPLICATION_CONTROLLER);
 
-function controllerOfSets(flavour: Flavour): Controller {
+function createReplicaController(flavour: Flavour): Controller {
   return { name: flavour.component, start: (ctx) => start(ctx, flavour) };
 }
 

@@ -64,18 +64,18 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     if (!set) return deps.notes.state(key);
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
-    const own = ownedBy(pods, uid);
+    const ownedPods = ownedBy(pods, uid);
     const active = await claimObjects({
       owner: set,
       gvk,
       selector,
       kind: "Pod",
-      candidates: [...own, ...orphans(pods, namespace)].filter(isPodActive),
+      candidates: [...ownedPods, ...orphans(pods, namespace)].filter(isPodActive),
       resource: podClient,
       fresh: () => setClient.get(namespace, name),
     });
     const terminating = deps.flavour.countsTerminating
-      ? own.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
+      ? ownedPods.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
       : undefined;
     const failure = await applyPlan(
       set,

@@ -24,14 +24,14 @@ export const isDone = (pod: Pod): boolean =>
 
 /** Truncates two long names proportionally, keeping part of each. */
 function baseName(pod: string, entry: string): string {
-  const whole = `${pod}-${entry}-`;
-  if (whole.length <= MAX_BASE) return whole;
-  const cut = (name: string): string => name.slice(0, Math.trunc((name.length * MAX_BASE) / whole.length));
+  const fullName = `${pod}-${entry}-`;
+  if (fullName.length <= MAX_BASE) return fullName;
+  const cut = (name: string): string => name.slice(0, Math.trunc((name.length * MAX_BASE) / fullName.length));
   return `${cut(pod)}-${cut(entry)}`;
 }
 
 /** The claim for an entry that names a template. */
-export function claimFrom(template: ResourceClaimTemplate, pod: Pod, entry: core.PodResourceClaim): ResourceClaim {
+export function buildClaim(template: ResourceClaimTemplate, pod: Pod, entry: core.PodResourceClaim): ResourceClaim {
   const { labels, annotations } = template.spec.metadata ?? {};
   const { name = "", uid = "", namespace } = pod.metadata;
   return {
@@ -76,21 +76,25 @@ interface ClaimPlan {
 }
 
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
-  const left = filterReservations(claim, podOf);
+  const validReservations = filterReservations(claim, podOf);
   const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
   const { allocation, reservedFor = [], ...rest } = claim.status ?? {};
   const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
-  if (left.length < reservedFor.length) {
+  if (validReservations.length < reservedFor.length) {
     // Deallocate a claim without consumers, so that its devices can be reused.
-    const kept = left.length === 0 && hasFinalizer ? undefined : allocation;
-    plan.status = { ...rest, ...(kept ? { allocation: kept } : {}), ...(left.length ? { reservedFor: left } : {}) };
+    const kept = validReservations.length === 0 && hasFinalizer ? undefined : allocation;
+    plan.status = {
+      ...rest,
+      ...(kept ? { allocation: kept } : {}),
+      ...(validReservations.length ? { reservedFor: validReservations } : {}),
+    };
     if (hasFinalizer && !kept) plan.unprotect = true;
-  } else if (hasFinalizer && claim.metadata.deletionTimestamp && left.length === 0) {
+  } else if (hasFinalizer && claim.metadata.deletionTimestamp && validReservations.length === 0) {
     if (allocation) plan.status = rest;
     plan.unprotect = true;
   }
   const owner = controllerOf(claim);
-  if (left.length === 0 && owner?.kind === "Pod" && owner.apiVersion === "v1") {
+  if (validReservations.length === 0 && owner?.kind === "Pod" && owner.apiVersion === "v1") {
     const pod = podOf(owner.name);
     // When a pod is gone, the garbage collector deletes its claims.
     if (pod && (pod.metadata.uid !== owner.uid || isDone(pod))) plan.remove = true;

@@ -16,7 +16,7 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../client/helpers/resource-claims.js";
-import { claimFrom, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
+import { buildClaim, FINALIZER, POD_CLAIM_ANNOTATION, planClaim, reservation } from "./plan.js";
 
 /** The index of claims by the UID of the pod that they were made for. */
 export const BY_POD = "resourceclaim/pod";
@@ -45,7 +45,7 @@ export class ResourceClaims {
     const created: { name: string; resourceClaimName: string }[] = [];
     for (const entry of pod.spec.resourceClaims ?? []) {
       try {
-        const claim = await this.ensure(namespace, pod, entry);
+        const claim = await this.ensureClaim(namespace, pod, entry);
         if (claim) created.push({ name: entry.name, resourceClaimName: claim });
       } catch (error) {
         const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
@@ -68,7 +68,7 @@ export class ResourceClaims {
     false;
 
   /** The name of the claim for an entry; undefined if none is needed. */
-  private async ensure(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
+  private async ensureClaim(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
     const template = entry.resourceClaimTemplateName;
     const reference = resolvePodClaim(pod, entry);
     if (!template || reference === "unneeded") return undefined;
@@ -81,13 +81,13 @@ export class ResourceClaims {
       .byIndex(BY_POD, pod.metadata.uid ?? "")
       .find((c) => c.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
     if (orphan) return orphan.metadata.name;
-    const found = this.templates.get(namespace, template);
-    if (!found)
+    const claimTemplate = this.templates.get(namespace, template);
+    if (!claimTemplate)
       throw new Error(
         `resource claim template "${template}": resourceclaimtemplate.resource.k8s.io "${template}" not found`,
       );
     try {
-      return (await this.claimClient.create(namespace, claimFrom(found, pod, entry))).metadata.name;
+      return (await this.claimClient.create(namespace, buildClaim(claimTemplate, pod, entry))).metadata.name;
     } catch (error) {
       // Upstream's text has an empty name here.
       throw new Error(`create ResourceClaim : ${errorMessage(error)}`, { cause: error });
@@ -116,7 +116,7 @@ export class ResourceClaims {
       if (!claim) return;
       if (reference.own && !isClaimForPod(current, claim)) return;
       if (!reservation(current, claim)) continue;
-      await this.change(namespace, reference.name, "status", (latest) => {
+      await this.modifyClaim(namespace, reference.name, "status", (latest) => {
         const consumer = reservation(current, latest);
         return (
           consumer && {
@@ -136,12 +136,12 @@ export class ResourceClaims {
     const podOf = (pod: string): Pod | undefined => this.pods.get(namespace, pod);
     const plan = planClaim(claim, podOf);
     if (plan.status)
-      await this.change(namespace, name, "status", (latest) => {
+      await this.modifyClaim(namespace, name, "status", (latest) => {
         const { status } = planClaim(latest, podOf);
         return status && { ...latest, status };
       });
     if (plan.unprotect)
-      await this.change(namespace, name, "", (latest) => {
+      await this.modifyClaim(namespace, name, "", (latest) => {
         const { finalizers } = latest.metadata;
         return latest.status?.allocation
           ? undefined
@@ -151,7 +151,7 @@ export class ResourceClaims {
   }
 
   /** Modifies a claim, ignoring NotFound. */
-  private async change(
+  private async modifyClaim(
     namespace: string,
     name: string,
     subresource: string,

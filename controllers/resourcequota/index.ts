@@ -104,7 +104,7 @@ class Quotas implements RunningController {
         },
       }),
     );
-    const unsubscribe = served.onChange?.(() => this.kindsChanged());
+    const unsubscribe = served.onChange?.(() => this.onKindsChanged());
     if (unsubscribe) this.handlers.push(unsubscribe);
   }
 
@@ -123,7 +123,7 @@ class Quotas implements RunningController {
   }
 
   /** Recounts all quotas when the served resources change, because a quota may limit a new kind. */
-  private kindsChanged(): void {
+  private onKindsChanged(): void {
     syncWatchedResources(this.watched, this.served.list());
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));
   }
@@ -139,7 +139,7 @@ class Quotas implements RunningController {
   }
 
   /** All namespaced resources that quotas can limit, each once. */
-  private counted(): CountedResource[] {
+  private countableResources(): CountedResource[] {
     const seen = new Set<string>();
     return this.served.list().flatMap((resource) => {
       const id = `${resource.group}/${resource.resource}`;
@@ -155,7 +155,7 @@ class Quotas implements RunningController {
     return ref ? this.ctx.informers.informer(ref).list(namespace) : [];
   };
 
-  private facts(): QuotaEvaluationContext {
+  private evaluationContext(): QuotaEvaluationContext {
     return {
       now: this.ctx.clock.now(),
       deviceClasses: () => this.ctx.informers.informer(DEVICE_CLASSES).list(),
@@ -169,15 +169,15 @@ class Quotas implements RunningController {
     const quota = this.quotas.get(namespace, name);
     this.released.delete(key);
     if (!quota) return;
-    const facts = this.facts();
+    const context = this.evaluationContext();
     const hard = Object.keys(quota.spec?.hard ?? {});
-    const concerned = this.counted().filter(({ evaluator }) => evaluator.matching(hard, facts).length > 0);
+    const concerned = this.countableResources().filter(({ evaluator }) => evaluator.matching(hard, context).length > 0);
     for (const counted of concerned) this.watchResource(counted);
     const measured = concerned.map(({ resource, evaluator }) => ({
       evaluator,
       objects: () => this.ctx.informers.informer(resource).list(namespace),
     }));
-    const status = plan(quota, calculateUsage(quota.spec ?? {}, measured, facts));
+    const status = plan(quota, calculateUsage(quota.spec ?? {}, measured, context));
     if (!status) return;
     try {
       // The resourceVersion guards the write: usage that admission has added meanwhile must not be lost.
@@ -196,13 +196,13 @@ class Quotas implements RunningController {
     const id = `${group}/${name}`;
     if (this.watched.has(id)) return;
     const replenish = (old: ApiObject, object?: ApiObject): void => {
-      const facts = this.facts();
+      const context = this.evaluationContext();
       let freed: ResourceList | undefined;
       for (const quota of this.quotas.list(old.metadata.namespace)) {
-        const limited = evaluator.matching(Object.keys(quota.status?.hard ?? {}), facts);
+        const limited = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
         if (limited.length === 0) continue;
         const key = keyOf(quota);
-        freed ??= subtractLists(evaluator.usage(old, facts), object && evaluator.usage(object, facts));
+        freed ??= subtractLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
         this.released.set(key, addLists(this.released.get(key), maskList(freed, limited)));
         this.queue.add(key);
         this.recountIfFull(quota);

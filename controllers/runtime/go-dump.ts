@@ -42,14 +42,14 @@ const getLabelCache = compiled((_absent: FieldNames) => new Map<FieldFact, reado
 function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): string {
   const labels = getLabelCache(absent);
   const { name, go, type, pointer } = field;
-  let known = labels.get(field);
-  if (!known) {
+  let cached = labels.get(field);
+  if (!cached) {
     const label = `${go}:(${pointer ? "*" : ""}${goType(type)})`;
-    known = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
-    labels.set(field, known);
+    cached = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
+    labels.set(field, cached);
   }
   const given = value[name];
-  return given === undefined || given === null ? known[1] : known[0] + dumpValue(type, given, absent);
+  return given === undefined || given === null ? cached[1] : cached[0] + dumpValue(type, given, absent);
 }
 
 function dumpValue(type: TypeRef, value: unknown, absent: FieldNames): string {

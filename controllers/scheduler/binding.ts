@@ -37,7 +37,7 @@ interface BindingWaiter {
 }
 
 export class BindingCycle {
-  private readonly write: VolumeWriter;
+  private readonly volumeWriter: VolumeWriter;
   readonly reservations: DeviceReservations;
   /** The pods that wait for a change of a claim, by its key. */
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
@@ -50,7 +50,7 @@ export class BindingCycle {
     private readonly client: Client,
     private readonly events: EventSeriesRecorder,
   ) {
-    this.write = createWriter(client);
+    this.volumeWriter = createWriter(client);
     this.reservations = new DeviceReservations(client, () => ctx.clock.now());
   }
 
@@ -151,16 +151,16 @@ export class BindingCycle {
       });
     };
     const keys = waiting.map((name) => `${namespace}/${name}`);
-    await this.until(uid, keys, areReady, {
+    await this.waitUntil(uid, keys, areReady, {
       ms: READY_WITHIN_MS,
       message: "device binding timeout: context deadline exceeded",
     });
   }
 
   private async bindVolumes(pod: Pod, node: string, choice: VolumeChoice): Promise<void> {
-    for (const { claim, volume } of choice.bindings) await this.write.bindVolume(volume, claim);
+    for (const { claim, volume } of choice.bindings) await this.volumeWriter.bindVolume(volume, claim);
     for (const claim of choice.provisions)
-      await this.write.claim(claim, (latest) =>
+      await this.volumeWriter.claim(claim, (latest) =>
         annotation(latest, SELECTED_NODE) === node
           ? undefined
           : {
@@ -169,7 +169,7 @@ export class BindingCycle {
             },
       );
     const keys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
-    await this.until(pod.metadata.uid ?? "", keys, () => this.allBound(pod, node, choice));
+    await this.waitUntil(pod.metadata.uid ?? "", keys, () => this.allBound(pod, node, choice));
   }
 
   /** Whether every claim is bound. Throws when that cannot happen any more. */
@@ -182,7 +182,7 @@ export class BindingCycle {
       throw new Error(`binding volumes: pod does not exist any more: pod "${name}" not found`);
     const isBound = (claim: PersistentVolumeClaim): boolean =>
       !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
-    let all = true;
+    let areAllBound = true;
     for (const { claim, volume } of choice.bindings) {
       const latest = volumes.get("", volume.metadata.name ?? "");
       if (!latest)
@@ -196,7 +196,7 @@ export class BindingCycle {
         throw new Error(
           `binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
         );
-      if (!isBound(current)) all = false;
+      if (!isBound(current)) areAllBound = false;
     }
     for (const claim of choice.provisions) {
       const current = claims.get(namespace, claim.metadata.name ?? "");
@@ -214,12 +214,17 @@ export class BindingCycle {
         throw new Error(
           `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
         );
-      if (!isBound(current)) all = false;
+      if (!isBound(current)) areAllBound = false;
     }
-    return all;
+    return areAllBound;
   }
 
-  private until(uid: string, keys: readonly string[], condition: () => boolean, limit = VOLUME_LIMIT): Promise<void> {
+  private waitUntil(
+    uid: string,
+    keys: readonly string[],
+    condition: () => boolean,
+    limit = VOLUME_LIMIT,
+  ): Promise<void> {
     const { activity, clock } = this.ctx;
     return new Promise((resolve, reject) => {
       let timer: Timer;

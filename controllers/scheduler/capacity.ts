@@ -35,12 +35,12 @@ export function hasEnoughCapacity(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   labels: Readonly<Record<string, string>>,
-  facts: CapacityListers,
+  listers: CapacityListers,
 ): boolean {
   const requested = claim.spec.resources?.requests?.storage;
-  if (requested === undefined || !facts.driver(storageClass.provisioner)?.spec.storageCapacity) return true;
+  if (requested === undefined || !listers.driver(storageClass.provisioner)?.spec.storageCapacity) return true;
   const size = Math.ceil(amount(requested));
-  return facts
+  return listers
     .capacities(storageClass.metadata.name ?? "")
     .some((capacity) => (volumeLimit(capacity) ?? -1) >= size && nodeHasAccess(capacity, labels));
 }

@@ -43,12 +43,12 @@ export interface DeviceDemand {
 /**
  * The pod's ResourceClaims. Undefined if one is missing, terminating or owned by another pod, which blocks scheduling.
  */
-export function deviceClaims(pod: Pod, facts: Pick<DeviceListers, "claim">): DeviceClaims | undefined {
+export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const reference = resolvePodClaim(pod, entry);
     if (reference === "unneeded") continue;
-    const claim = reference === "missing" ? undefined : facts.claim(pod.metadata.namespace ?? "", reference.name);
+    const claim = reference === "missing" ? undefined : listers.claim(pod.metadata.namespace ?? "", reference.name);
     if (
       !claim ||
       claim.metadata.deletionTimestamp ||
@@ -63,16 +63,16 @@ export function deviceClaims(pod: Pod, facts: Pick<DeviceListers, "claim">): Dev
 /**
  * Why the claims cannot be allocated on any node: the scheduler allocates one for another pod, or a class is missing.
  */
-export function blockedClaims(claims: DeviceClaims, facts: DeviceListers): string | undefined {
+export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): string | undefined {
   for (const claim of claims) {
     if (claim.status?.allocation) continue;
-    if (facts.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
+    if (listers.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
     for (const { name, exactly, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
       const wanted = exactly
         ? [[name, exactly.deviceClassName]]
         : firstAvailable.map((a) => [`${name}/${a.name}`, a.deviceClassName]);
       for (const [request, className] of wanted)
-        if (!facts.classes(className)) return `request ${request}: device class ${className} does not exist`;
+        if (!listers.classes(className)) return `request ${request}: device class ${className} does not exist`;
     }
   }
   return undefined;
@@ -88,18 +88,19 @@ function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number):
 export function chooseDevices(
   { info, devices, extended, budget }: DeviceDemand,
   node: NodeInfo,
-  facts: DeviceListers,
+  listers: DeviceListers,
 ): readonly ClaimChoice[] | string {
   if (extended?.stale) return "cannot schedule extended resource claim";
   const newClaim = extended && extendedClaim(info.pod, extended, node);
   const claims = newClaim ? [...devices, newClaim.claim] : devices;
   const waiting = claims.filter((claim) => !claim.status?.allocation);
-  const found = waiting.length > 0 ? allocateDevices(waiting, node, facts, budget) : [];
-  if (typeof found === "string") return found;
-  if (claims.some((claim) => isUnavailable(claim, node, facts.now()))) return "resourceclaim not available on the node";
+  const allocations = waiting.length > 0 ? allocateDevices(waiting, node, listers, budget) : [];
+  if (typeof allocations === "string") return allocations;
+  if (claims.some((claim) => isUnavailable(claim, node, listers.now())))
+    return "resourceclaim not available on the node";
   return claims.map((claim) => ({
     claim,
-    ...(claim.status?.allocation ? {} : { allocation: found[waiting.indexOf(claim)] }),
+    ...(claim.status?.allocation ? {} : { allocation: allocations[waiting.indexOf(claim)] }),
     ...(claim === newClaim?.claim ? { mappings: newClaim.mappings } : {}),
   }));
 }

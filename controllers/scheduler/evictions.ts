@@ -19,11 +19,11 @@ export class Evictions {
     private readonly events: EventSeriesRecorder,
     private readonly binding: BindingCycle,
     /** Called for a pod that has to be tried again. */
-    private readonly again: (key: string) => void,
+    private readonly requeue: (key: string) => void,
   ) {}
 
   /** Returns true if the pod's victims are still being deleted, and arranges for `requeue` to be called afterwards. */
-  defers(key: string): boolean {
+  deferRetry(key: string): boolean {
     if (!this.running.has(key)) return false;
     this.running.set(key, true);
     return true;
@@ -34,20 +34,20 @@ export class Evictions {
     this.running.set(key, false);
     try {
       await Promise.all(
-        victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.end(pod, preemptor.pod, node))),
+        victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.preempt(pod, preemptor.pod, node))),
       );
     } catch (error) {
       // Retry the pod, so that the scheduler selects the remaining victims again.
       this.running.set(key, true);
       throw error;
     } finally {
-      const due = this.running.get(key);
+      const needsRetry = this.running.get(key);
       this.running.delete(key);
-      if (due) this.again(key);
+      if (needsRetry) this.requeue(key);
     }
   }
 
-  private async end(victim: Pod, preemptor: Pod, node: string): Promise<void> {
+  private async preempt(victim: Pod, preemptor: Pod, node: string): Promise<void> {
     const note = `Preempted by pod ${preemptor.metadata.uid} on node ${node}`;
     // A victim that is still waiting for its volumes is requeued instead of deleted.
     const kept = this.binding.cancel(victim, "preempted by DefaultPreemption");

@@ -41,17 +41,17 @@ export interface ExtendedState {
 }
 
 /** Computes the state for a pod's DRA-backed extended resources. Returns undefined if the pod requests none. */
-export function extendedState({ pod, requests }: PodInfo, facts: ExtendedResourceListers): ExtendedState | undefined {
+export function extendedState({ pod, requests }: PodInfo, listers: ExtendedResourceListers): ExtendedState | undefined {
   if (requests.scalars.size === 0) return undefined;
   const resources = new Map(
     [...requests.scalars.keys()].flatMap((name) => {
-      const found = facts.classFor(name);
+      const found = listers.classFor(name);
       return found ? [[name, found.metadata.name ?? ""] as const] : [];
     }),
   );
   if (resources.size === 0) return undefined;
-  const stale = facts.extendedClaimOf(pod.metadata.uid ?? "");
-  return { resources, uid: facts.newId(), ...(stale ? { stale } : {}) };
+  const stale = listers.extendedClaimOf(pod.metadata.uid ?? "");
+  return { resources, uid: listers.newId(), ...(stale ? { stale } : {}) };
 }
 
 /** Whether the resource must come from DRA, because it is not in the node's allocatable resources. */
@@ -61,16 +61,16 @@ export const comesFromDevices = (
   { allocatable }: NodeInfo,
 ): boolean => state?.resources.has(resource) === true && !allocatable.scalars.get(resource);
 
-interface ContainerPlace {
+interface IndexedContainer {
   readonly container: Container;
   readonly index: number;
 }
 
-const countOf = ({ container }: ContainerPlace, resource: string): number =>
+const requestedCount = ({ container }: IndexedContainer, resource: string): number =>
   amount(container.resources?.requests?.[resource] ?? 0);
 
 function requestFor(
-  { container, index }: ContainerPlace,
+  { container, index }: IndexedContainer,
   resource: string,
   deviceClassName: string,
   count: number,
@@ -95,40 +95,43 @@ interface ExtendedRequests {
  * extra request for any shortfall.
  */
 function requestsFor(
-  places: readonly ContainerPlace[],
+  entries: readonly IndexedContainer[],
   initContainerCount: number,
   resource: string,
   className: string,
 ): ExtendedRequests {
-  const mapping = ({ container }: ContainerPlace, requestName: string) => ({
+  const mapping = ({ container }: IndexedContainer, requestName: string) => ({
     containerName: container.name,
     resourceName: resource,
     requestName,
   });
-  const isRegularInitContainer = ({ container, index }: ContainerPlace): boolean =>
+  const isRegularInitContainer = ({ container, index }: IndexedContainer): boolean =>
     index < initContainerCount && container.restartPolicy !== "Always";
-  const requesting = places.filter((place) => countOf(place, resource) > 0);
+  const requesting = entries.filter((entry) => requestedCount(entry, resource) > 0);
   const longRunning = requesting
-    .filter((place) => !isRegularInitContainer(place))
-    .map((place) => ({ place, request: requestFor(place, resource, className, countOf(place, resource)) }));
+    .filter((entry) => !isRegularInitContainer(entry))
+    .map((entry) => ({
+      place: entry,
+      request: requestFor(entry, resource, className, requestedCount(entry, resource)),
+    }));
   const reused: ContainerExtendedResourceRequest[] = [];
-  const additional: { readonly place: ContainerPlace; readonly request: DeviceRequest }[] = [];
-  for (const place of requesting.filter(isRegularInitContainer)) {
-    let missing = countOf(place, resource);
+  const additional: { readonly place: IndexedContainer; readonly request: DeviceRequest }[] = [];
+  for (const entry of requesting.filter(isRegularInitContainer)) {
+    let missing = requestedCount(entry, resource);
     for (const { place: later, request } of longRunning) {
-      if (missing <= 0 || later.index < place.index) continue;
-      reused.push(mapping(place, request.name));
+      if (missing <= 0 || later.index < entry.index) continue;
+      reused.push(mapping(entry, request.name));
       missing -= request.exactly?.count ?? 0;
     }
-    if (missing > 0) additional.push({ place, request: requestFor(place, resource, className, missing) });
+    if (missing > 0) additional.push({ place: entry, request: requestFor(entry, resource, className, missing) });
   }
   const [largest] = [...additional].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
   return {
     requests: [...(largest ? [largest.request] : []), ...longRunning.map(({ request }) => request)],
     mappings: [
-      ...longRunning.map(({ place, request }) => mapping(place, request.name)),
+      ...longRunning.map(({ place: entry, request }) => mapping(entry, request.name)),
       ...reused,
-      ...additional.map(({ place }) => mapping(place, largest.request.name)),
+      ...additional.map(({ place: entry }) => mapping(entry, largest.request.name)),
     ],
   };
 }
@@ -140,12 +143,12 @@ export function extendedClaim(
   node: NodeInfo,
 ): { readonly claim: ResourceClaim; readonly mappings: ExtendedRequests["mappings"] } | undefined {
   const { initContainers = [], containers } = pod.spec;
-  const places = [...initContainers, ...containers].map((container, index) => ({ container, index }));
+  const entries = [...initContainers, ...containers].map((container, index) => ({ container, index }));
   const wanted = [...state.resources]
     .filter(([resource]) => comesFromDevices(state, resource, node))
     .sort(([a], [b]) => (a < b ? -1 : 1));
   if (wanted.length === 0) return undefined;
-  const found = wanted.map(([resource, className]) => requestsFor(places, initContainers.length, resource, className));
+  const found = wanted.map(([resource, className]) => requestsFor(entries, initContainers.length, resource, className));
   const { namespace, name = "", uid = "" } = pod.metadata;
   const claim: ResourceClaim = {
     apiVersion: "resource.k8s.io/v1",

@@ -103,35 +103,35 @@ export interface SchedulingContext {
 /** Runs the PreFilter plugins. Returns the cycle state, or the reason why no node can fit. */
 export function preFilter(
   info: PodInfo,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
   const { pod } = info;
   const named = namedNodes(pod);
   if (named?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
   let claims: PodClaims | undefined;
   if (info.claims.length) {
-    const found = podClaims(pod, facts.volumes);
+    const found = podClaims(pod, context.volumes);
     if ("reason" in found) return { plugin: found.volume ? "VolumeZone" : "Claims", reason: found.reason };
     claims = found;
   }
-  const spread = spreadState(pod, facts.cluster);
-  const affinity = affinityState(info, facts.cluster, facts.namespaceLabels);
-  const devices = pod.spec.resourceClaims ? (deviceClaims(pod, facts.devices) ?? []) : [];
-  const blocked = blockedClaims(devices, facts.devices);
+  const spread = spreadState(pod, context.cluster);
+  const affinity = affinityState(info, context.cluster, context.namespaceLabels);
+  const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
+  const blocked = blockedClaims(devices, context.devices);
   if (blocked) return { plugin: "DynamicResources", reason: blocked };
   const isAttached = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
   return {
     info,
     named,
     claims,
-    volumes: isAttached ? withCache(facts.volumes) : facts.volumes,
+    volumes: isAttached ? withCache(context.volumes) : context.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
     attaches: isAttached,
     hasDisks: inlineDisks(pod).length > 0,
     spread,
     affinity,
     devices,
-    extended: extendedState(info, facts.devices),
+    extended: extendedState(info, context.devices),
     budget: createSearchBudget(),
     features: neededFeatures(pod),
   };
@@ -183,7 +183,7 @@ export interface SchedulingChoice extends VolumeChoice {
 type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
 /** Runs the filter plugins on a node. Returns the chosen volumes and devices, or the first rejection. */
-function runFilters(state: CycleState, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
+function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContext): FilterVerdict {
   const { info, claims, volumes } = state;
   const { pod } = info;
   if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
@@ -240,7 +240,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulingContext)
       return rejection("InterPodAffinity", "node(s) didn't satisfy existing pods anti-affinity rules", false);
   }
   if (state.devices.length > 0 || state.extended) {
-    const devices = chooseDevices(state, node, facts.devices);
+    const devices = chooseDevices(state, node, context.devices);
     if (typeof devices === "string") return rejection("DynamicResources", devices, true);
     choice = { ...choice, devices };
   }
@@ -253,31 +253,31 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulingContext)
  * Filters a node, taking nominations into account. The pod must fit both with and without the nominated pods of equal
  * or higher priority, because those pods may never be scheduled. Source: RunFilterPluginsWithNominatedPods.
  */
-export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
-  const { cluster, nominations } = facts;
+export function filterNode(state: CycleState, node: NodeInfo, context: SchedulingContext): FilterVerdict {
+  const { cluster, nominations } = context;
   const { info } = state;
-  if (nominations.isEmpty) return runFilters(state, node, facts);
+  if (nominations.isEmpty) return runFilters(state, node, context);
   const nominatedPods = nominations
     .on(node.name)
     .filter((other) => other.key !== info.key && other.priority >= info.priority);
   if (nominatedPods.length > 0) {
     for (const other of nominatedPods) cluster.setPod(other, node.name);
     try {
-      const withNominated = preFilter(info, facts);
+      const withNominated = preFilter(info, context);
       const verdict =
         "reason" in withNominated
           ? rejection(withNominated.plugin, withNominated.reason, true)
-          : runFilters(withNominated, node, facts);
+          : runFilters(withNominated, node, context);
       if ("reasons" in verdict) return verdict;
     } finally {
       for (const other of nominatedPods) cluster.removePod(other.key);
     }
   }
-  return runFilters(state, node, facts);
+  return runFilters(state, node, context);
 }
 
 /** Runs PreFilter and Filter again, after the cluster has changed. */
-export function rerunFilters(info: PodInfo, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
-  const state = preFilter(info, facts);
-  return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, facts);
+export function rerunFilters(info: PodInfo, node: NodeInfo, context: SchedulingContext): FilterVerdict {
+  const state = preFilter(info, context);
+  return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, context);
 }

@@ -66,7 +66,7 @@ const relabelled = ({ now, old }: HintChange<Node>): boolean =>
 const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
   !!now && !same(now.spec.tolerations, old?.spec.tolerations);
 
-const factsOf = (node: Node): SelectableNode => ({
+const toSelectableNode = (node: Node): SelectableNode => ({
   name: node.metadata.name ?? "",
   labels: node.metadata.labels ?? {},
 });
@@ -153,12 +153,14 @@ function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
 
 /** Whether the pod now matches the affinity of the waiting pod, or no longer matches the anti-affinity of either. */
 function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>): boolean {
-  const all = (terms: PodInfo["affinity"], owner: Pod, pod: Pod | undefined): boolean =>
+  const matchesAllTerms = (terms: PodInfo["affinity"], owner: Pod, pod: Pod | undefined): boolean =>
     !!pod && terms.length > 0 && terms.every((term) => affinityTerm(term, owner, namespaceLabels).matches(pod));
-  const gains = all(waiting.affinity, waiting.pod, now) && !all(waiting.affinity, waiting.pod, old);
-  const frees = all(waiting.antiAffinity, waiting.pod, old) && !all(waiting.antiAffinity, waiting.pod, now);
+  const gains =
+    matchesAllTerms(waiting.affinity, waiting.pod, now) && !matchesAllTerms(waiting.affinity, waiting.pod, old);
+  const frees =
+    matchesAllTerms(waiting.antiAffinity, waiting.pod, old) && !matchesAllTerms(waiting.antiAffinity, waiting.pod, now);
   const avoided = old?.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return gains || frees || (!now && !!old && all(avoided, old, waiting.pod));
+  return gains || frees || (!now && !!old && matchesAllTerms(avoided, old, waiting.pod));
 }
 
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
@@ -188,8 +190,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeAffinity: {
     Node: ({ waiting, now, old }) =>
       !!now &&
-      fitsNodeAffinity(waiting.pod.spec, factsOf(now)) &&
-      !(old && fitsNodeAffinity(waiting.pod.spec, factsOf(old))),
+      fitsNodeAffinity(waiting.pod.spec, toSelectableNode(now)) &&
+      !(old && fitsNodeAffinity(waiting.pod.spec, toSelectableNode(old))),
   },
   NodePorts: { Node: wasAdded, Pod: freesPort },
   NodeResourcesFit: {

@@ -54,8 +54,8 @@ export class DeviceInventory implements DeviceListers {
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
     this.allSlices = slices;
     this.slices = {
-      near: (node) => [...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, "")],
-      ofPool: (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`),
+      forNode: (node) => [...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, "")],
+      forPool: (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`),
     };
   }
 
@@ -77,10 +77,10 @@ export class DeviceInventory implements DeviceListers {
 
   /** Watches claims, classes and slices. Returns functions that remove the handlers. */
   watch(changed: Changed): (() => void)[] {
-    const onClaim = (now: ResourceClaim, old?: ResourceClaim): void => {
-      if (old && uidOf(old) !== uidOf(now)) this.allocated.set(uidOf(old), undefined);
-      this.allocated.set(uidOf(now), now.status?.allocation ?? this.pending.get(uidOf(now)));
-      changed("ResourceClaim", now, old);
+    const onClaim = (current: ResourceClaim, old?: ResourceClaim): void => {
+      if (old && uidOf(old) !== uidOf(current)) this.allocated.set(uidOf(old), undefined);
+      this.allocated.set(uidOf(current), current.status?.allocation ?? this.pending.get(uidOf(current)));
+      changed("ResourceClaim", current, old);
     };
     return [
       this.claims.handle({
@@ -110,8 +110,11 @@ export class DeviceInventory implements DeviceListers {
     for (const { claim, allocation } of choices) {
       if (!allocation) continue;
       this.pending.delete(uidOf(claim));
-      const now = this.claims.get(claim.metadata.namespace ?? "", claim.metadata.name ?? "");
-      this.allocated.set(uidOf(claim), now && uidOf(now) === uidOf(claim) ? now.status?.allocation : undefined);
+      const current = this.claims.get(claim.metadata.namespace ?? "", claim.metadata.name ?? "");
+      this.allocated.set(
+        uidOf(claim),
+        current && uidOf(current) === uidOf(claim) ? current.status?.allocation : undefined,
+      );
     }
   }
 }

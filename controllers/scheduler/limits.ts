@@ -61,24 +61,24 @@ function countInTree(
   csiNode: CSINode | undefined,
   into: CountedVolumes,
 ): void {
-  const found = csiNode && inTreeVolume(source);
-  const driver = found && migratedDriver(found[0]);
-  if (found && driver) into.set(handleName(driver, found[1]), driver);
+  const inTree = csiNode && inTreeVolume(source);
+  const driver = inTree && migratedDriver(inTree[0]);
+  if (inTree && driver) into.set(handleName(driver, inTree[1]), driver);
 }
 
 function countClaim(
   claim: PersistentVolumeClaim,
   csiNode: CSINode | undefined,
-  facts: VolumeListers,
+  listers: VolumeListers,
   into: CountedVolumes,
 ): void {
-  const volume = claim.spec.volumeName ? facts.volume(claim.spec.volumeName) : undefined;
+  const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
   if (volume?.spec.csi)
     into.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
   else if (volume) countInTree(volume.spec, csiNode, into);
   else {
     // The volume does not exist yet, or is gone: the claim counts as one volume of its class's driver.
-    const provisioner = facts.storageClass(claimClass(claim))?.provisioner;
+    const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
     if (!provisioner) return;
     const migrated = migratedDriver(provisioner);
     if (migrated && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
@@ -91,13 +91,13 @@ function countClaim(
  * The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins
  * reject the pod for them.
  */
-function countPod(pod: Pod, csiNode: CSINode | undefined, facts: VolumeListers, into: CountedVolumes): void {
+function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, into: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod, volume);
     if (name === undefined) countInTree(volume, csiNode, into);
     else {
-      const claim = facts.claim(pod.metadata.namespace ?? "", name);
-      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) countClaim(claim, csiNode, facts, into);
+      const claim = listers.claim(pod.metadata.namespace ?? "", name);
+      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) countClaim(claim, csiNode, listers, into);
     }
   }
 }
@@ -111,23 +111,25 @@ export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, 
 }
 
 /** Whether the pod's volumes, with those already on the node, exceed the limit of a driver. */
-export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeListers): boolean {
+export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeListers): boolean {
   if (!pod.spec.volumes?.length) return false;
-  const csiNode = facts.csiNode(node.name);
+  const csiNode = listers.csiNode(node.name);
   const limits = volumeLimits(csiNode);
   if (limits.size === 0) return false;
   const wanted: CountedVolumes = new Map();
-  countPod(pod, csiNode, facts, wanted);
+  countPod(pod, csiNode, listers, wanted);
   if (wanted.size === 0) return false;
-  const attachments = facts.attachments(node.name);
+  const attachments = listers.attachments(node.name);
   // Far below the limits, there is no need to identify the volumes.
   if (node.volumes + attachments.length + wanted.size <= Math.min(...limits.values())) return false;
   const attached: CountedVolumes = new Map();
-  for (const other of node.pods.values()) countPod(other.pod, csiNode, facts, attached);
+  for (const other of node.pods.values()) countPod(other.pod, csiNode, listers, attached);
   for (const name of attached.keys()) wanted.delete(name);
   // A volume without a pod counts until it is detached.
   for (const { spec } of attachments) {
-    const csi = spec.source.persistentVolumeName ? facts.volume(spec.source.persistentVolumeName)?.spec.csi : undefined;
+    const csi = spec.source.persistentVolumeName
+      ? listers.volume(spec.source.persistentVolumeName)?.spec.csi
+      : undefined;
     if (csi && spec.attacher) attached.set(handleName(spec.attacher, csi.volumeHandle), spec.attacher);
   }
   const countForDriver = (volumes: CountedVolumes, driver: string): number =>

@@ -11,7 +11,7 @@ export interface PodMatcher {
 /** The number of matching pods on each node. Nodes without any are omitted. */
 export type PodsByNode = ReadonlyMap<NodeInfo, number>;
 
-interface KnownMatcher {
+interface CachedMatcher {
   readonly namespace: string;
   readonly matcher: PodMatcher;
   readonly byNode: Map<NodeInfo, number>;
@@ -24,30 +24,30 @@ const CACHE_SIZE = 8;
  * Whether a pod matches a cached selector. Terminating pods never match. Source: podtopologyspread
  * countPodsMatchSelector.
  */
-const counts = ({ namespace, matcher }: KnownMatcher, { pod: { metadata } }: PodInfo): boolean =>
+const isCounted = ({ namespace, matcher }: CachedMatcher, { pod: { metadata } }: PodInfo): boolean =>
   metadata.namespace === namespace && !metadata.deletionTimestamp && matcher.matches(metadata.labels ?? {});
 
 export class MatchingPods {
   /** The cached counts by selector, least recently used first. */
-  private readonly known = new Map<string, KnownMatcher>();
+  private readonly cache = new Map<string, CachedMatcher>();
 
   /** Counts the matching pods on each node. `nodes` must include every node that has pods. */
   countsFor(namespace: string, matcher: PodMatcher, nodes: Iterable<NodeInfo>): PodsByNode {
     const key = `${namespace} ${matcher}`;
-    const found = this.known.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);
-    this.known.delete(key);
-    this.known.set(key, found);
-    for (const oldest of this.known.keys()) {
-      if (this.known.size <= CACHE_SIZE) break;
-      this.known.delete(oldest);
+    const entry = this.cache.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);
+    this.cache.delete(key);
+    this.cache.set(key, entry);
+    for (const oldest of this.cache.keys()) {
+      if (this.cache.size <= CACHE_SIZE) break;
+      this.cache.delete(oldest);
     }
-    return found.byNode;
+    return entry.byNode;
   }
 
-  private count(fresh: KnownMatcher, nodes: Iterable<NodeInfo>): KnownMatcher {
+  private count(fresh: CachedMatcher, nodes: Iterable<NodeInfo>): CachedMatcher {
     for (const node of nodes) {
       let sum = 0;
-      for (const info of node.pods.values()) if (counts(fresh, info)) sum++;
+      for (const info of node.pods.values()) if (isCounted(fresh, info)) sum++;
       if (sum > 0) fresh.byNode.set(node, sum);
     }
     return fresh;
@@ -55,8 +55,8 @@ export class MatchingPods {
 
   /** Call this when a pod is added to or removed from a node. */
   onPodChange(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
-    for (const entry of this.known.values()) {
-      if (!counts(entry, info)) continue;
+    for (const entry of this.cache.values()) {
+      if (!isCounted(entry, info)) continue;
       const sum = (entry.byNode.get(node) ?? 0) + sign;
       if (sum === 0) entry.byNode.delete(node);
       else entry.byNode.set(node, sum);

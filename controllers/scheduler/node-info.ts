@@ -54,12 +54,12 @@ const RECENT = 16;
 
 function internRequests(requests: SchedulerResources): SchedulerResources {
   if (requests.scalars.size > 0) return requests;
-  const known = recent.find(
+  const interned = recent.find(
     ({ cpu, memory, ephemeral }) =>
       cpu === requests.cpu && memory === requests.memory && ephemeral === requests.ephemeral,
   );
-  if (!known) recent = [{ ...requests, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
-  return known ?? recent[0];
+  if (!interned) recent = [{ ...requests, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
+  return interned ?? recent[0];
 }
 
 /** Computes a pod's scheduling data. Reuses the requests of `neighbour` if both pods come from the same template. */
@@ -114,10 +114,10 @@ export class NodeInfo {
     const list = node?.status?.allocatable;
     this.allocatable = fromList(list);
     this.maxPods = Number(list?.pods ?? 0);
-    this.changed();
+    this.refreshCache();
   }
 
-  private changed(): void {
+  private refreshCache(): void {
     this.podCount = this.pods.size;
     this.hasRoomFor = undefined;
   }
@@ -132,13 +132,13 @@ export class NodeInfo {
     } else {
       this.pods.delete(info.key);
       for (const port of info.ports) {
-        const at = this.ports.findIndex(
+        const index = this.ports.findIndex(
           (p) => p.ip === port.ip && p.protocol === port.protocol && p.port === port.port,
         );
-        if (at >= 0) this.ports.splice(at, 1);
+        if (index >= 0) this.ports.splice(index, 1);
       }
     }
-    this.changed();
+    this.refreshCache();
   }
 }
 
@@ -168,7 +168,7 @@ export class ClusterInfo {
     return info?.node ? info : undefined;
   }
 
-  private ensure(name: string): NodeInfo {
+  private getOrCreateNode(name: string): NodeInfo {
     let info = this.byName.get(name);
     if (!info) {
       info = new NodeInfo(name);
@@ -178,7 +178,7 @@ export class ClusterInfo {
   }
 
   setNode(node: Node): void {
-    const info = this.ensure(node.metadata.name ?? "");
+    const info = this.getOrCreateNode(node.metadata.name ?? "");
     if (!info.node) this.listed = undefined;
     info.setNode(node);
   }
@@ -222,7 +222,7 @@ export class ClusterInfo {
   /** Adds a pod to a node, replacing any earlier entry for it. */
   setPod(info: PodInfo, nodeName: string): void {
     this.removePod(info.key);
-    const node = this.ensure(nodeName);
+    const node = this.getOrCreateNode(nodeName);
     this.count(info, node, 1);
     const placement = { node, info };
     this.placements.set(info.key, placement);
@@ -250,7 +250,7 @@ export class ClusterInfo {
     if (!placement.node.node && placement.node.pods.size === 0) this.byName.delete(placement.node.name);
   }
 
-  placeOf(key: string): NodeInfo | undefined {
+  nodeOfPod(key: string): NodeInfo | undefined {
     return this.placements.get(key)?.node;
   }
 

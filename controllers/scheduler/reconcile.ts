@@ -148,7 +148,7 @@ export class Scheduler implements RunningController {
     // Most updates of a scheduled pod change only its status, where only a resize matters.
     const unchanged =
       before !== undefined &&
-      this.view.cluster.placeOf(key)?.name === pod.spec.nodeName &&
+      this.view.cluster.nodeOfPod(key)?.name === pod.spec.nodeName &&
       before.metadata.generation === pod.metadata.generation &&
       same(before.metadata.labels, pod.metadata.labels) &&
       before.metadata.deletionTimestamp === pod.metadata.deletionTimestamp &&
@@ -226,7 +226,7 @@ export class Scheduler implements RunningController {
 
   private leaves(pod: Pod): void {
     const key = keyOf(pod);
-    const placed = this.view.cluster.placeOf(key) !== undefined;
+    const placed = this.view.cluster.nodeOfPod(key) !== undefined;
     if (placed) this.view.cluster.removePod(key);
     if (this.view.nominations.delete(key) || placed) this.roomLeft(pod);
   }
@@ -268,7 +268,7 @@ export class Scheduler implements RunningController {
       this.waitsForDevices(pod)
     )
       return;
-    if (this.evictions.defers(key)) return;
+    if (this.evictions.deferRetry(key)) return;
     const info = podInfo(pod);
     const plan = this.plan(info);
     if (!plan) return;

@@ -11,7 +11,7 @@ export interface BuiltBlock {
 /** The setup function for each directive, in the order of the chain. Each is loaded on demand. */
 export type Registry = Readonly<Record<string, () => Promise<PluginSetup>>>;
 
-function unknown(name: string, registry: Registry): string {
+function describeUnknownDirective(name: string, registry: Registry): string {
   const understood = `understood are ${Object.keys(registry).toSorted().join(", ")}`;
   return ORDER.includes(name)
     ? `plugin '${name}' is not supported here; ${understood}`
@@ -30,16 +30,16 @@ export async function buildBlocks(
   const errorAt = (line: number, reason: string): CorefileError => new CorefileError(line, reason, file);
   for (const { directives } of blocks) {
     for (const { name, line } of directives)
-      if (!Object.hasOwn(registry, name)) throw errorAt(line, unknown(name, registry));
+      if (!Object.hasOwn(registry, name)) throw errorAt(line, describeUnknownDirective(name, registry));
   }
   const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {
     for (const { block, context, plugins } of built) {
-      const all = block.directives.filter((d) => d.name === name);
-      if (all.length === 0) continue;
+      const occurrences = block.directives.filter((d) => d.name === name);
+      if (occurrences.length === 0) continue;
       const setup = await load();
       try {
-        const plugin = setup(all[0], context, all);
+        const plugin = setup(occurrences[0], context, occurrences);
         if (plugin) plugins.push(plugin);
       } catch (error) {
         throw error instanceof CorefileError ? errorAt(error.line, `plugin/${name}: ${error.reason}`) : error;

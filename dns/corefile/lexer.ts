@@ -16,7 +16,7 @@ export function lex(text: string): CorefileToken[] {
   let line = 1;
   let word: { text: string; readonly line: number } | undefined;
   let [quoted, escaped, comment] = [false, false, false];
-  const end = (): void => {
+  const endToken = (): void => {
     if (word) tokens.push(word);
     word = undefined;
     [quoted, escaped, comment] = [false, false, false];
@@ -28,7 +28,7 @@ export function lex(text: string): CorefileToken[] {
         continue;
       }
       if (!escaped && ch === '"') {
-        end();
+        endToken();
         continue;
       }
       if (ch === "\n") line++;
@@ -41,7 +41,7 @@ export function lex(text: string): CorefileToken[] {
         line++;
         comment = false;
       }
-      if (word) end();
+      if (word) endToken();
     } else if (comment || ch === "#") {
       comment = true;
     } else if (!word) {
@@ -52,6 +52,6 @@ export function lex(text: string): CorefileToken[] {
     }
   }
   // An unclosed quote extends to the end of the file. Drop the token if it is empty.
-  if (word?.text) end();
+  if (word?.text) endToken();
   return tokens;
 }

@@ -1,6 +1,6 @@
 import { type CorefileDirective, CorefileError, type ServerBlock } from "./directive.js";
 import { type CorefileToken, lex } from "./lexer.js";
-import { splitHostPort, splitTransport, zoneOf } from "./zones.js";
+import { normalizeZone, splitHostPort, splitTransport } from "./zones.js";
 
 interface ParseOptions {
   /** The file's name in errors. */
@@ -12,10 +12,10 @@ interface ParseOptions {
 const MAX_IMPORTS = 10_000;
 const DNS_PORT = 53;
 
-const breaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
-const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + breaks(a) === b.line;
+const countLineBreaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
+const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + countLineBreaks(a) === b.line;
 const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
-  a === undefined || a.line + breaks(a) < b.line;
+  a === undefined || a.line + countLineBreaks(a) < b.line;
 
 /**
  * The grammar of Caddy's parser, which groups words into blocks and directives. Source: Caddy caddyfile/parse.go and
@@ -53,7 +53,7 @@ class CorefileParser {
   }
 
   /** Replaces `import NAME` with the snippet's tokens. Parsing continues at the first inserted token. */
-  #import(): void {
+  #expandImport(): void {
     const [keyword, name, more] = this.#tokens.slice(this.#position, this.#position + 3);
     if (!name || !sameLine(keyword, name)) this.#fail("Wrong argument count or unexpected line ending after 'import'");
     const snippet = this.#expand(name.text);
@@ -69,7 +69,7 @@ class CorefileParser {
   }
 
   /** Parses the zone names that precede a server block. */
-  #keys(): CorefileToken[] {
+  #parseKeys(): CorefileToken[] {
     const keys: CorefileToken[] = [];
     for (let expectsKey = false; ; ) {
       const token = this.#token;
@@ -80,7 +80,7 @@ class CorefileParser {
       const previous = this.#tokens[this.#position - 1];
       let text = this.#expand(token.text);
       if (text === "import" && newLine(previous, token)) {
-        this.#import();
+        this.#expandImport();
         continue;
       }
       if (text === "{") {
@@ -98,7 +98,7 @@ class CorefileParser {
   }
 
   /** Reads a snippet's tokens, from the opening brace to the closing brace. */
-  #snippet(): CorefileToken[] {
+  #readSnippet(): CorefileToken[] {
     if (this.#token?.text !== "{")
       this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
     const from = ++this.#position;
@@ -111,9 +111,9 @@ class CorefileParser {
     }
   }
 
-  #define(name: string): void {
+  #defineSnippet(name: string): void {
     if (this.#snippets.has(name)) this.#fail(`redeclaration of previously declared snippet ${name}`);
-    const tokens = this.#snippet();
+    const tokens = this.#readSnippet();
     const imports = (t: CorefileToken, i: number): boolean =>
       t.text === "import" && newLine(tokens[i - 1], t) && tokens[i + 1]?.text === name;
     if (tokens.some(imports)) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`, tokens[0]);
@@ -121,7 +121,7 @@ class CorefileParser {
   }
 
   /** Reads the current directive's tokens, up to the end of its line or block. */
-  #directive(): CorefileToken[] {
+  #readDirective(): CorefileToken[] {
     const first = this.#tokens[this.#position++];
     const words: CorefileToken[] = [{ text: this.#expand(first.text), line: first.line }];
     for (let depth = 0; ; ) {
@@ -136,7 +136,7 @@ class CorefileParser {
       else if (token.text === "}") {
         if (depth-- === 0) this.#fail("Unexpected '}' because no matching opening brace");
       } else if (startsLine && token.text === "import") {
-        this.#import();
+        this.#expandImport();
         continue;
       }
       words.push({ text: this.#expand(token.text), line: token.line });
@@ -145,29 +145,32 @@ class CorefileParser {
   }
 
   /** Groups the words of a directive into lines and braces. */
-  #structure(words: readonly CorefileToken[]): CorefileDirective {
-    let at = 0;
+  #parseDirective(words: readonly CorefileToken[]): CorefileDirective {
+    let index = 0;
     const line = (): CorefileDirective => {
-      const first = words[at++];
+      const first = words[index++];
       const args: string[] = [];
-      const lineContinues = (): boolean => at < words.length && sameLine(words[at - 1], words[at]);
-      while (lineContinues() && words[at].text !== "{") args.push(words[at++].text);
+      const lineContinues = (): boolean => index < words.length && sameLine(words[index - 1], words[index]);
+      while (lineContinues() && words[index].text !== "{") args.push(words[index++].text);
       if (!lineContinues()) return { name: first.text, args, line: first.line, block: undefined };
       const block: CorefileDirective[] = [];
-      for (at++; at < words.length && words[at].text !== "}"; ) block.push(line());
-      at++;
+      for (index++; index < words.length && words[index].text !== "}"; ) block.push(line());
+      index++;
       return { name: first.text, args, line: first.line, block };
     };
     const directive = line();
-    if (at < words.length) this.#fail(`Unexpected token '${words[at].text}' after '${words[at - 1].text}'`, words[at]);
+    if (index < words.length)
+      this.#fail(`Unexpected token '${words[index].text}' after '${words[index - 1].text}'`, words[index]);
     return directive;
   }
 
   /** Parses the next server block. Returns undefined for a snippet definition. */
-  #block(): { readonly keys: readonly CorefileToken[]; readonly directives: readonly CorefileDirective[] } | undefined {
-    const keys = this.#keys();
+  #parseBlock():
+    | { readonly keys: readonly CorefileToken[]; readonly directives: readonly CorefileDirective[] }
+    | undefined {
+    const keys = this.#parseKeys();
     if (keys.length === 1 && /^\(.*\)$/s.test(keys[0].text) && this.#token) {
-      this.#define(keys[0].text.slice(1, -1));
+      this.#defineSnippet(keys[0].text.slice(1, -1));
       return undefined;
     }
     const directives: CorefileDirective[] = [];
@@ -184,8 +187,8 @@ class CorefileParser {
         this.#position++;
         return { keys, directives };
       }
-      if (token.text === "import") this.#import();
-      else directives.push(this.#structure(this.#directive()));
+      if (token.text === "import") this.#expandImport();
+      else directives.push(this.#parseDirective(this.#readDirective()));
     }
   }
 
@@ -193,10 +196,10 @@ class CorefileParser {
     const blocks: ServerBlock[] = [];
     const taken = new Set<string>();
     while (this.#token) {
-      const block = this.#block();
+      const block = this.#parseBlock();
       // braces without a name before them are not a block
       if (!block || block.keys.length === 0) continue;
-      const zones = block.keys.flatMap((key) => this.#zones(key));
+      const zones = block.keys.flatMap((key) => this.#parseZones(key));
       for (const zone of zones) {
         if (taken.has(zone))
           throw this.error(block.keys[0].line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
@@ -208,7 +211,7 @@ class CorefileParser {
   }
 
   /** Source: CoreDNS core/dnsserver/register.go InspectServerBlocks. */
-  #zones({ text, line }: CorefileToken): readonly string[] {
+  #parseZones({ text, line }: CorefileToken): readonly string[] {
     const { transport, rest } = splitTransport(text);
     if (transport !== "dns") throw this.error(line, `${text}: transport ${transport} is not supported, only dns`);
     try {
@@ -218,7 +221,7 @@ class CorefileParser {
         throw new Error(
           `${text}: port ${port} is not supported: 53 stands for the port of the responder, whatever that is`,
         );
-      return hosts.map(zoneOf);
+      return hosts.map(normalizeZone);
     } catch (error) {
       throw this.error(line, (error as Error).message);
     }

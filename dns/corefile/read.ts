@@ -11,12 +11,13 @@ export const unknownProperty = ({ name, line }: CorefileDirective): CorefileErro
   new CorefileError(line, `unknown property '${name}'`);
 
 /** Throws if a block has the directive more than once. */
-export function requireOnce(all: readonly CorefileDirective[]): void {
-  if (all.length > 1) throw new CorefileError(all[1].line, "this plugin can only be used once per Server Block");
+export function requireOnce(occurrences: readonly CorefileDirective[]): void {
+  if (occurrences.length > 1)
+    throw new CorefileError(occurrences[1].line, "this plugin can only be used once per Server Block");
 }
 
 /** Returns a directive's arguments. Throws unless there are between `min` and `max`. */
-export function argsOf(directive: CorefileDirective, min: number, max = min): readonly string[] {
+export function expectArgs(directive: CorefileDirective, min: number, max = min): readonly string[] {
   const { args } = directive;
   if (args.length < min || args.length > max) throw argError(directive);
   return args;
@@ -24,11 +25,11 @@ export function argsOf(directive: CorefileDirective, min: number, max = min): re
 
 /** Returns a directive's arguments. Throws if there are none. */
 export const requiredArgs = (directive: CorefileDirective): readonly string[] =>
-  argsOf(directive, 1, Number.POSITIVE_INFINITY);
+  expectArgs(directive, 1, Number.POSITIVE_INFINITY);
 
 /** Reads a boolean property, which takes no arguments. */
-export function flagOf(property: CorefileDirective): true {
-  argsOf(property, 0);
+export function parseFlag(property: CorefileDirective): true {
+  expectArgs(property, 0);
   return true;
 }
 
@@ -42,7 +43,7 @@ export function atLine<T>(line: number, read: () => T): T {
 }
 
 /** Parses a Go duration into milliseconds. `before` returns a prefix for the error message. */
-export const durationOf = (text: string, line: number, before?: (text: string) => string): number =>
+export const parseDurationArg = (text: string, line: number, before?: (text: string) => string): number =>
   atLine(line, () => {
     try {
       return parseDuration(text);
@@ -52,7 +53,7 @@ export const durationOf = (text: string, line: number, before?: (text: string) =
   });
 
 /** Parses an integer like Go's strconv.Atoi. */
-export function intOf(text: string, line: number): number {
+export function parseIntArg(text: string, line: number): number {
   if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
   throw new CorefileError(
     line,
@@ -60,20 +61,20 @@ export function intOf(text: string, line: number): number {
   );
 }
 
-export const linesOf = (directive: CorefileDirective): readonly CorefileDirective[] => directive.block ?? [];
+export const blockProperties = (directive: CorefileDirective): readonly CorefileDirective[] => directive.block ?? [];
 
 /** Maps property names to parsers. Each parser receives the current options and returns the fields to change. */
 export type PropertyReaders<T> = Readonly<Record<string, (property: CorefileDirective, before: T) => Partial<T>>>;
 
 /** Applies the properties in a directive's block to `defaults`. `unknown` creates the error for an unknown property. */
-export function optionsOf<T>(
+export function parseProperties<T>(
   directive: CorefileDirective,
   defaults: T,
   readers: PropertyReaders<T>,
   unknown = unknownProperty,
 ): T {
   let options = defaults;
-  for (const property of linesOf(directive)) {
+  for (const property of blockProperties(directive)) {
     if (!Object.hasOwn(readers, property.name)) throw unknown(property);
     options = { ...options, ...readers[property.name](property, options) };
   }

@@ -2,7 +2,7 @@ import { POSIX } from "../../api/regexp/ranges.js";
 import { CorefileError } from "./directive.js";
 
 /** Builds a character class such as `0-9A-Za-z` from a flat list of range bounds. */
-const classOf = (ranges: readonly number[]): string =>
+const formatCharClass = (ranges: readonly number[]): string =>
   ranges.map((code, i) => `${i % 2 === 0 ? "" : "-"}\\x${code.toString(16).padStart(2, "0")}`).join("");
 
 /** Syntax that JavaScript reads differently from RE2, or that RE2 does not have. */
@@ -15,7 +15,7 @@ const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
 ];
 
 /** Converts a Go regular expression (RE2) to JavaScript. Syntax without an equivalent is an error with its line. */
-export function regexpOf(text: string, line: number): RegExp {
+export function compileGoRegexp(text: string, line: number): RegExp {
   const fail = (why: string): CorefileError => new CorefileError(line, `error parsing regexp: ${why}: \`${text}\``);
   const [, flags = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
     string,
@@ -28,7 +28,7 @@ export function regexpOf(text: string, line: number): RegExp {
     .replace(/\(\?P</g, "(?<")
     .replace(/\[:(\^?)(\w+):\]/g, (whole, not: string, name: string) => {
       if (not || !Object.hasOwn(POSIX, name)) throw fail(`invalid character class range ${whole}`);
-      return classOf(POSIX[name]);
+      return formatCharClass(POSIX[name]);
     })
     .replace(/\\A/g, "^")
     .replace(/\\z/g, "$");

@@ -40,7 +40,7 @@ function parseCidr(text: string): { readonly address: DnsAddress; readonly bits:
 function reverseZones(address: DnsAddress, bits: number): string[] {
   const size = LABEL_BITS[address.family];
   const digits = [...address.bytes].flatMap((b) => (size === 8 ? [b] : [b >> 4, b & 15]));
-  const whole = Math.floor(bits / size);
+  const fullLabels = Math.floor(bits / size);
   const zone = (labels: readonly number[]): string =>
     [
       ...labels.toReversed().map((d) => d.toString(size === 8 ? 10 : 16)),
@@ -48,11 +48,11 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
       "arpa",
       "",
     ].join(".");
-  const open = bits % size;
-  if (open === 0) return [zone(digits.slice(0, whole))];
-  const count = 2 ** (size - open);
-  const first = digits[whole] - (digits[whole] % count);
-  return Array.from({ length: count }, (_, i) => zone([...digits.slice(0, whole), first + i]));
+  const remainingBits = bits % size;
+  if (remainingBits === 0) return [zone(digits.slice(0, fullLabels))];
+  const count = 2 ** (size - remainingBits);
+  const first = digits[fullLabels] - (digits[fullLabels] % count);
+  return Array.from({ length: count }, (_, i) => zone([...digits.slice(0, fullLabels), first + i]));
 }
 
 /**
@@ -76,10 +76,10 @@ export function splitHostPort(text: string): ZoneAddress {
 }
 
 /** Normalizes a zone name to lower case without the trailing dot. */
-export const zoneOf = (name: string): string => undotted(name.toLowerCase());
+export const normalizeZone = (name: string): string => undotted(name.toLowerCase());
 
 /** Parses a zone argument, ignoring its transport and port. Throws CoreDNS's error messages. */
-export const zonesOf = (text: string): string[] => splitHostPort(splitTransport(text).rest).hosts.map(zoneOf);
+export const parseZones = (text: string): string[] => splitHostPort(splitTransport(text).rest).hosts.map(normalizeZone);
 
 /** Splits `tls://…` into `tls` and the rest; the default is `dns`. Source: CoreDNS plugin/pkg/parse Transport. */
 export function splitTransport(text: string): { readonly transport: string; readonly rest: string } {
@@ -91,11 +91,11 @@ export function splitTransport(text: string): { readonly transport: string; read
  * The zones of a plugin: those in its arguments, or else those of its server block. Arguments that are not zones are
  * ignored. Source: CoreDNS plugin/normalize.go OriginsFromArgsOrServerBlock.
  */
-export function originsOf(args: readonly string[], zones: readonly string[]): readonly string[] {
+export function resolvePluginZones(args: readonly string[], zones: readonly string[]): readonly string[] {
   if (args.length === 0) return zones;
   return args.flatMap((arg) => {
     try {
-      return zonesOf(arg);
+      return parseZones(arg);
     } catch {
       return [];
     }
@@ -111,4 +111,4 @@ export const isInZone = (name: string, zone: string): boolean =>
  * plugin/pkg/fall.
  */
 export const fallthroughZones = (args: readonly string[]): readonly string[] =>
-  args.length === 0 ? [""] : originsOf(args, []);
+  args.length === 0 ? [""] : resolvePluginZones(args, []);

@@ -20,43 +20,45 @@ interface DnsExplanation {
 const withoutTarget = (rule: string): DnsExplanation => ({ rule, place: undefined });
 
 /** The labels before the cluster's domain; undefined for names outside of it. */
-function baseOf(name: string, domain: string): readonly string[] | undefined {
+function relativeLabels(name: string, domain: string): readonly string[] | undefined {
   const [labels, zone] = [labelsOf(name.toLowerCase()), labelsOf(domain)];
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 
-function serviceRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
+function explainServiceName(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const [service, namespace] = base.slice(-3, -1);
-  const left = base.slice(0, -3);
-  const found = zone.service(namespace, service);
+  const prefixLabels = base.slice(0, -3);
+  const zoneService = zone.service(namespace, service);
   const place = { namespace, service };
-  if (!found) return { rule: `there is no service ${namespace}/${service}`, place };
-  if (found.kind === "ExternalName")
-    return { rule: `an ExternalName service is an alias for another name: ${found.externalName}`, place };
+  if (!zoneService) return { rule: `there is no service ${namespace}/${service}`, place };
+  if (zoneService.kind === "ExternalName")
+    return { rule: `an ExternalName service is an alias for another name: ${zoneService.externalName}`, place };
   const ready = zone.endpoints(namespace, service).length;
-  const what = found.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
-  if (left.length === 1) {
-    const exists = zone.endpoints(namespace, service, left[0]).length > 0;
-    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${left[0]}`, place };
+  const description = zoneService.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
+  if (prefixLabels.length === 1) {
+    const exists = zone.endpoints(namespace, service, prefixLabels[0]).length > 0;
+    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${prefixLabels[0]}`, place };
     const rule = "one endpoint by its hostname, or by its address with dashes";
     return {
       rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
-      place: { ...place, endpoint: left[0] },
+      place: { ...place, endpoint: prefixLabels[0] },
     };
   }
   if (answer.rcode === RCODE.NXDOMAIN) {
-    if (found.kind === "Headless" && ready === 0)
+    if (zoneService.kind === "Headless" && ready === 0)
       return { rule: "a headless service without published endpoints: its name does not exist", place };
-    return { rule: `${what}, which has no such port`, place };
+    return { rule: `${description}, which has no such port`, place };
   }
-  if (answer.answers.length === 0) return { rule: `${what}: the name exists, but has no record of this type`, place };
+  if (answer.answers.length === 0)
+    return { rule: `${description}: the name exists, but has no record of this type`, place };
   return {
-    rule: found.kind === "Headless" ? "a headless service: one record per endpoint" : `${what}: that address`,
+    rule:
+      zoneService.kind === "Headless" ? "a headless service: one record per endpoint" : `${description}: that address`,
     place,
   };
 }
 
-function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
+function explainClusterName(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const kind = base.at(-1);
   if (kind === undefined) return withoutTarget("the cluster's domain itself");
   if (base[0] === "dns-version" && base.length === 1) return withoutTarget("the version of the DNS specification");
@@ -67,7 +69,9 @@ function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneVi
   if (!zone.hasNamespace(namespace)) return withoutTarget(`there is no namespace ${namespace}`);
   if (base.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")
-    return base.length > 5 ? withoutTarget("no service name has that many labels") : serviceRule(base, answer, zone);
+    return base.length > 5
+      ? withoutTarget("no service name has that many labels")
+      : explainServiceName(base, answer, zone);
   return withoutTarget(
     answer.answers.length > 0
       ? "a pod's name encodes its address"
@@ -85,12 +89,12 @@ export function explain(name: string, type: number, answer: DnsAnswer, zone: Zon
     );
   if (answer.by !== "kubernetes")
     return withoutTarget(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
-  const base = baseOf(name, domain);
-  if (base) return kubernetesRule(base, answer, zone);
+  const base = relativeLabels(name, domain);
+  if (base) return explainClusterName(base, answer, zone);
   if (type !== TYPE.PTR) return withoutTarget("a reverse zone");
   const target = answer.answers[0]?.data;
   if (target?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
-  const named = baseOf(target.target, domain) ?? [];
+  const named = relativeLabels(target.target, domain) ?? [];
   const [service, namespace] = named.slice(-3, -1);
   return named.length > 3
     ? { rule: "the address of an endpoint", place: { namespace, service, endpoint: named[0] } }

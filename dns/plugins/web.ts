@@ -44,7 +44,7 @@ interface PluginWebServer {
 /** The open servers by owner and address, because plugins of several blocks may use the same address. */
 const listening = new WeakMap<object, Map<string, PluginWebServer>>();
 
-function answer({ pages }: PluginWebServer, url: string, response: ServerResponse): void {
+function servePage({ pages }: PluginWebServer, url: string, response: ServerResponse): void {
   const page = pages.find(({ path }) => path === url.replace(/\?.*/s, ""));
   const { code = 200, text } = page?.respond() ?? { code: 404, text: "404 page not found\n" };
   response.writeHead(code, { "content-type": page?.type ?? "text/plain; charset=utf-8" }).end(text);
@@ -54,7 +54,7 @@ async function open(host: string, port: number): Promise<PluginWebServer> {
   const pages: PluginPage[] = [];
   const server = createServer({ requestTimeout: TIMEOUT_MS, keepAliveTimeout: TIMEOUT_MS });
   const shared = { server, pages };
-  server.on("request", (request, response) => answer(shared, request.url ?? "/", response));
+  server.on("request", (request, response) => servePage(shared, request.url ?? "/", response));
   server.listen(port, host);
   await once(server, "listening");
   return shared;

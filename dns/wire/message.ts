@@ -20,13 +20,13 @@ const BADVERS = 0x01000000;
  * Encodes an error response to an unacceptable message, echoing the query's flags. Source: miekg/dns
  * DefaultMsgAcceptFunc, SetRcodeFormatError.
  */
-function reject(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
+function encodeRejection(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
   const echoedFlags = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
   return encode({ id: header.id, flags: FLAG.qr | (opcode << 11) | echoedFlags | rcode, question });
 }
 
-function reply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
+function buildReply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
   const echoedFlags = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
   // Echo the UDP size and the flags byte that holds DO, but no options.
@@ -47,7 +47,7 @@ export interface QueryMessage {
   readonly edns: Edns | undefined;
   /** The maximum response size in bytes. Names are compressed if the response exceeds `compressAbove` bytes. */
   readonly limit: number;
-  readonly plain: number;
+  readonly compressAbove: number;
 }
 
 /** The result of reading a message: no answer at all, an immediate answer without any lookup, or a question. */
@@ -62,27 +62,27 @@ export function receive(bytes: Buffer, transport: Transport, anyClass = false): 
   const header = readHeader(bytes);
   if (!header || header.flags & FLAG.qr) return undefined;
   const opcode = opcodeOf(header);
-  if (opcode !== QUERY && opcode !== NOTIFY) return { reply: reject(header, RCODE.NOTIMP) };
+  if (opcode !== QUERY && opcode !== NOTIFY) return { reply: encodeRejection(header, RCODE.NOTIMP) };
   const [questions, answers, authorities, additionals] = header.counts;
   if (questions !== 1 || answers > 1 || authorities > 1 || additionals > 2)
-    return { reply: reject(header, RCODE.FORMERR) };
+    return { reply: encodeRejection(header, RCODE.FORMERR) };
   const body = readBody(bytes, header);
-  if (body.malformed) return { reply: reject(header, RCODE.FORMERR, body.question) };
+  if (body.malformed) return { reply: encodeRejection(header, RCODE.FORMERR, body.question) };
   const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_SIZE, body.edns?.size ?? 0);
-  const plain = COMPRESSION_THRESHOLD[transport];
-  const send = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, plain) });
+  const compressAbove = COMPRESSION_THRESHOLD[transport];
+  const send = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, compressAbove) });
   const { question, edns } = body;
-  if (!question) return send(reply(header, body, RCODE.SERVFAIL));
-  if (question.class !== CLASS_IN && !anyClass) return send(reply(header, body, RCODE.REFUSED));
+  if (!question) return send(buildReply(header, body, RCODE.SERVFAIL));
+  if (question.class !== CLASS_IN && !anyClass) return send(buildReply(header, body, RCODE.REFUSED));
   if (edns && edns.ttl & EDNS_VERSION)
-    return send(reply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
-  return { query: { header, question, edns, limit, plain } };
+    return send(buildReply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
+  return { query: { header, question, edns, limit, compressAbove } };
 }
 
 /** The bytes of an answer, truncated to the limit of the transport and the client's EDNS size. */
-export function finish({ header, question, edns, limit, plain }: QueryMessage, answer: DnsAnswer): Buffer {
+export function finish({ header, question, edns, limit, compressAbove }: QueryMessage, answer: DnsAnswer): Buffer {
   const { answers, authorities, additionals, rcode, options } = answer;
-  const message = reply(header, { question, edns, malformed: false }, rcode & 15, {
+  const message = buildReply(header, { question, edns, malformed: false }, rcode & 15, {
     answers,
     authorities,
     additionals,
@@ -90,11 +90,11 @@ export function finish({ header, question, edns, limit, plain }: QueryMessage, a
   const bits =
     (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
   const flags = message.flags | bits;
-  if (!message.edns || (rcode < 16 && !options)) return encode({ ...message, flags }, limit, plain);
+  if (!message.edns || (rcode < 16 && !options)) return encode({ ...message, flags }, limit, compressAbove);
   // the upper byte of a long response code is in EDNS (RFC 6891, section 6.1.3)
   return encode(
     { ...message, flags, edns: { ...message.edns, ttl: message.edns.ttl + (rcode >> 4) * 0x1000000, options } },
     limit,
-    plain,
+    compressAbove,
   );
 }

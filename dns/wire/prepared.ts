@@ -28,8 +28,8 @@ interface RecordPosition {
 }
 
 /** The offset after the name at `at`, and whether it points to anything but the question. */
-function afterName(bytes: Buffer, at: number): readonly [end: number, tied: boolean] {
-  for (let i = at; ; ) {
+function skipName(bytes: Buffer, offset: number): readonly [end: number, tied: boolean] {
+  for (let i = offset; ; ) {
     const length = bytes[i];
     if (length === 0) return [i + 1, false];
     if (length >= POINTER) return [i + 2, bytes.readUInt16BE(i) !== TO_QUESTION];
@@ -40,30 +40,30 @@ function afterName(bytes: Buffer, at: number): readonly [end: number, tied: bool
 /** The positions of all records in an answer. */
 function recordPositions(bytes: Buffer): readonly RecordPosition[] {
   const positions: RecordPosition[] = [];
-  let at = afterName(bytes, HEADER_SIZE)[0] + 4;
+  let offset = skipName(bytes, HEADER_SIZE)[0] + 4;
   for (let section = 0; section < 3; section++) {
     for (let i = bytes.readUInt16BE(6 + 2 * section); i > 0; i--) {
-      const [fields, pointsToRecord] = afterName(bytes, at);
+      const [fields, pointsToRecord] = skipName(bytes, offset);
       const end = fields + 10 + bytes.readUInt16BE(fields + 8);
-      positions.push({ section, at, fields, type: bytes.readUInt16BE(fields), end, pointsToRecord });
-      at = end;
+      positions.push({ section, at: offset, fields, type: bytes.readUInt16BE(fields), end, pointsToRecord });
+      offset = end;
     }
   }
   return positions;
 }
 
 /** The address records in the answer and additional sections; undefined if they must not be reordered. */
-function runsOf(positions: readonly RecordPosition[]): readonly RecordRun[] | undefined {
+function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordRun[] | undefined {
   if (positions.some(({ pointsToRecord }) => pointsToRecord)) return undefined;
   const runs: RecordRun[] = [];
   let run: number[] = [];
-  let within: number | undefined;
-  for (const { section, type, at, end } of positions) {
+  let runSection: number | undefined;
+  for (const { section, type, at: offset, end } of positions) {
     const isAddress = type === TYPE.A || type === TYPE.AAAA;
-    if (!isAddress || section !== within) {
+    if (!isAddress || section !== runSection) {
       runs.push(run);
-      run = isAddress ? [at] : [];
-      within = isAddress ? section : undefined;
+      run = isAddress ? [offset] : [];
+      runSection = isAddress ? section : undefined;
     }
     if (isAddress) run.push(end);
   }
@@ -82,7 +82,7 @@ export function prepare(
   // A truncated answer cannot be reshuffled, because the order determines which records were dropped.
   if (shuffle && truncated) return undefined;
   const positions = shuffle || ages ? recordPositions(answer) : [];
-  const runs = shuffle ? runsOf(positions) : [];
+  const runs = shuffle ? findAddressRuns(positions) : [];
   const ttls = ages ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + 4) : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
@@ -96,20 +96,20 @@ export function reuseAnswer(
   ttl = 0,
 ): Buffer {
   // Set the TTLs in the cached buffer before shuffling, while their offsets are still valid.
-  for (const at of ttls) bytes.writeUInt32BE(ttl, at);
+  for (const offset of ttls) bytes.writeUInt32BE(ttl, offset);
   const answer = Buffer.allocUnsafe(bytes.length);
   bytes.copy(answer);
   answer[0] = query[0];
   answer[1] = query[1];
   for (const run of runs) {
     const order = Array.from({ length: run.length - 1 }, (_, i) => i);
-    let at = run[0];
+    let offset = run[0];
     for (let left = order.length; left > 0; left--) {
       const pick = left === 1 ? 0 : Math.floor(random() * left);
       const index = order[pick];
       order[pick] = order[left - 1];
-      bytes.copy(answer, at, run[index], run[index + 1]);
-      at += run[index + 1] - run[index];
+      bytes.copy(answer, offset, run[index], run[index + 1]);
+      offset += run[index + 1] - run[index];
     }
   }
   return answer;

@@ -28,4 +28,4 @@ const NUMBERS = new Map(Object.entries(NAMES).map(([number, name]) => [name, Num
 export const rcodeName = (rcode: number): string => NAMES[rcode] ?? String(rcode);
 
 /** Returns the response code for an upper-case name such as `NXDOMAIN`, or undefined if the name is unknown. */
-export const rcodeOf = (name: string): number | undefined => NUMBERS.get(name);
+export const rcodeNumber = (name: string): number | undefined => NUMBERS.get(name);

@@ -114,7 +114,7 @@ export interface DnsQuestion {
 /** Lets the server send a cached answer again. */
 export interface Aging {
   /** The remaining TTL in seconds, or undefined if the answer has expired. Each call counts as a cache hit. */
-  left(): number | undefined;
+  remainingTtl(): number | undefined;
 }
 
 /** The content of an answer, without the message around it. */

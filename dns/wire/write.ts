@@ -75,11 +75,11 @@ export class DnsWriter {
     for (let from = 0; from < name.length; ) {
       if (this.#names) {
         const suffix = name.slice(from);
-        const known = this.#names.get(suffix);
-        if (known === undefined) {
+        const suffixOffset = this.#names.get(suffix);
+        if (suffixOffset === undefined) {
           if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
         } else if (pointers) {
-          this.word(0xc000 | known);
+          this.word(0xc000 | suffixOffset);
           return;
         }
       }
@@ -178,7 +178,7 @@ function write(
  * Encodes a message. Names are compressed only if the message exceeds `compressAbove` bytes. Records that still do not
  * fit within `limit` are dropped. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
-export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, plain: number = limit): Buffer {
-  const full = write(message, Math.min(limit, plain), false);
+export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, compressAbove: number = limit): Buffer {
+  const full = write(message, Math.min(limit, compressAbove), false);
   return full.isComplete ? full.bytes : write(message, limit, true).bytes;
 }

@@ -10,24 +10,24 @@ const MAX_TEXT = 255;
 /** Splits a record into words: quoted words keep their spaces, parentheses join lines, and `;` begins a comment. */
 function tokenize(text: string): { readonly text: string; readonly quoted: boolean }[] {
   const words = [];
-  let open = 0;
-  for (const [whole, quoted] of text.matchAll(/"((?:\\.|[^"\\])*)"|;[^\n]*|[()]|(?:\\.|[^\s";()])+/gs)) {
-    if (whole.startsWith(";")) continue;
-    if (whole === "(" || whole === ")") {
-      open += whole === "(" ? 1 : -1;
-      if (open < 0) throw new Error("extra closing brace");
+  let depth = 0;
+  for (const [token, quoted] of text.matchAll(/"((?:\\.|[^"\\])*)"|;[^\n]*|[()]|(?:\\.|[^\s";()])+/gs)) {
+    if (token.startsWith(";")) continue;
+    if (token === "(" || token === ")") {
+      depth += token === "(" ? 1 : -1;
+      if (depth < 0) throw new Error("extra closing brace");
       continue;
     }
-    words.push({ text: quoted ?? whole, quoted: quoted !== undefined });
+    words.push({ text: quoted ?? token, quoted: quoted !== undefined });
   }
-  if (open > 0) throw new Error("unbalanced brace");
+  if (depth > 0) throw new Error("unbalanced brace");
   return words;
 }
 
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
 
 /** Reads a TTL such as `90` or `1m30s`; undefined if it is invalid. */
-function secondsOf(word: string): number | undefined {
+function parseTtl(word: string): number | undefined {
   if (!/^(?:\d+[smhdw]?)+$/i.test(word)) return undefined;
   const parts = [...word.matchAll(/(\d+)([smhdw]?)/gi)];
   const seconds = parts.reduce((sum, [, number, unit]) => sum + Number(number) * (UNITS[unit.toLowerCase()] ?? 1), 0);
@@ -39,20 +39,20 @@ const unescaped = (text: string): string =>
     escaped.length === 3 ? String.fromCharCode(Number(escaped) & 255) : escaped,
   );
 
-function numberOf(word: string, max: number, type: string): number {
+function parseNumber(word: string, max: number, type: string): number {
   if (!/^\d+$/.test(word) || Number(word) > max) throw new Error(`bad ${type} ${JSON.stringify(word)}`);
   return Number(word);
 }
 
-function dataOf(type: string, words: readonly string[]): RecordData {
+function parseRecordData(type: string, words: readonly string[]): RecordData {
   const number = typeNumber(type);
   if (number === undefined) throw new Error(`unknown RR type ${JSON.stringify(type)}`);
-  const count = (expected: number): void => {
+  const expectCount = (expected: number): void => {
     if (words.length !== expected)
       throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
   };
   if (number === TYPE.A || number === TYPE.AAAA) {
-    count(1);
+    expectCount(1);
     const address = parseAddress(words[0]);
     const mapped = number === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
     if (!address || (address.family === 4) !== (number === TYPE.A) || mapped)
@@ -66,10 +66,10 @@ function dataOf(type: string, words: readonly string[]): RecordData {
   }
   if (!FIELDS[number]) throw new Error(`records of type ${type} are not supported`);
   const fields = FIELDS[number];
-  count(fields.length);
+  expectCount(fields.length);
   const values = fields.map(([field, kind], i) => [
     field,
-    kind === "name" ? undotted(words[i]) : numberOf(words[i], MAX_VALUE[kind], type),
+    kind === "name" ? undotted(words[i]) : parseNumber(words[i], MAX_VALUE[kind], type),
   ]);
   return { type: number, ...Object.fromEntries(values) } as RecordData;
 }
@@ -88,7 +88,7 @@ export function parseRecord(text: string): ResourceRecord {
   let index = 1;
   for (; index < words.length && !words[index].quoted; index++) {
     const word = words[index].text;
-    const seconds = secondsOf(word);
+    const seconds = parseTtl(word);
     const number = classNumber(word.toUpperCase());
     if (seconds !== undefined) ttl = seconds;
     else if (number !== undefined) recordClass = number;
@@ -101,6 +101,6 @@ export function parseRecord(text: string): ResourceRecord {
     name,
     ...(recordClass === CLASS_IN ? {} : { class: recordClass }),
     ttl,
-    data: dataOf(type.text.toUpperCase(), values),
+    data: parseRecordData(type.text.toUpperCase(), values),
   };
 }

@@ -27,13 +27,13 @@ export const readRequestedAllocation = (pod: Pod): PodAllocation =>
 
 /** The pod-level resources in the pod's status. */
 const podLevelResources = ({ spec, status }: Pod): ResourceRequirements => {
-  const of = (field: "requests" | "limits"): object => {
+  const readField = (field: "requests" | "limits"): object => {
     const requested = spec.resources?.[field];
     return requested
       ? { [field]: maskList(listOf(status?.resources?.[field] ?? requested), Object.keys(requested)) }
       : {};
   };
-  return spec.resources ? { ...of("requests"), ...of("limits") } : {};
+  return spec.resources ? { ...readField("requests"), ...readField("limits") } : {};
 };
 
 /** The allocation that the pod's status shows, for a kubelet that has restarted. */
@@ -61,7 +61,7 @@ export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
  */
 export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {
   if (isSameAllocation(allocation, readRequestedAllocation(pod))) return pod;
-  const of = (c: Container): Container => {
+  const applyAllocation = (c: Container): Container => {
     const resources = allocation.get(c.name ?? "");
     return !resources || isSame(resources, c.resources) ? c : { ...c, resources };
   };
@@ -71,8 +71,8 @@ export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {
     ...pod,
     spec: {
       ...spec,
-      ...(initContainers ? { initContainers: initContainers.map(of) } : {}),
-      containers: containers.map(of),
+      ...(initContainers ? { initContainers: initContainers.map(applyAllocation) } : {}),
+      containers: containers.map(applyAllocation),
       ...(resources && podLevel ? { resources: podLevel } : {}),
     },
   };
@@ -87,25 +87,27 @@ export function needsRestart(
   from: ResourceRequirements = {},
   to: ResourceRequirements = {},
 ): boolean {
-  const of = (r: ResourceRequirements, name: string): ResourceRequirements => ({
+  const pickResource = (r: ResourceRequirements, name: string): ResourceRequirements => ({
     requests: r.requests?.[name] === undefined ? {} : { [name]: r.requests[name] },
     limits: r.limits?.[name] === undefined ? {} : { [name]: r.limits[name] },
   });
   return resizePolicy.some(
-    (p) => p.restartPolicy === "RestartContainer" && !isSame(of(from, p.resourceName), of(to, p.resourceName)),
+    (p) =>
+      p.restartPolicy === "RestartContainer" &&
+      !isSame(pickResource(from, p.resourceName), pickResource(to, p.resourceName)),
   );
 }
 
 /** The message of a resize Event, with the pod's resources. Source: pkg/kubelet/events/resize.go. */
 export function resizeMessage(prefix: string, { spec }: Pod, generation: number, error?: string): string {
   const sorted = (list: ResourceRequirements["requests"]): object => Object.fromEntries(sortedAmounts(list));
-  const of = ({ name, resources: { limits, requests } = {} }: Container): object => ({
+  const summarizeContainer = ({ name, resources: { limits, requests } = {} }: Container): object => ({
     name,
     resources: { ...(limits ? { limits: sorted(limits) } : {}), ...(requests ? { requests: sorted(requests) } : {}) },
   });
   const summary = {
-    ...(spec?.initContainers?.length ? { initContainers: spec.initContainers.map(of) } : {}),
-    ...(spec?.containers?.length ? { containers: spec.containers.map(of) } : {}),
+    ...(spec?.initContainers?.length ? { initContainers: spec.initContainers.map(summarizeContainer) } : {}),
+    ...(spec?.containers?.length ? { containers: spec.containers.map(summarizeContainer) } : {}),
     generation,
     ...(error ? { error } : {}),
   };

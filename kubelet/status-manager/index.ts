@@ -27,7 +27,7 @@ export interface StatusManager {
   /** Writes the pod's status if it has changed since the last write. */
   sync(pod: Pod, runtime: PodRuntime): Promise<void>;
   /** Writes that the node has rejected the pod. */
-  reject(pod: Pod, runtime: PodRuntime, refusal: PodRejection): Promise<void>;
+  reject(pod: Pod, runtime: PodRuntime, rejection: PodRejection): Promise<void>;
 }
 
 export function createStatusManager({
@@ -38,12 +38,16 @@ export function createStatusManager({
   deviceClaim,
   terminations,
 }: StatusManagerOptions): StatusManager {
-  /** Writes a pod's status, calling `make` again after a conflict. */
-  const write = async (pod: Pod, { uid, node }: PodRuntime, make: (current: Pod) => PodStatus): Promise<void> => {
+  /** Writes a pod's status, calling `buildStatus` again after a conflict. */
+  const write = async (
+    pod: Pod,
+    { uid, node }: PodRuntime,
+    buildStatus: (current: Pod) => PodStatus,
+  ): Promise<void> => {
     const { namespace = "", name = "" } = pod.metadata;
     // another pod can have the same name by now
     const change = (current: Pod): Pod | undefined =>
-      current.metadata.uid === uid ? { ...current, status: make(current) } : undefined;
+      current.metadata.uid === uid ? { ...current, status: buildStatus(current) } : undefined;
     await client(node).modify(namespace, name, change, { subresource: "status" });
   };
   return {
@@ -71,7 +75,7 @@ export function createStatusManager({
         throw error;
       }
     },
-    reject: (pod, runtime, refusal) =>
-      write(pod, runtime, (current) => rejectedStatus(current, refusal, timestamp(now()))),
+    reject: (pod, runtime, rejection) =>
+      write(pod, runtime, (current) => rejectedStatus(current, rejection, timestamp(now()))),
   };
 }

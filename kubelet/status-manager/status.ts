@@ -4,7 +4,7 @@ import type { Pod } from "../../client/api.js";
 import type { PodRejection } from "../allocation/admission.js";
 import { RESTARTING_ALL, shouldRestartContainer } from "../runtime-manager/restart-policy.js";
 import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
-import { userOf } from "../user.js";
+import { buildContainerUser } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 
 /** The phase that follows from the states of the containers. Source: kubelet_pods.go getPhase. */
@@ -80,25 +80,25 @@ function withStartError(c: ContainerRuntime): ContainerRuntime {
   return { ...c, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
 }
 
-function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
-  const c = withStartError(known);
+function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
+  const c = withStartError(actual);
   const exists = c.id !== undefined;
   const state =
     c.state.kind === "running"
       ? { running: { startedAt: c.state.startedAt } }
       : c.state.kind === "terminated"
-        ? { terminated: exitOf(c.state) }
+        ? { terminated: toTerminatedState(c.state) }
         : {
             waiting: {
               ...(c.state.reason ? { reason: c.state.reason } : {}),
               ...(c.state.message ? { message: c.state.message } : {}),
             },
           };
-  const user = exists ? userOf(pod, c.spec, c.prediction?.user) : undefined;
+  const user = exists ? buildContainerUser(pod, c.spec, c.prediction?.user) : undefined;
   return {
     name: c.spec.name,
     state,
-    lastState: c.last ? { terminated: exitOf(c.last) } : {},
+    lastState: c.last ? { terminated: toTerminatedState(c.last) } : {},
     ready: c.ready,
     restartCount: c.restarts,
     // Report the image name from the spec until the container exists, and the fully qualified name afterwards.
@@ -114,13 +114,13 @@ function containerStatus(pod: Pod, known: ContainerRuntime): ContainerStatus {
   };
 }
 
-const exitOf = (e: ContainerExit): ContainerStateTerminated => ({
-  exitCode: e.exitCode,
-  ...(e.reason ? { reason: e.reason } : {}),
-  ...(e.message ? { message: e.message } : {}),
-  startedAt: e.startedAt ?? NO_TIME,
-  finishedAt: e.finishedAt ?? NO_TIME,
-  ...(e.containerID ? { containerID: e.containerID } : {}),
+const toTerminatedState = (exit: ContainerExit): ContainerStateTerminated => ({
+  exitCode: exit.exitCode,
+  ...(exit.reason ? { reason: exit.reason } : {}),
+  ...(exit.message ? { message: exit.message } : {}),
+  startedAt: exit.startedAt ?? NO_TIME,
+  finishedAt: exit.finishedAt ?? NO_TIME,
+  ...(exit.containerID ? { containerID: exit.containerID } : {}),
 });
 
 const byName = (a: ContainerRuntime, b: ContainerRuntime): number =>
@@ -155,8 +155,8 @@ function withPendingHooks(runtime: PodRuntime): PodRuntime {
  * Builds a pod's status. Preserves the API object's foreign conditions, terminal phase and transition times. Source:
  * kubelet_pods.go generateAPIPodStatus.
  */
-export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: string): PodStatus {
-  const runtime = withPendingHooks(known);
+export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: string): PodStatus {
+  const runtime = withPendingHooks(actual);
   const old = pod.status ?? {};
   let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
@@ -164,9 +164,9 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
   const inits = runtime.containers.filter((c) => c.role !== "main");
   const mains = runtime.containers.filter((c) => c.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
-  const failureField = (what: "message" | "reason"): object => {
-    const text = runtime.failure?.[what] ?? (old.phase === phase && old[what]);
-    return text ? { [what]: text } : {};
+  const failureField = (field: "message" | "reason"): object => {
+    const text = runtime.failure?.[field] ?? (old.phase === phase && old[field]);
+    return text ? { [field]: text } : {};
   };
   const status: PodStatus = {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
@@ -202,11 +202,11 @@ export function podStatus(pod: Pod, known: PodRuntime, hostIP: string, now: stri
  */
 export function rejectedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
   const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
-  const others = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));
+  const otherConditions = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase: "Failed",
-    ...(others.length > 0 ? { conditions: others } : {}),
+    ...(otherConditions.length > 0 ? { conditions: otherConditions } : {}),
     message: `Pod was rejected: ${message}`,
     reason,
     startTime,

@@ -22,11 +22,12 @@ export class TerminationCounts {
   /** Counts the containers that end between two statuses of a pod. */
   recordStatusChange(node: string, before: PodStatus | undefined, after: PodStatus): void {
     for (const [list, type] of Object.entries(LISTS)) {
-      const of = (status: PodStatus | undefined): readonly ContainerStatus[] =>
+      const statusesIn = (status: PodStatus | undefined): readonly ContainerStatus[] =>
         status?.[list as keyof typeof LISTS] ?? [];
-      for (const { name, state } of of(after)) {
+      for (const { name, state } of statusesIn(after)) {
         const { exitCode, reason = "" } = state?.terminated ?? {};
-        if (exitCode === undefined || of(before).some((old) => old.name === name && old.state?.terminated)) continue;
+        if (exitCode === undefined || statusesIn(before).some((old) => old.name === name && old.state?.terminated))
+          continue;
         const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
         this.nodes.set(node, counts);
         const key = `${type} ${exitCode} ${reason}`;

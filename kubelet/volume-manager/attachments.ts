@@ -40,7 +40,7 @@ interface Attachments extends RunningController {
 }
 
 const BY_NODE = "kubelet/mounts";
-const namesIn = (list: readonly { readonly name: string }[] | undefined): string =>
+const joinNames = (list: readonly { readonly name: string }[] | undefined): string =>
   (list ?? []).map((v) => v.name).join();
 
 /** Reports the volumes in use on all nodes. */
@@ -55,21 +55,23 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
 
   /** The unique names of the pod's attachable volumes, by PersistentVolume. Claims that are not bound are left out. */
-  const attachables = (pod: Pod): Map<string, string> => {
-    const found = new Map<string, string>();
+  const findAttachableVolumes = (pod: Pod): Map<string, string> => {
+    const uniqueNames = new Map<string, string>();
     for (const name of options.claimsOf(pod)) {
       const claim = claims.get(pod.metadata.namespace ?? "", name);
       const volume =
         claim?.status?.phase === "Bound" && claim.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
       const attachable = volume && getAttachableVolume(volume, (driver) => drivers.get("", driver));
-      if (attachable) found.set(volume.metadata.name ?? "", attachable.uniqueName);
+      if (attachable) uniqueNames.set(volume.metadata.name ?? "", attachable.uniqueName);
     }
-    return found;
+    return uniqueNames;
   };
 
   const inUse = (node: string): string[] => [
     ...new Set(
-      pods.byIndex(BY_NODE, node).flatMap((pod) => (options.isUnmounted(pod) ? [] : [...attachables(pod).values()])),
+      pods
+        .byIndex(BY_NODE, node)
+        .flatMap((pod) => (options.isUnmounted(pod) ? [] : [...findAttachableVolumes(pod).values()])),
     ),
   ];
 
@@ -110,7 +112,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const name = node.metadata.name ?? "";
       if (hasRecovered(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
       const waits = waiting.get(name);
-      if (!waits || namesIn(node.status?.volumesAttached) === namesIn(old.status?.volumesAttached)) return;
+      if (!waits || joinNames(node.status?.volumesAttached) === joinNames(old.status?.volumesAttached)) return;
       for (const { name: volume } of node.status?.volumesAttached ?? []) {
         for (const key of waits.get(volume) ?? []) options.wake(key);
         waits.delete(volume);
@@ -126,7 +128,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const node = nodes.get("", name);
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
       const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
-      const wanted = [...attachables(pod)];
+      const wanted = [...findAttachableVolumes(pod)];
       // Report volumes as in use even if the controller has already attached them.
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
       const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));

@@ -38,7 +38,7 @@ const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   BlockDevice: "a block device",
 };
 
-const clean = (path: string): string => path.replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
+const cleanPath = (path: string): string => path.replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 const isBelow = (path: string, trees: readonly string[]): boolean =>
   trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
@@ -46,7 +46,7 @@ const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(pa
 
 export class NodeDisk {
   /** Paths that exist only in the simulation, not on the host's disk. */
-  private readonly made = new Map<string, HostPathKind>();
+  private readonly simulatedPaths = new Map<string, HostPathKind>();
 
   constructor(
     /** Finds what is at a path on the machine's disk. */
@@ -60,46 +60,46 @@ export class NodeDisk {
    * checkTypeInternal.
    */
   setUp({ path, type = "" }: HostPath): string | undefined {
-    const at = clean(path);
+    const normalized = cleanPath(path);
     const description = TYPE_DESCRIPTIONS[type];
     if (description === undefined) return undefined;
-    if (type.endsWith("OrCreate") && this.kindOf(at) === undefined) {
-      if (type === "DirectoryOrCreate") this.make(at, "directory");
-      else if (this.kindOf(parentOf(at)) === undefined) return `open ${path}: no such file or directory`;
-      else this.make(at, "file");
+    if (type.endsWith("OrCreate") && this.kindOf(normalized) === undefined) {
+      if (type === "DirectoryOrCreate") this.createPath(normalized, "directory");
+      else if (this.kindOf(parentOf(normalized)) === undefined) return `open ${path}: no such file or directory`;
+      else this.createPath(normalized, "file");
     }
-    const kind = this.kindOf(at);
+    const kind = this.kindOf(normalized);
     // a simulated file can stand for a socket or a device of the system
-    const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(at);
-    const isRight = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
-    return isRight ? undefined : `hostPath type check failed: ${path} is not ${description}`;
+    const isStandIn = kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystem(normalized);
+    const matchesType = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
+    return matchesType ? undefined : `hostPath type check failed: ${path} is not ${description}`;
   }
 
   /** Why the path of a local volume cannot be mounted. Source: pkg/volume/local getGlobalLocalPath. */
   checkLocal(path: string): string | undefined {
-    const kind = this.kindOf(clean(path));
+    const kind = this.kindOf(cleanPath(path));
     if (kind === undefined) return `path ${quote(path)} does not exist`;
     return kind === "file" ? "only directory and block device are supported" : undefined;
   }
 
   /** Creates a missing path as a directory, as the container runtime does when a container starts. */
-  use({ path }: HostPath): void {
-    if (this.kindOf(clean(path)) === undefined) this.make(clean(path), "directory");
+  ensureExists({ path }: HostPath): void {
+    if (this.kindOf(cleanPath(path)) === undefined) this.createPath(cleanPath(path), "directory");
   }
 
   private kindOf(path: string): HostPathKind | "any" | undefined {
     const real = this.stat(path);
     // the target of the link is not checked
     if (real === "link") return "any";
-    const made = real ?? this.made.get(path);
+    const made = real ?? this.simulatedPaths.get(path);
     if (made) return made;
     if (ROOTS.has(path)) return "directory";
     return isSystem(path) ? "any" : undefined;
   }
 
-  private make(path: string, kind: HostPathKind): void {
+  private createPath(path: string, kind: HostPathKind): void {
     this.create(path, kind);
-    for (let at = path; this.kindOf(at) === undefined; at = parentOf(at))
-      this.made.set(at, at === path ? kind : "directory");
+    for (let normalized = path; this.kindOf(normalized) === undefined; normalized = parentOf(normalized))
+      this.simulatedPaths.set(normalized, normalized === path ? kind : "directory");
   }
 }

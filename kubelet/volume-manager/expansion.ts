@@ -28,22 +28,16 @@ const EXPANSION_DURATION = { brisk: 300, real: 1500 };
  * Returns the size to which the node must expand a claim's filesystem, if any. Only CSI volumes are expanded on the
  * node. Old resizers set no resize status, in which case the PersistentVolume's size is the target.
  */
-export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
+export function nodeExpansionSize(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
   if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
-  const [claimSize, mustWaitForExpansion] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
-  if (
-    claimSize === undefined ||
-    mustWaitForExpansion === undefined ||
-    compareQuantity(claimSize, mustWaitForExpansion) >= 0
-  )
+  const [claimSize, volumeSize] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
+  if (claimSize === undefined || volumeSize === undefined || compareQuantity(claimSize, volumeSize) >= 0)
     return undefined;
   const state = resizeState(claim);
   const allocated = claim.status.allocatedResources?.storage;
-  if (!state && allocated === undefined) return mustWaitForExpansion;
-  return state === "NodeResizePending" || state === "NodeResizeInProgress"
-    ? (allocated ?? mustWaitForExpansion)
-    : undefined;
+  if (!state && allocated === undefined) return volumeSize;
+  return state === "NodeResizePending" || state === "NodeResizeInProgress" ? (allocated ?? volumeSize) : undefined;
 }
 
 /** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
@@ -73,7 +67,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
 
   const sizeFor = (claim: PersistentVolumeClaim | undefined): string | undefined => {
     const volume = claim?.spec?.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
-    return claim && volume && nodeExpansion(claim, volume);
+    return claim && volume && nodeExpansionSize(claim, volume);
   };
 
   const expand = async (key: string): Promise<ReconcileResult> => {
@@ -103,8 +97,8 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       startedAt.set(key, ctx.clock.now());
       if (resizeState(claim) === "NodeResizePending") await write(markNodeResizeInProgress);
     }
-    const left = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
-    if (left > 0) return { requeueAfterMs: left };
+    const remainingMs = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
+    if (remainingMs > 0) return { requeueAfterMs: remainingMs };
     const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${node}`;
     const events = options.recorder(node);
     events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);

@@ -19,7 +19,7 @@ export interface SetUpFailure {
   readonly event: PodEvent;
 }
 
-interface SetUpFacts extends VolumeLookup {
+interface SetUpContext extends VolumeLookup {
   /** The labels of the node. */
   readonly labels: Readonly<Record<string, string>>;
   readonly disk: NodeDisk;
@@ -32,14 +32,14 @@ interface SetUpFacts extends VolumeLookup {
 }
 
 /** The PersistentVolume behind a volume of the pod, if there is one. */
-const resolve = (pod: Pod, v: Volume, { claim, volume }: VolumeLookup): PersistentVolume | undefined =>
+const findPersistentVolume = (pod: Pod, v: Volume, { claim, volume }: VolumeLookup): PersistentVolume | undefined =>
   volume(claim(claimOf(pod, v) ?? "")?.spec?.volumeName ?? "");
 
 /**
  * A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt,
  * supportsVolumeLifecycleMode.
  */
-function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpFacts["driver"]): string | undefined {
+function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpContext["driver"]): string | undefined {
   const driver = find(name);
   if (!driver)
     return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
@@ -67,9 +67,9 @@ const userFolderOf = (volume: PersistentVolume): string | undefined =>
   hasUserPath(volume) && volume.spec.volumeMode !== "Block" ? volume.spec.local?.path : undefined;
 
 /** Source: pkg/volume/csi getCredentialsFromSecret. */
-function validateSecret(field: string, ref: SecretReference | undefined, facts: SetUpFacts): string | undefined {
+function validateSecret(field: string, ref: SecretReference | undefined, context: SetUpContext): string | undefined {
   const { namespace = "", name = "" } = ref ?? {};
-  if (!ref || !facts.isSecretMissing(namespace, name)) return undefined;
+  if (!ref || !context.isSecretMissing(namespace, name)) return undefined;
   return `fetching ${field} ${namespace}/${name} failed: kubernetes.io/csi: failed to find the secret ${name} in the namespace ${namespace} with error: secrets "${name}" not found`;
 }
 
@@ -77,42 +77,42 @@ function validateSecret(field: string, ref: SecretReference | undefined, facts: 
 function findFailedStep(
   volume: PersistentVolume,
   claim: string,
-  facts: SetUpFacts,
+  context: SetUpContext,
 ): readonly [step: string, error: string] | undefined {
   const { nodeAffinity, volumeMode, csi } = volume.spec;
   const isBlock = volumeMode === "Block";
   if (
     nodeAffinity?.required &&
-    !nodeSelectorMatches(nodeAffinity.required, { name: "", labels: withDriverZones(facts.labels) })
+    !nodeSelectorMatches(nodeAffinity.required, { name: "", labels: withDriverZones(context.labels) })
   )
     return [`${isBlock ? "MapVolume" : "MountVolume"}.NodeAffinity check`, "no matching NodeSelectorTerms"];
   const folder = userFolderOf(volume);
-  const missing = folder && facts.disk.checkLocal(folder);
-  if (missing && !facts.isProvisionedPath(volume)) return ["MountVolume.NewMounter initialization", missing];
-  if (isForOnePod(volume) && facts.isMountedElsewhere(claim))
+  const missing = folder && context.disk.checkLocal(folder);
+  if (missing && !context.isProvisionedPath(volume)) return ["MountVolume.NewMounter initialization", missing];
+  if (isForOnePod(volume) && context.isMountedElsewhere(claim))
     return [
       isBlock ? "MapVolume.SetUpDevice" : "MountVolume.SetUp",
       "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
     ];
   if (isBlock) return undefined;
-  const stage = validateSecret("NodeStageSecretRef", csi?.nodeStageSecretRef, facts);
+  const stage = validateSecret("NodeStageSecretRef", csi?.nodeStageSecretRef, context);
   if (stage) return ["MountVolume.MountDevice", stage];
-  const publish = validateSecret("NodePublishSecretRef", csi?.nodePublishSecretRef, facts);
+  const publish = validateSecret("NodePublishSecretRef", csi?.nodePublishSecretRef, context);
   return publish ? ["MountVolume.SetUp", publish] : undefined;
 }
 
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
-export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
+export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure[] {
   return findFallibleVolumes(pod).flatMap((v): SetUpFailure[] => {
-    const persistent = resolve(pod, v, facts);
+    const persistent = findPersistentVolume(pod, v, context);
     const name = persistent?.metadata.name ?? v.name;
-    const failed = persistent && findFailedStep(persistent, claimOf(pod, v) ?? "", facts);
+    const failed = persistent && findFailedStep(persistent, claimOf(pod, v) ?? "", context);
     if (failed) {
       const message = `${failed[0]} failed for volume "${name}" : ${failed[1]}`;
       return [{ volume: v.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
     const path = hostPathOf(v, persistent);
-    const fault = path ? facts.disk.setUp(path) : v.csi && validateInlineVolume(v.csi, facts.driver);
+    const fault = path ? context.disk.setUp(path) : v.csi && validateInlineVolume(v.csi, context.driver);
     return fault === undefined ? [] : [{ volume: v.name, event: mountFailedEvent(name, fault) }];
   });
 }
@@ -123,15 +123,15 @@ const KUBELET = "/var/lib/kubelet";
  * Creates missing hostPath directories, and returns the events of block devices. Source: operation_generator.go
  * GenerateMapVolumeFunc.
  */
-export function setUp(pod: Pod, facts: VolumeLookup & Pick<SetUpFacts, "disk">): PodEvent[] {
+export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk">): PodEvent[] {
   return findFallibleVolumes(pod).flatMap((v) => {
-    const persistent = resolve(pod, v, facts);
+    const persistent = findPersistentVolume(pod, v, context);
     const path = hostPathOf(v, persistent);
-    if (path) facts.disk.use(path);
+    if (path) context.disk.ensureExists(path);
     // Earlier releases mounted local volumes whose directory did not exist. Create it, so that replacement pods can
     // mount the volume too.
     const folder = persistent && userFolderOf(persistent);
-    if (folder) facts.disk.use({ path: folder });
+    if (folder) context.disk.ensureExists({ path: folder });
     if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];
     const name = persistent.metadata.name;
     const paths = [
@@ -139,10 +139,10 @@ export function setUp(pod: Pod, facts: VolumeLookup & Pick<SetUpFacts, "disk">):
       `volumeMapPath "${KUBELET}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,
     ];
     return paths.map(
-      (at): PodEvent => ({
+      (location): PodEvent => ({
         type: "Normal",
         reason: "SuccessfulMountVolume",
-        message: `MapVolume.MapPodDevice succeeded for volume "${name}" ${at}`,
+        message: `MapVolume.MapPodDevice succeeded for volume "${name}" ${location}`,
       }),
     );
   });

@@ -13,7 +13,7 @@ interface VolumeUses {
 }
 
 /** The names of the volumes that containers mount, and of those that they use as devices. */
-function usesOf({ spec }: Pod): VolumeUses {
+function collectVolumeUses({ spec }: Pod): VolumeUses {
   const [mounts, devices] = [new Set<string>(), new Set<string>()];
   for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
     for (const c of list ?? []) {
@@ -45,7 +45,7 @@ const isFallible = (v: core.Volume): boolean =>
  * Returns the volumes that at least one container uses. The kubelet ignores unused volumes, even if they are invalid.
  */
 export function usedVolumes(pod: Pod): core.Volume[] {
-  const { mounts, devices } = usesOf(pod);
+  const { mounts, devices } = collectVolumeUses(pod);
   return (pod.spec?.volumes ?? []).filter(({ name }) => mounts.has(name) || devices.has(name));
 }
 
@@ -53,12 +53,12 @@ export function usedVolumes(pod: Pod): core.Volume[] {
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
   if (!spec?.volumes?.some(isFallible)) return NONE;
-  let found = fallibleBySpec.get(spec);
-  if (!found) {
-    found = usedVolumes(pod).filter(isFallible);
-    fallibleBySpec.set(spec, found);
+  let fallible = fallibleBySpec.get(spec);
+  if (!fallible) {
+    fallible = usedVolumes(pod).filter(isFallible);
+    fallibleBySpec.set(spec, fallible);
   }
-  return found;
+  return fallible;
 }
 
 /** Returns the name of a volume's claim. An ephemeral volume's claim is named `<pod>-<volume>`. */
@@ -138,14 +138,14 @@ function validateVolume(
 /** Finds the volumes that the node cannot begin to mount, in the order of the pod's spec. */
 export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
   if (claimsOf(pod).length === 0) return [];
-  const uses = usesOf(pod);
+  const uses = collectVolumeUses(pod);
   return usedVolumes(pod).flatMap((v) => {
     const message = validateVolume(pod, v, uses, lookup);
     return message === undefined ? [] : [{ volume: v.name, message }];
   });
 }
 
-const listed = (names: Iterable<string>): string => `[${[...new Set(names)].sort().join(" ")}]`;
+const formatNames = (names: Iterable<string>): string => `[${[...new Set(names)].sort().join(" ")}]`;
 
 /**
  * Builds the FailedMount Event for volumes that cannot be processed. The message also lists the `unmounted` and
@@ -158,6 +158,6 @@ export function createFailedMountEvent(
 ): PodEvent {
   const failed = faults.map((f) => f.volume);
   const why = [...new Set(faults.map((f) => f.message))].sort().join("; ");
-  const lists = `unmounted volumes=${listed([...failed, ...unmounted, ...unattached])}, unattached volumes=${listed(unattached)}, failed to process volumes=${listed(failed)}`;
+  const lists = `unmounted volumes=${formatNames([...failed, ...unmounted, ...unattached])}, unattached volumes=${formatNames(unattached)}, failed to process volumes=${formatNames(failed)}`;
   return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${why}` };
 }

@@ -51,16 +51,16 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
     const values = await decodePutValues(operation);
     for (;;) {
       // The other writes are attached to the last one with `alsoWrite`, so plan once to find its key.
-      const first = planTxn(operation, store, values, contents);
-      const last = first.writes.at(-1);
-      if (!last) return { ...first, revision: store.revision };
+      const initialPlan = planTxn(operation, store, values, contents);
+      const lastWrite = initialPlan.writes.at(-1);
+      if (!lastWrite) return { ...initialPlan, revision: store.revision };
       let plan: TxnPlan | undefined;
-      const { revision } = await store.write(last.key, (_, draft) => {
+      const { revision } = await store.write(lastWrite.key, (_, draft) => {
         const latestPlan = planTxn(operation, draft, values, contents);
-        plan = latestPlan.writes.at(-1)?.key === last.key ? latestPlan : undefined;
+        plan = latestPlan.writes.at(-1)?.key === lastWrite.key ? latestPlan : undefined;
         if (!plan) return { action: "none" };
         for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
-        return (latestPlan.writes.at(-1) ?? last).decision;
+        return (latestPlan.writes.at(-1) ?? lastWrite).decision;
       });
       if (plan) return { ...plan, revision };
     }

@@ -31,22 +31,22 @@ const watchHandler =
   ({ store, contents }: EtcdOptions): GrpcHandler<typeof Watch.method.watch> =>
   (call) => {
     const watches = new Map<bigint, Watcher>();
-    let next = 0n;
-    const end = (): void => {
+    let nextWatchId = 0n;
+    const stopWatches = (): void => {
       for (const watch of watches.values()) watch.stop();
       watches.clear();
     };
     const send = (fields: WatchFields, revision = store.revision): void => {
       if (call.writableLength > MAX_BUFFERED_RESPONSES) {
-        end();
+        stopWatches();
         call.emit("error", new EtcdError(8, "mockube: the client is not reading its watch events"));
         return;
       }
       call.write({ header: responseHeader(revision), ...fields });
     };
 
-    const create = (request: WatchCreateRequest): void => {
-      const watchId = request.watchId > 0n && !watches.has(request.watchId) ? request.watchId : next++;
+    const createWatch = (request: WatchCreateRequest): void => {
+      const watchId = request.watchId > 0n && !watches.has(request.watchId) ? request.watchId : nextWatchId++;
       const cancel = (fields: WatchFields): void => send({ watchId, created: true, canceled: true, ...fields });
       const excluded = new Set(request.filters.map((filter) => FILTERS[filter as 0 | 1]));
       const onEvents = (events: readonly StoreEvent[]): void => {
@@ -75,7 +75,7 @@ const watchHandler =
     };
 
     call.on("data", ({ requestUnion: request }: WatchRequest) => {
-      if (request.case === "createRequest") create(request.value);
+      if (request.case === "createRequest") createWatch(request.value);
       else if (request.case === "progressRequest") send({ watchId: -1n });
       else if (request.case === "cancelRequest") {
         const { watchId } = request.value;
@@ -84,11 +84,11 @@ const watchHandler =
       }
     });
     call.on("end", () => {
-      end();
+      stopWatches();
       call.end();
     });
-    call.on("cancelled", end);
-    call.on("error", end);
+    call.on("cancelled", stopWatches);
+    call.on("error", stopWatches);
   };
 
 export const createWatchHandler = (options: EtcdOptions): GrpcService =>

@@ -43,7 +43,7 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
 export class PackedLeaf {
   readonly length: number;
   readonly last: string;
-  readonly #text: string;
+  readonly #keySuffixes: string;
   readonly #numbers: Uint32Array;
   readonly #packs: readonly EntryBytes[];
 
@@ -54,11 +54,11 @@ export class PackedLeaf {
     this.#numbers = new Uint32Array(packedEntries.length * WORDS_PER_ENTRY);
     const packs = new Map<EntryBytes, number>();
     let text = "";
-    let before = "";
+    let previousKey = "";
     for (let i = 0; i < packedEntries.length; i++) {
       const { entry, packed } = packedEntries[i];
       const { key, revision } = entry;
-      const shared = commonPrefixLength(before, key);
+      const shared = commonPrefixLength(previousKey, key);
       const pack = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, pack);
       this.#numbers[i * WORDS_PER_ENTRY] = revision;
@@ -66,11 +66,11 @@ export class PackedLeaf {
       this.#numbers[i * WORDS_PER_ENTRY + 2] = pack * UINT16_RANGE + packed.index;
       this.#numbers[i * WORDS_PER_ENTRY + 3] = shared * UINT16_RANGE + key.length - shared;
       text += key.slice(shared);
-      before = key;
+      previousKey = key;
     }
     this.#packs = [...packs.keys()];
     // Flatten the string, or V8 would retain every concatenated part.
-    this.#text = Buffer.from(text).toString();
+    this.#keySuffixes = Buffer.from(text).toString();
   }
 
   get(key: string): StoredEntry | undefined {
@@ -96,11 +96,11 @@ export class PackedLeaf {
   slice(start = 0, end = this.length): StoredEntry[] {
     const entries: StoredEntry[] = [];
     let key = "";
-    for (let i = 0, at = 0; i < end; i++) {
+    for (let i = 0, cursor = 0; i < end; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
-      const next = at + (keyLengths % UINT16_RANGE);
-      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#text.slice(at, next);
-      at = next;
+      const next = cursor + (keyLengths % UINT16_RANGE);
+      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#keySuffixes.slice(cursor, next);
+      cursor = next;
       if (i < start) continue;
       const location = this.#numbers[i * WORDS_PER_ENTRY + 2];
       entries.push(
@@ -117,21 +117,21 @@ export class PackedLeaf {
   #search(key: string): { readonly offset: number; readonly found: boolean } {
     /** The length of the prefix that the previous key shares with the search key. */
     let common = 0;
-    for (let i = 0, at = 0; i < this.length; i++) {
+    for (let i = 0, cursor = 0; i < this.length; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
       const shared = Math.floor(keyLengths / UINT16_RANGE);
-      const end = at + (keyLengths % UINT16_RANGE);
+      const end = cursor + (keyLengths % UINT16_RANGE);
       if (shared < common) return { offset: i, found: false };
       if (shared === common) {
-        while (at < end && this.#text.charCodeAt(at) === key.charCodeAt(common)) {
-          at++;
+        while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(common)) {
+          cursor++;
           common++;
         }
-        if (common === key.length) return { offset: i, found: at === end };
-        if (at < end && utf8SortRank(this.#text.charCodeAt(at)) > utf8SortRank(key.charCodeAt(common)))
+        if (common === key.length) return { offset: i, found: cursor === end };
+        if (cursor < end && utf8SortRank(this.#keySuffixes.charCodeAt(cursor)) > utf8SortRank(key.charCodeAt(common)))
           return { offset: i, found: false };
       }
-      at = end;
+      cursor = end;
     }
     return { offset: this.length, found: false };
   }

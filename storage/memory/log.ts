@@ -76,7 +76,7 @@ export class MemoryLog implements RevisionLog {
   listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const before = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > at && revision >= this.#start; revision--) {
-      const { entry, previous } = this.#at(revision);
+      const { entry, previous } = this.#changeAt(revision);
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
         before.set(entry.key, previous);
     }
@@ -94,7 +94,7 @@ export class MemoryLog implements RevisionLog {
   events(prefix: string, after: number, upTo: number, limit: number): StoreEvent[] {
     const events: StoreEvent[] = [];
     for (let revision = Math.max(after + 1, this.#start); revision <= upTo && events.length < limit; revision++) {
-      const { type, entry, previous } = this.#at(revision);
+      const { type, entry, previous } = this.#changeAt(revision);
       if (entry.key.startsWith(prefix)) events.push(new ChangeEvent(type, entry, previous));
     }
     return events;
@@ -129,7 +129,7 @@ export class MemoryLog implements RevisionLog {
     return this.#chunks.length > 0 && this.#start + this.#chunks[0].length - 1 <= this.#compacted;
   }
 
-  #at(revision: number): MemoryChange {
+  #changeAt(revision: number): MemoryChange {
     const index = revision - this.#start;
     return this.#chunks[Math.floor(index / CHUNK_SIZE)][index % CHUNK_SIZE];
   }

@@ -13,12 +13,12 @@ const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `moc
 export function checkCopiedFile(
   db: Database,
   file: string,
-  { exists: walExists, isUnsealed, movedTo: aside }: WalStatus,
+  { exists: walExists, isUnsealed, movedTo }: WalStatus,
 ): readonly string[] {
   const notices =
-    aside === undefined
+    movedTo === undefined
       ? []
-      : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${aside}`];
+      : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${movedTo}`];
   const seal = readSeal(db);
   const isWalMissing = !walExists && seal !== undefined && !seal.isWhole;
   if (!isWalMissing && !isUnsealed) return notices;
@@ -29,11 +29,11 @@ export function checkCopiedFile(
       `${file} is damaged: ${String(integrity).replaceAll("\n", " ")}. Restore it from a backup (to make one, ${COPY_ADVICE}), or start over with another folder`,
     );
   if (!isWalMissing) return notices;
-  const without = `${file} was copied while mockube was running, without ${path.basename(file)}-wal`;
+  const problem = `${file} was copied while mockube was running, without ${path.basename(file)}-wal`;
   if (db.prepare("SELECT count(*) FROM log").pluck().get() === 0)
-    throw new StorageError("corrupt", `${without}, and is empty: ${COPY_ADVICE}`);
+    throw new StorageError("corrupt", `${problem}, and is empty: ${COPY_ADVICE}`);
   return [
     ...notices,
-    `${without}: writes after ${new Date(seal.made).toISOString()} are missing. For a complete copy, ${COPY_ADVICE}`,
+    `${problem}: writes after ${new Date(seal.made).toISOString()} are missing. For a complete copy, ${COPY_ADVICE}`,
   ];
 }

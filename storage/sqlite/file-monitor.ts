@@ -3,10 +3,10 @@ import { StorageError } from "../errors.js";
 
 type FileState = Pick<BigIntStats, "dev" | "ino" | "size">;
 
-function describeChange(before: FileState, now: FileState | undefined): string | undefined {
-  if (!now) return "removed or moved";
-  if (before.dev !== now.dev || before.ino !== now.ino) return "replaced";
-  return now.size < before.size ? "overwritten" : undefined;
+function describeChange(before: FileState, current: FileState | undefined): string | undefined {
+  if (!current) return "removed or moved";
+  if (before.dev !== current.dev || before.ino !== current.ino) return "replaced";
+  return current.size < before.size ? "overwritten" : undefined;
 }
 
 /**
@@ -14,7 +14,7 @@ function describeChange(before: FileState, now: FileState | undefined): string |
  * to files that no later start reads (sqlite.org/howtocorrupt.html, 1.3 and 2.4).
  */
 export class FileMonitor {
-  readonly #known = new Map<string, FileState | undefined>();
+  readonly #lastStates = new Map<string, FileState | undefined>();
   #loss: StorageError | undefined;
 
   constructor(
@@ -22,19 +22,19 @@ export class FileMonitor {
     wal: string,
     private readonly onLost?: (error: StorageError) => void,
   ) {
-    for (const path of [file, wal]) this.#known.set(path, this.#stat(path));
+    for (const path of [file, wal]) this.#lastStates.set(path, this.#stat(path));
   }
 
   /** Returns an error if a file was removed, moved or replaced. The error is permanent once detected. */
   findLoss(): StorageError | undefined {
-    for (const [path, before] of this.#known) {
+    for (const [path, before] of this.#lastStates) {
       if (this.#loss) break;
-      const now = this.#stat(path);
-      const change = before && describeChange(before, now);
+      const current = this.#stat(path);
+      const change = before && describeChange(before, current);
       if (change) {
         this.#loss = new StorageError("lost", `${path} was ${change} while it was in use`);
         this.onLost?.(this.#loss);
-      } else this.#known.set(path, now);
+      } else this.#lastStates.set(path, current);
     }
     return this.#loss;
   }
@@ -46,12 +46,12 @@ export class FileMonitor {
 
   /** Call this after a checkpoint, the only time at which SQLite truncates the files. */
   allowShrinking(): void {
-    for (const [path, state] of this.#known) if (state) this.#known.set(path, { ...state, size: 0n });
+    for (const [path, state] of this.#lastStates) if (state) this.#lastStates.set(path, { ...state, size: 0n });
   }
 
   /** Call this before closing, which removes the WAL. */
   stop(): void {
-    this.#known.clear();
+    this.#lastStates.clear();
   }
 
   #stat(path: string): FileState | undefined {
@@ -59,7 +59,7 @@ export class FileMonitor {
       return statSync(path, { bigint: true, throwIfNoEntry: false });
     } catch (error) {
       // other errors, such as a missing permission, do not show that the file is gone
-      return (error as NodeJS.ErrnoException).code === "ENOTDIR" ? undefined : this.#known.get(path);
+      return (error as NodeJS.ErrnoException).code === "ENOTDIR" ? undefined : this.#lastStates.get(path);
     }
   }
 }

@@ -33,7 +33,7 @@ const openFiles = new Set<string | undefined>();
 export const isOpenHere = (file: string): boolean => openFiles.has(fileIdentity(file));
 
 /** SQLite follows a symbolic link, and keeps the WAL next to its target. */
-export const walOf = (file: string): string =>
+export const walPath = (file: string): string =>
   `${lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? realpathSync(file) : file}-wal`;
 
 /** Creates the folder and an empty file if they are missing. Throws StorageError: unwritable, locked. */

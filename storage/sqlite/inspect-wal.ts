@@ -1,5 +1,5 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync } from "node:fs";
-import { lockedError, walOf } from "./file.js";
+import { lockedError, walPath } from "./file.js";
 import { matchesWal, parseSealPage, type Seal } from "./seal.js";
 
 /** Source: sqlite.org/fileformat2.html, 4.1. */
@@ -39,7 +39,7 @@ interface WalHeader {
  * guard. `isLocked` finds an owner that does not use the guard. Throws StorageError: locked.
  */
 export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
-  const wal = walOf(file);
+  const wal = walPath(file);
   const header = readWalHeader(wal);
   if (!header) return { exists: false, isUnsealed: false };
   const { seal, size } = header;

@@ -105,7 +105,7 @@ function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
 }
 
 class LibsqlStatementAdapter implements SqliteStatement {
-  #shape: RowMapper = normalizeRow;
+  #mapRow: RowMapper = normalizeRow;
 
   constructor(private readonly statement: LibsqlStatement) {}
 
@@ -115,24 +115,24 @@ class LibsqlStatementAdapter implements SqliteStatement {
 
   get(...values: unknown[]): unknown {
     const row = this.statement.get(values);
-    return row === undefined ? undefined : this.#shape(row);
+    return row === undefined ? undefined : this.#mapRow(row);
   }
 
   all(...values: unknown[]): unknown[] {
-    return this.statement.all(values).map(this.#shape);
+    return this.statement.all(values).map(this.#mapRow);
   }
 
   raw(): SqliteStatement {
-    return this.#lists((row) => row);
+    return this.#useArrayRows((row) => row);
   }
 
   pluck(): SqliteStatement {
-    return this.#lists((row) => (row as unknown[])[0]);
+    return this.#useArrayRows((row) => (row as unknown[])[0]);
   }
 
-  #lists(shape: RowMapper): SqliteStatement {
+  #useArrayRows(mapRow: RowMapper): SqliteStatement {
     this.statement.raw();
-    this.#shape = shape;
+    this.#mapRow = mapRow;
     return this;
   }
 }

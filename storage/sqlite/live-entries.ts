@@ -75,14 +75,14 @@ class LiveKeyReader {
   /** The on-disk values of seldom-read entries. */
   readonly onDisk: DiskEntries[] = [];
   readonly frequentlyRead: DiskEntries[] = [];
-  readonly #following: SqliteStatement;
+  readonly #selectNextKeys: SqliteStatement;
 
   constructor(
     private readonly db: Database,
     private readonly reader: RowReader,
     private readonly seldomRead: string | undefined,
   ) {
-    this.#following = db
+    this.#selectNextKeys = db
       .prepare(
         `SELECT json_group_array(key), json_group_array(CASE deleted WHEN 0 THEN revision ELSE 0 END) FROM (${newestRows("<=")})`,
       )
@@ -94,10 +94,9 @@ class LiveKeyReader {
     this.reader.checkOpen();
     const entries: StoredEntry[] = [];
     for (let after: string | undefined = first; after !== undefined && after !== last; ) {
-      const [keys, revisions] = (this.#following.get(after, last) as string[]).map((column) => JSON.parse(column)) as [
-        string[],
-        number[],
-      ];
+      const [keys, revisions] = (this.#selectNextKeys.get(after, last) as string[]).map((column) =>
+        JSON.parse(column),
+      ) as [string[], number[]];
       const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
       this.onDisk.push(packs.seldom);
       this.frequentlyRead.push(packs.often);

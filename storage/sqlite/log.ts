@@ -86,7 +86,7 @@ export class SqliteLog implements RevisionLog {
     this.#sweepDeleted = db.prepare("DELETE FROM log NOT INDEXED WHERE revision > ? AND revision <= ? AND deleted = 1");
     this.#getMeta = db.prepare("SELECT value FROM meta WHERE name = ?").pluck();
     this.#setMeta = db.prepare("UPDATE meta SET value = ? WHERE name = ?");
-    this.#compacted = this.#meta("compacted");
+    this.#compacted = this.#readMeta("compacted");
   }
 
   get compacted(): number {
@@ -94,9 +94,9 @@ export class SqliteLog implements RevisionLog {
   }
 
   load(): LogState {
-    const { entries, onDisk: filed } = readLiveEntries(this.#db, this.#reader, this.#live);
-    this.#onDisk = filed;
-    return { revision: this.#newest(), entries };
+    const { entries, onDisk } = readLiveEntries(this.#db, this.#reader, this.#live);
+    this.#onDisk = onDisk;
+    return { revision: this.#latestRevision(), entries };
   }
 
   append(events: readonly StoreEvent[]): void {
@@ -180,7 +180,7 @@ export class SqliteLog implements RevisionLog {
 
   sweep(): boolean {
     const compacted = this.#compacted;
-    const swept = this.#meta("swept");
+    const swept = this.#readMeta("swept");
     // Skip vacuuming a busy store, which would reuse its free pages immediately.
     if (swept >= compacted) return this.#appendedBytes > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
@@ -197,7 +197,7 @@ export class SqliteLog implements RevisionLog {
 
   /** Creates an in-memory log without history, because the fork's clients cannot know any earlier revision. */
   fork(): RevisionLog {
-    const revision = this.#newest();
+    const revision = this.#latestRevision();
     for (const entries of this.#onDisk) entries.load();
     this.#onDisk = [];
     return new MemoryLog({ revision, compacted: revision });
@@ -216,13 +216,13 @@ export class SqliteLog implements RevisionLog {
     this.#close();
   }
 
-  #newest(): number {
+  #latestRevision(): number {
     const newest = this.#db.prepare("SELECT max(revision) FROM log").pluck().get() as number | null;
     // The newest rows may have been removed as tombstones, but their revisions must not be used again.
     return Math.max(FIRST_REVISION, this.#compacted, newest ?? 0);
   }
 
-  #meta(name: "compacted" | "swept"): number {
+  #readMeta(name: "compacted" | "swept"): number {
     return this.#getMeta.get(name) as number;
   }
 

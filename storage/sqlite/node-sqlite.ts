@@ -58,7 +58,7 @@ const toParameter = (value: unknown): unknown =>
   value instanceof Uint8Array && value.length === 0 ? EMPTY_BLOB : value;
 
 class NodeSqliteStatementAdapter implements SqliteStatement {
-  #shape: RowMapper = (row) =>
+  #mapRow: RowMapper = (row) =>
     Object.fromEntries(Object.entries(row as object).map(([name, value]) => [name, asBuffer(value)]));
   readonly #statement: NodeSqliteStatement;
 
@@ -72,24 +72,24 @@ class NodeSqliteStatementAdapter implements SqliteStatement {
 
   get(...values: unknown[]): unknown {
     const row = this.#statement.get(...values.map(toParameter));
-    return row === undefined ? undefined : this.#shape(row);
+    return row === undefined ? undefined : this.#mapRow(row);
   }
 
   all(...values: unknown[]): unknown[] {
-    return this.#statement.all(...values.map(toParameter)).map(this.#shape);
+    return this.#statement.all(...values.map(toParameter)).map(this.#mapRow);
   }
 
   raw(): SqliteStatement {
-    return this.#lists(rowValues);
+    return this.#useArrayRows(rowValues);
   }
 
   pluck(): SqliteStatement {
-    return this.#lists((row) => rowValues(row)[0]);
+    return this.#useArrayRows((row) => rowValues(row)[0]);
   }
 
-  #lists(shape: RowMapper): SqliteStatement {
+  #useArrayRows(mapRow: RowMapper): SqliteStatement {
     this.#statement.setReturnArrays?.(true);
-    this.#shape = shape;
+    this.#mapRow = mapRow;
     return this;
   }
 }

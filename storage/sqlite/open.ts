@@ -13,7 +13,7 @@ import {
   markFileOpen,
   prepareFile,
   unwritableError,
-  walOf,
+  walPath,
 } from "./file.js";
 import { FileMonitor } from "./file-monitor.js";
 import { acquireGuard } from "./guard.js";
@@ -146,7 +146,7 @@ function openFile(
     const stopReading = readAhead(file, readAheadFrom);
     const release = markFileOpen(file);
     const opened = db;
-    const walFile = walOf(file);
+    const walFile = walPath(file);
     const monitor = new FileMonitor(file, walFile, onLost);
     const wal = new Wal(db, { walFile, monitor, fsync, sealId: walStatus.seal?.id });
     for (const notice of notices) onNotice?.(notice);

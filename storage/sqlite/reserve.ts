@@ -12,7 +12,7 @@ const MIN_FREE_BYTES = 4 * RESERVE_BYTES;
 
 const write = promisify(writeFile);
 
-const reserveOf = (database: string): string => `${database}-reserve`;
+const reservePath = (database: string): string => `${database}-reserve`;
 
 /** Whether an error of SQLite or Node, or its cause, is that the disk is full. */
 export function isDiskFullError(error: unknown): boolean {
@@ -23,8 +23,8 @@ export function isDiskFullError(error: unknown): boolean {
 
 /** Deletes the reserve file. Returns whether it existed. */
 export function removeReserve(database: string): boolean {
-  if (!statSync(reserveOf(database), { throwIfNoEntry: false })) return false;
-  rmSync(reserveOf(database), { force: true });
+  if (!statSync(reservePath(database), { throwIfNoEntry: false })) return false;
+  rmSync(reservePath(database), { force: true });
   return true;
 }
 
@@ -37,7 +37,7 @@ export class FileReserve implements DiskReserve {
     private readonly wal: Wal,
     private readonly monitor?: FileMonitor,
   ) {
-    this.#file = reserveOf(database);
+    this.#file = reservePath(database);
   }
 
   /** Creates the reserve file in the background, unless it exists or the disk is nearly full. */

@@ -108,17 +108,17 @@ export class TriggerTimeTracker {
   next(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const last = this.seen.get(key);
     const created = parseTime(service.metadata.creationTimestamp) ?? 0;
-    const now = { service: created, pods: new Map<string, number>() };
+    const current = { service: created, pods: new Map<string, number>() };
     let earliest: number | undefined;
     for (const pod of pods) {
-      const at = parseTime(readyCondition(pod)?.lastTransitionTime);
-      if (at === undefined) continue;
-      now.pods.set(pod.metadata.name ?? "", at);
-      if (at > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
-        earliest = Math.min(earliest ?? at, at);
+      const readyAt = parseTime(readyCondition(pod)?.lastTransitionTime);
+      if (readyAt === undefined) continue;
+      current.pods.set(pod.metadata.name ?? "", readyAt);
+      if (readyAt > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
+        earliest = Math.min(earliest ?? readyAt, readyAt);
     }
     if (created > (last?.service ?? Number.NEGATIVE_INFINITY)) earliest = Math.min(earliest ?? created, created);
-    this.seen.set(key, now);
+    this.seen.set(key, current);
     if (!last) return created ? timestamp(created) : undefined;
     return earliest === undefined ? undefined : timestamp(earliest);
   }

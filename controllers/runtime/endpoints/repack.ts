@@ -15,12 +15,12 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
  * ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
-  const known = new Map<string, EndpointAddress>();
+  const canonicalById = new Map<string, EndpointAddress>();
   const ports = new Map<string, { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }>();
   const addAddress = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
     const id = `${address.ip}|${address.targetRef?.uid ?? ""}`;
-    const canonical = known.get(id) ?? address;
-    known.set(id, canonical);
+    const canonical = canonicalById.get(id) ?? address;
+    canonicalById.set(id, canonical);
     const key = port ? dumpSubsetPort(port) : "";
     let entry = ports.get(key);
     if (!entry) {

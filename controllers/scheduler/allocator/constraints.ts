@@ -7,12 +7,12 @@ import type { DeviceCandidate } from "./pools.js";
 import type { RequestOption } from "./requests.js";
 
 /** Serializes an attribute's type and value. Returns undefined if the device lacks the attribute. */
-function attributeOf({ device, pool }: DeviceCandidate, name: string): string | undefined {
+function serializeAttribute({ device, pool }: DeviceCandidate, name: string): string | undefined {
   const [domain, id] = name.split("/", 2);
-  const found: DeviceAttribute | undefined =
+  const attribute: DeviceAttribute | undefined =
     device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
-  if (!found) return undefined;
-  const value = Object.entries(found).find(([, fieldValue]) => fieldValue !== undefined);
+  if (!attribute) return undefined;
+  const value = Object.entries(attribute).find(([, fieldValue]) => fieldValue !== undefined);
   return value && `${value[0]}:${value[1]}`;
 }
 
@@ -22,16 +22,16 @@ export class ConstraintState {
 
   constructor(private readonly constraint: DeviceConstraint) {}
 
-  private isAbout({ parent, name }: RequestOption): boolean {
+  private appliesTo({ parent, name }: RequestOption): boolean {
     const { requests = [] } = this.constraint;
     return requests.length === 0 || requests.includes(parent) || requests.includes(name);
   }
 
   /** Adds the device. Returns false if it violates the constraint. */
   add(option: RequestOption, candidate: DeviceCandidate): boolean {
-    if (!this.isAbout(option)) return true;
+    if (!this.appliesTo(option)) return true;
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
-    const value = attributeOf(candidate, matchAttribute ?? distinctAttribute);
+    const value = serializeAttribute(candidate, matchAttribute ?? distinctAttribute);
     if (value === undefined) return false;
     if (matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value))
       return false;
@@ -41,6 +41,6 @@ export class ConstraintState {
 
   /** Removes the device that was added last. */
   remove(option: RequestOption): void {
-    if (this.isAbout(option)) this.values.pop();
+    if (this.appliesTo(option)) this.values.pop();
   }
 }

@@ -15,22 +15,23 @@ import { type AllocatedDevices, deviceId } from "./allocated.js";
 import type { DevicePool } from "./pools.js";
 
 export class PoolCounters {
-  private readonly left = new Map<string, Quantity>();
+  private readonly remaining = new Map<string, Quantity>();
 
   constructor({ driver, name: poolName, slices }: DevicePool, allocated: AllocatedDevices) {
     for (const { spec } of slices)
       for (const { name: set, counters = {} } of spec.sharedCounters ?? [])
-        for (const [name, { value }] of Object.entries(counters)) this.left.set(`${set}/${name}`, parseQuantity(value));
+        for (const [name, { value }] of Object.entries(counters))
+          this.remaining.set(`${set}/${name}`, parseQuantity(value));
     for (const device of slices.flatMap(({ spec }) => spec.devices ?? [])) {
       const id = deviceId(driver, poolName, device.name);
-      if (allocated.isTaken(id) || allocated.sharesOf(id)) this.change(device, subQuantity);
+      if (allocated.isTaken(id) || allocated.sharesOf(id)) this.adjust(device, subQuantity);
     }
   }
 
   /** Takes the counters that the device needs; false when there are too few. */
   take(device: Device): boolean {
-    this.change(device, subQuantity);
-    for (const left of this.left.values())
+    this.adjust(device, subQuantity);
+    for (const left of this.remaining.values())
       if (signQuantity(left) < 0) {
         this.giveBack(device);
         return false;
@@ -38,15 +39,15 @@ export class PoolCounters {
     return true;
   }
   giveBack(device: Device): void {
-    this.change(device, addQuantity);
+    this.adjust(device, addQuantity);
   }
 
-  private change(device: Device, by: (left: Quantity, amount: string) => Quantity): void {
+  private adjust(device: Device, by: (left: Quantity, amount: string) => Quantity): void {
     for (const { counterSet, counters = {} } of device.consumesCounters ?? [])
       for (const [name, { value }] of Object.entries(counters)) {
         const key = `${counterSet}/${name}`;
-        const left = this.left.get(key);
-        if (left) this.left.set(key, by(left, value));
+        const left = this.remaining.get(key);
+        if (left) this.remaining.set(key, by(left, value));
       }
   }
 }

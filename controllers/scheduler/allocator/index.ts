@@ -3,7 +3,7 @@ import type { AllocationResult } from "../../../api/kinds/schema/api/resource.v1
 import type { SelectableNode } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { gatherPools, type SliceLister } from "./pools.js";
-import { allocationOf } from "./result.js";
+import { buildAllocation } from "./result.js";
 import { DeviceSearch, type DeviceSearchInput, type SearchBudget } from "./search.js";
 
 /** The cluster state that the device allocator reads. */
@@ -19,12 +19,12 @@ export interface DeviceAllocatorInput extends DeviceSearchInput {
 export function allocateDevices(
   claims: readonly ResourceClaim[],
   node: SelectableNode,
-  facts: DeviceAllocatorInput,
+  input: DeviceAllocatorInput,
   budget: SearchBudget,
 ): readonly AllocationResult[] | string {
-  const pools = gatherPools(node, facts.slices);
-  const search = new DeviceSearch(node.name, pools, claims, facts, budget);
-  if (search.run()) return search.claims.map((claim) => allocationOf(claim, node.name, facts.newId));
+  const pools = gatherPools(node, input.slices);
+  const search = new DeviceSearch(node.name, pools, claims, input, budget);
+  if (search.run()) return search.claims.map((claim) => buildAllocation(claim, node.name, input.newId));
   return pools.some(({ state }) => state === "invalid")
     ? "invalid resource pools were encountered"
     : "cannot allocate all claims";

@@ -12,8 +12,8 @@ import { deviceId } from "./allocated.js";
 /** Finds slices without a search through all of them. */
 export interface SliceLister {
   /** Returns the node's slices, plus all slices that are not tied to one node. */
-  near(node: string): readonly ResourceSlice[];
-  ofPool(driver: string, pool: string): readonly ResourceSlice[];
+  forNode(node: string): readonly ResourceSlice[];
+  forPool(driver: string, pool: string): readonly ResourceSlice[];
 }
 
 export interface DevicePool {
@@ -51,20 +51,20 @@ function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
 }
 
 /** Whether a name occurs twice, or a device uses a counter that the pool does not have. */
-function isInvalid(nodeSlices: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
+function isInvalid(nodeSlices: readonly ResourceSlice[], poolSlices: readonly ResourceSlice[]): boolean {
   const names = new Set<string>();
   for (const { name } of nodeSlices.flatMap(({ spec }) => spec.devices ?? [])) {
     if (names.has(name)) return true;
     names.add(name);
   }
   const sets = new Map<string, v1.CounterSet>();
-  for (const set of all.flatMap(({ spec }) => spec.sharedCounters ?? [])) {
+  for (const set of poolSlices.flatMap(({ spec }) => spec.sharedCounters ?? [])) {
     if (sets.has(set.name)) return true;
     sets.set(set.name, set);
   }
   const isUnknown = ({ counterSet, counters = {} }: v1.DeviceCounterConsumption): boolean =>
     Object.keys(counters).some((name) => sets.get(counterSet)?.counters?.[name] === undefined);
-  return all.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
+  return poolSlices.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
 }
 
 /** The pool that these slices belong to; undefined when a newer generation has replaced them. */
@@ -74,16 +74,20 @@ function buildPool(
   lister: SliceLister,
 ): DevicePool | undefined {
   const { driver, pool } = nodeSlices[0].spec;
-  let all = nodeSlices;
+  let poolSlices = nodeSlices;
   if (nodeSlices.length !== pool.resourceSliceCount) {
-    const known = lister.ofPool(driver, pool.name);
-    if (known.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
-    all = known.filter(({ spec }) => spec.pool.generation === pool.generation);
+    const published = lister.forPool(driver, pool.name);
+    if (published.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
+    poolSlices = published.filter(({ spec }) => spec.pool.generation === pool.generation);
   }
   const state =
-    all.length !== pool.resourceSliceCount ? "incomplete" : isInvalid(nodeSlices, all) ? "invalid" : "usable";
+    poolSlices.length !== pool.resourceSliceCount
+      ? "incomplete"
+      : isInvalid(nodeSlices, poolSlices)
+        ? "invalid"
+        : "usable";
   const devices: DeviceCandidate[] = [];
-  const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: all };
+  const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: poolSlices };
   if (state !== "usable") return devicePool;
   for (const slice of [...nodeSlices].sort(byName))
     for (const device of slice.spec.devices ?? [])
@@ -97,17 +101,17 @@ const hasBindingConditions = (pool: DevicePool): boolean =>
 
 /** Collects the pools available to a node, sorted by driver and name. Pools with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
-  const found = new Map<string, ResourceSlice[]>();
-  for (const slice of lister.near(node.name)) {
+  const slicesByPool = new Map<string, ResourceSlice[]>();
+  for (const slice of lister.forNode(node.name)) {
     if (!isRelevant(slice, node)) continue;
     const { driver, pool } = slice.spec;
     const key = `${driver}/${pool.name}`;
-    const others = found.get(key);
-    const newer = others ? pool.generation - others[0].spec.pool.generation : 1;
-    if (newer > 0) found.set(key, [slice]);
-    else if (newer === 0) others?.push(slice);
+    const existing = slicesByPool.get(key);
+    const newer = existing ? pool.generation - existing[0].spec.pool.generation : 1;
+    if (newer > 0) slicesByPool.set(key, [slice]);
+    else if (newer === 0) existing?.push(slice);
   }
-  const pools = [...found.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
+  const pools = [...slicesByPool.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
   const order = (a: DevicePool, b: DevicePool): number =>
     a.driver === b.driver ? (a.name < b.name ? -1 : 1) : a.driver < b.driver ? -1 : 1;
   return pools.sort((a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || order(a, b));

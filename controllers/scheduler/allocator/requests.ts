@@ -19,7 +19,7 @@ export interface RequestOption {
   /** The name of the request in the claim. */
   readonly parent: string;
   /** The last part of the name, for error messages. */
-  readonly own: string;
+  readonly shortName: string;
   readonly request: ExactDeviceRequest | DeviceSubRequest;
   readonly deviceClass: DeviceClass;
   readonly adminAccess: boolean;
@@ -29,33 +29,33 @@ export interface RequestOption {
 
 export const nameOfClaim = ({ metadata }: ResourceClaim): string => `${metadata.namespace}/${metadata.name}`;
 
-function optionOf(
+function buildOption(
   claim: ResourceClaim,
   parent: string,
-  own: string,
+  shortName: string,
   request: ExactDeviceRequest | DeviceSubRequest,
   classes: ClassLister,
 ): RequestOption {
   const deviceClass = classes(request.deviceClassName);
   if (!deviceClass)
     throw new AllocationError(
-      `claim ${nameOfClaim(claim)}, request ${own}: could not retrieve device class ${request.deviceClassName}`,
+      `claim ${nameOfClaim(claim)}, request ${shortName}: could not retrieve device class ${request.deviceClassName}`,
     );
   const adminAccess = "adminAccess" in request && request.adminAccess === true;
-  return { name: parent, parent, own, request, deviceClass, adminAccess, matches: new Map() };
+  return { name: parent, parent, shortName, request, deviceClass, adminAccess, matches: new Map() };
 }
 
 export type ClassLister = (name: string) => DeviceClass | undefined;
 
 /** The options of a request, in the order in which they are tried. */
-export function optionsOf(
+export function listOptions(
   claim: ResourceClaim,
   { name, exactly, firstAvailable = [] }: DeviceRequest,
   classes: ClassLister,
 ): readonly RequestOption[] {
-  if (exactly) return [optionOf(claim, name, name, exactly, classes)];
+  if (exactly) return [buildOption(claim, name, name, exactly, classes)];
   return firstAvailable.map((alternative) => ({
-    ...optionOf(claim, name, alternative.name, alternative, classes),
+    ...buildOption(claim, name, alternative.name, alternative, classes),
     name: `${name}/${alternative.name}`,
   }));
 }

@@ -11,7 +11,10 @@ import type {
 import type { RequestOption } from "./requests.js";
 import type { ChosenDevice, ClaimSearch } from "./search.js";
 
-function resultOf({ option, candidate, share }: ChosenDevice, newId: () => string): DeviceRequestAllocationResult {
+function buildDeviceResult(
+  { option, candidate, share }: ChosenDevice,
+  newId: () => string,
+): DeviceRequestAllocationResult {
   const { device, pool } = candidate;
   const { tolerations } = option.request;
   const { bindingConditions, bindingFailureConditions } = device;
@@ -30,7 +33,7 @@ function resultOf({ option, candidate, share }: ChosenDevice, newId: () => strin
 }
 
 /** Collects the configuration of each class used, and the claim's configuration for the chosen requests. */
-function configOf({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
+function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
   const options = requests.map(
     (alternatives) =>
       alternatives.find((option) => chosen.some((device) => device.option === option)) ?? alternatives[0],
@@ -63,7 +66,7 @@ const isSame = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean
   [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
 
 /** The nodes that can use all of the devices; undefined when all nodes can. */
-function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
+function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
   const fields: NodeSelectorRequirement[] = [];
   const expressions: NodeSelectorRequirement[] = [];
   const addNew = (to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void => {
@@ -89,10 +92,10 @@ function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | 
   };
 }
 
-export function allocationOf(search: ClaimSearch, node: string, newId: () => string): AllocationResult {
-  const config = configOf(search);
-  const nodeSelector = nodesOf(search.chosen, node);
-  const results = search.chosen.map((device) => resultOf(device, newId));
+export function buildAllocation(search: ClaimSearch, node: string, newId: () => string): AllocationResult {
+  const config = collectConfig(search);
+  const nodeSelector = buildNodeSelector(search.chosen, node);
+  const results = search.chosen.map((device) => buildDeviceResult(device, newId));
   const devices = { ...(results.length ? { results } : {}), ...(config.length ? { config } : {}) };
   return { devices, ...(nodeSelector ? { nodeSelector } : {}) };
 }

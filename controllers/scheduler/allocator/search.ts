@@ -15,9 +15,9 @@ import type { DeviceCandidate, DevicePool } from "./pools.js";
 import {
   AllocationError,
   type ClassLister,
+  listOptions,
   MAX_DEVICES,
   nameOfClaim,
-  optionsOf,
   type RequestOption,
 } from "./requests.js";
 
@@ -57,7 +57,7 @@ export interface ClaimSearch {
  */
 type SearchOutcome = "found" | "none" | "full";
 
-interface SearchPlace {
+interface SearchPosition {
   readonly claim: number;
   readonly request: number;
   readonly option: RequestOption;
@@ -66,9 +66,9 @@ interface SearchPlace {
 export class DeviceSearch {
   readonly claims: readonly ClaimSearch[];
   private readonly candidates: readonly DeviceCandidate[];
-  private readonly seen = new Map<DeviceCandidate, CelValue>();
+  private readonly celDevices = new Map<DeviceCandidate, CelValue>();
   /** The devices for options with `allocationMode: All`. */
-  private readonly all = new Map<RequestOption, readonly DeviceCandidate[]>();
+  private readonly allModeDevices = new Map<RequestOption, readonly DeviceCandidate[]>();
   private readonly counters = new Map<DevicePool, PoolCounters>();
   /** The devices that this search has taken, with the claims that have them. */
   private readonly taken = new Map<string, number[]>();
@@ -78,13 +78,13 @@ export class DeviceSearch {
     private readonly node: string,
     private readonly pools: readonly DevicePool[],
     claims: readonly ResourceClaim[],
-    private readonly facts: DeviceSearchInput,
+    private readonly input: DeviceSearchInput,
     private readonly budget: SearchBudget,
   ) {
     this.candidates = pools.flatMap(({ devices }) => devices);
     this.claims = claims.map((claim) => ({
       claim,
-      requests: (claim.spec.devices?.requests ?? []).map((request) => optionsOf(claim, request, facts.classes)),
+      requests: (claim.spec.devices?.requests ?? []).map((request) => listOptions(claim, request, input.classes)),
       constraints: (claim.spec.devices?.constraints ?? []).map((constraint) => new ConstraintState(constraint)),
       chosen: [],
     }));
@@ -112,13 +112,13 @@ export class DeviceSearch {
       const why = unusable.state === "incomplete" ? "being updated" : "invalid";
       const pool = `${unusable.driver}/${unusable.name}`;
       throw new AllocationError(
-        `claim ${nameOfClaim(claim)}, request ${option.own}: asks for all devices, but resource pool ${pool} is currently ${why}`,
+        `claim ${nameOfClaim(claim)}, request ${option.shortName}: asks for all devices, but resource pool ${pool} is currently ${why}`,
       );
     }
     const devices = this.candidates.filter(
-      (candidate) => this.selects(claim, option, candidate) && this.consumes(option, candidate) !== undefined,
+      (candidate) => this.selects(claim, option, candidate) && this.capacityConsumedBy(option, candidate) !== undefined,
     );
-    this.all.set(option, devices);
+    this.allModeDevices.set(option, devices);
     return devices.length;
   }
 
@@ -139,23 +139,23 @@ export class DeviceSearch {
    * Allocates the remaining devices of a request, then all later requests. `from` is the index of the first untried
    * candidate.
    */
-  private nextDevice(place: SearchPlace, count: number, from: number): SearchOutcome {
+  private nextDevice(position: SearchPosition, count: number, from: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
-    const { option } = place;
-    const { claim, chosen } = this.claims[place.claim];
-    const all = this.all.get(option);
-    const wanted = all?.length ?? option.request.count ?? 1;
+    const { option } = position;
+    const { claim, chosen } = this.claims[position.claim];
+    const allModeDevices = this.allModeDevices.get(option);
+    const wanted = allModeDevices?.length ?? option.request.count ?? 1;
     if (wanted === 0) return "none";
-    if (count >= wanted) return this.nextRequest(place.claim, place.request + 1);
+    if (count >= wanted) return this.nextRequest(position.claim, position.request + 1);
     if (chosen.length + wanted - count > MAX_DEVICES) return "full";
     // With `allocationMode: All`, order does not matter, so only one permutation is tried.
-    const [first, end] = all ? [count, count + 1] : [from, this.candidates.length];
+    const [first, end] = allModeDevices ? [count, count + 1] : [from, this.candidates.length];
     for (let i = first; i < end; i++) {
-      const candidate = (all ?? this.candidates)[i];
-      if (!this.isFree(place, candidate) || !this.selects(claim, option, candidate)) continue;
-      const rollBack = this.tryAllocate(place, candidate);
+      const candidate = (allModeDevices ?? this.candidates)[i];
+      if (!this.isFree(position, candidate) || !this.selects(claim, option, candidate)) continue;
+      const rollBack = this.tryAllocate(position, candidate);
       if (!rollBack) continue;
-      const outcome = this.nextDevice(place, count + 1, i + 1);
+      const outcome = this.nextDevice(position, count + 1, i + 1);
       if (outcome === "found") return outcome;
       rollBack();
       if (outcome === "full") return outcome;
@@ -163,14 +163,14 @@ export class DeviceSearch {
     return "none";
   }
 
-  private isFree({ claim, option }: SearchPlace, { id }: DeviceCandidate): boolean {
+  private isFree({ claim, option }: SearchPosition, { id }: DeviceCandidate): boolean {
     const holders = this.taken.get(id);
-    return option.adminAccess ? !holders?.includes(claim) : !holders?.length && !this.facts.allocated.isTaken(id);
+    return option.adminAccess ? !holders?.includes(claim) : !holders?.length && !this.input.allocated.isTaken(id);
   }
 
   private selects(claim: ResourceClaim, option: RequestOption, candidate: DeviceCandidate): boolean {
-    const known = option.matches.get(candidate);
-    if (known !== undefined) return known;
+    const cached = option.matches.get(candidate);
+    if (cached !== undefined) return cached;
     const { deviceClass, request } = option;
     const matches =
       this.matchSelectors(deviceClass.spec.selectors, candidate, () => `class ${deviceClass.metadata.name}`) &&
@@ -185,28 +185,31 @@ export class DeviceSearch {
     describeOwner: () => string,
   ): boolean {
     if (!selectors?.length) return true;
-    const device = this.seen.get(candidate) ?? celDevice(candidate.device, candidate.pool.driver);
-    this.seen.set(candidate, device);
-    const verdict = this.facts.selectors.match(selectors, device);
+    const device = this.celDevices.get(candidate) ?? celDevice(candidate.device, candidate.pool.driver);
+    this.celDevices.set(candidate, device);
+    const verdict = this.input.selectors.match(selectors, device);
     if (typeof verdict === "object") throw new AllocationError(`${describeOwner()}: ${verdict.error}`);
     return verdict;
   }
 
-  private consumes({ request }: RequestOption, { id, device }: DeviceCandidate): Record<string, string> | undefined {
-    return consumedCapacity(device, request.capacity, [this.facts.allocated.sharesOf(id), this.shared.get(id)]);
+  private capacityConsumedBy(
+    { request }: RequestOption,
+    { id, device }: DeviceCandidate,
+  ): Record<string, string> | undefined {
+    return consumedCapacity(device, request.capacity, [this.input.allocated.sharesOf(id), this.shared.get(id)]);
   }
 
   private countersOf(pool: DevicePool): PoolCounters {
-    const counters = this.counters.get(pool) ?? new PoolCounters(pool, this.facts.allocated);
+    const counters = this.counters.get(pool) ?? new PoolCounters(pool, this.input.allocated);
     this.counters.set(pool, counters);
     return counters;
   }
 
   /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
-  private tryAllocate({ claim: index, option }: SearchPlace, candidate: DeviceCandidate): (() => void) | undefined {
+  private tryAllocate({ claim: index, option }: SearchPosition, candidate: DeviceCandidate): (() => void) | undefined {
     const { id, device, pool } = candidate;
     const { claim, constraints, chosen } = this.claims[index];
-    const consumed = this.consumes(option, candidate);
+    const consumed = this.capacityConsumedBy(option, candidate);
     if (!consumed || isTainted(candidate, option)) return undefined;
     const undo: (() => void)[] = [];
     const rollBack = (): void => {
@@ -214,7 +217,7 @@ export class DeviceSearch {
     };
     const isShared = device.allowMultipleAllocations === true;
     // The first share of a device has taken its counters already.
-    const isCounted = isShared && (this.facts.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
+    const isCounted = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
     if (!isCounted && device.consumesCounters?.length) {
       const counters = this.countersOf(pool);
       if (!counters.take(device)) return undefined;
@@ -226,8 +229,8 @@ export class DeviceSearch {
         continue;
       }
       rollBack();
-      if (!this.all.has(option)) return undefined;
-      const about = `claim ${nameOfClaim(claim)}, request ${option.own}`;
+      if (!this.allModeDevices.has(option)) return undefined;
+      const about = `claim ${nameOfClaim(claim)}, request ${option.shortName}`;
       throw new AllocationError(`${about}: cannot add device ${id} because a claim constraint would not be satisfied`);
     }
     if (isShared) {

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 import { CorefileError } from "../../corefile/directive.js";
-import { linesOf } from "../../corefile/read.js";
+import { blockProperties } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 const isLoopback = (address: string): boolean =>
@@ -10,20 +10,20 @@ const isLoopback = (address: string): boolean =>
  * Validates `bind ADDRESS...`. Only loopback addresses are accepted, because the listen address is fixed when the
  * cluster starts. Source: CoreDNS plugin/bind.
  */
-export const setup: PluginSetup = (_directive, _context, all) => {
-  for (const { args, line, ...directive } of all) {
+export const setup: PluginSetup = (_directive, _context, occurrences) => {
+  for (const { args, line, ...directive } of occurrences) {
     if (args.length === 0) throw new CorefileError(line, "at least one address or interface name is expected");
     for (const address of args) {
       if (isLoopback(address)) continue;
-      const known = isIP(address) > 0;
+      const isAddress = isIP(address) > 0;
       throw new CorefileError(
         line,
-        known
+        isAddress
           ? `only loopback addresses are listened on here, not ${address}`
           : `not a valid IP address or interface name: ${JSON.stringify(address)}`,
       );
     }
-    for (const property of linesOf({ args, line, ...directive })) {
+    for (const property of blockProperties({ args, line, ...directive })) {
       if (property.name !== "except")
         throw new CorefileError(property.line, `invalid option ${JSON.stringify(property.name)}`);
       if (property.args.length === 0)

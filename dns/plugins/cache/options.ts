@@ -1,15 +1,15 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
   argError,
-  argsOf,
-  durationOf,
-  flagOf,
-  intOf,
-  optionsOf,
+  expectArgs,
   type PropertyReaders,
+  parseDurationArg,
+  parseFlag,
+  parseIntArg,
+  parseProperties,
   requiredArgs,
 } from "../../corefile/read.js";
-import { originsOf, zoneOf } from "../../corefile/zones.js";
+import { normalizeZone, resolvePluginZones } from "../../corefile/zones.js";
 
 /** The settings of one of the two caches. TTLs in seconds. */
 export interface CacheLimits {
@@ -42,8 +42,8 @@ export interface CacheOptions {
 
 /** CoreDNS has this many shards, each for at least four answers (plugin/pkg/cache). */
 const SHARDS = 256;
-const capacityOf = (asked: number): number => SHARDS * Math.max(4, Math.floor(asked / SHARDS));
-const CAPACITY = capacityOf(10_000);
+const roundCapacity = (asked: number): number => SHARDS * Math.max(4, Math.floor(asked / SHARDS));
+const CAPACITY = roundCapacity(10_000);
 const MAX_TTL = 3600;
 const MIN_TTL = 5;
 const HOUR_MS = 3_600_000;
@@ -58,8 +58,8 @@ const DEFAULTS: Omit<CacheOptions, "zones"> = {
   keepTtl: false,
 };
 
-function ttlOf(text: string, line: number): number {
-  const ttl = intOf(text, line);
+function parseTtl(text: string, line: number): number {
+  const ttl = parseIntArg(text, line);
   if (ttl <= 0) throw new CorefileError(line, `cache TTL can not be zero or negative: ${ttl}`);
   return ttl;
 }
@@ -67,19 +67,19 @@ function ttlOf(text: string, line: number): number {
 function parseLimits(property: CorefileDirective, before: CacheLimits): CacheLimits {
   const { line } = property;
   const [capacity, max, min] = requiredArgs(property);
-  const limits = { ...before, capacity: capacityOf(intOf(capacity, line)) };
+  const limits = { ...before, capacity: roundCapacity(parseIntArg(capacity, line)) };
   if (max === undefined) return limits;
-  const maxTtl = ttlOf(max, line);
+  const maxTtl = parseTtl(max, line);
   if (min === undefined) return { ...limits, maxTtl };
-  const minTtl = intOf(min, line);
+  const minTtl = parseIntArg(min, line);
   if (minTtl < 0) throw new CorefileError(line, `cache min TTL can not be negative: ${minTtl}`);
   return { ...limits, maxTtl, minTtl };
 }
 
-function percentageOf(text: string, line: number): number {
+function parsePercentage(text: string, line: number): number {
   if (!text.endsWith("%"))
     throw new CorefileError(line, `last character of percentage should be \`%\`, but is: '${text.at(-1)}'`);
-  const percentage = intOf(text.slice(0, -1), line);
+  const percentage = parseIntArg(text.slice(0, -1), line);
   if (percentage < 10 || percentage > 90)
     throw new CorefileError(line, `percentage should fall in range [10, 90]: ${percentage}`);
   return percentage;
@@ -90,21 +90,21 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   denial: (property, { denial }) => ({ denial: parseLimits(property, denial) }),
   prefetch(property) {
     const { line } = property;
-    const [times, within, percentage] = argsOf(property, 1, 3);
-    const amount = intOf(times, line);
+    const [times, within, percentage] = expectArgs(property, 1, 3);
+    const amount = parseIntArg(times, line);
     if (amount < 0) throw new CorefileError(line, `prefetch amount should be positive: ${amount}`);
     return {
       prefetch: {
         amount,
-        within: within === undefined ? DEFAULTS.prefetch.within : durationOf(within, line),
-        percentage: percentage === undefined ? DEFAULTS.prefetch.percentage : percentageOf(percentage, line),
+        within: within === undefined ? DEFAULTS.prefetch.within : parseDurationArg(within, line),
+        percentage: percentage === undefined ? DEFAULTS.prefetch.percentage : parsePercentage(percentage, line),
       },
     };
   },
   serve_stale(property) {
     const { line } = property;
-    const [duration, mode = "immediate", ...more] = argsOf(property, 0, 5);
-    const upTo = duration === undefined ? HOUR_MS : durationOf(duration, line);
+    const [duration, mode = "immediate", ...more] = expectArgs(property, 0, 5);
+    const upTo = duration === undefined ? HOUR_MS : parseDurationArg(duration, line);
     if (upTo < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
     const refresh = mode.toLowerCase();
     if (refresh !== "immediate" && refresh !== "verify")
@@ -118,18 +118,18 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
   servfail(property) {
     const { line } = property;
-    const ms = durationOf(argsOf(property, 1)[0], line);
+    const ms = parseDurationArg(expectArgs(property, 1)[0], line);
     if (ms < 0) throw new CorefileError(line, "invalid negative ttl for servfail");
     if (ms > MAX_FAILURE_MS)
       throw new CorefileError(line, "caching SERVFAIL responses over 5 minutes is not permitted");
     return { failureTtl: ms / 1000 };
   },
-  keepttl: (property) => ({ keepTtl: flagOf(property) }),
+  keepttl: (property) => ({ keepTtl: parseFlag(property) }),
   disable(property, before) {
     const [which, ...zones] = requiredArgs(property);
     if (which !== "success" && which !== "denial")
       throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
-    return { [which]: { ...before[which], except: zones.length > 0 ? zones.map(zoneOf) : [""] } };
+    return { [which]: { ...before[which], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
   },
 };
 
@@ -139,9 +139,9 @@ export function cacheOptions(directive: CorefileDirective, zones: readonly strin
   let options = DEFAULTS;
   let zoneArgs = directive.args;
   if (first !== undefined && /^[+-]?\d+$/.test(first)) {
-    const maxTtl = ttlOf(first, directive.line);
+    const maxTtl = parseTtl(first, directive.line);
     options = { ...options, success: { ...options.success, maxTtl }, denial: { ...options.denial, maxTtl } };
     zoneArgs = rest;
   }
-  return { ...optionsOf(directive, options, PROPERTIES, argError), zones: originsOf(zoneArgs, zones) };
+  return { ...parseProperties(directive, options, PROPERTIES, argError), zones: resolvePluginZones(zoneArgs, zones) };
 }

@@ -78,7 +78,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     return found;
   };
 
-  const ttlOf = (answer: DnsAnswer, kind: ResponseKind): number => {
+  const computeTtl = (answer: DnsAnswer, kind: ResponseKind): number => {
     if (kind === "failure") return options.failureTtl;
     const limits = isDenial(kind) ? denial : success;
     return clampTtl(limits, minimalTtl(answer, kind, limits.maxTtl));
@@ -93,14 +93,21 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const type = isDenial(kind) ? "denial" : "success";
     const limits = type === "denial" ? denial : success;
     if (limits.except.some((zone) => isInZone(name, zone))) return undefined;
-    const item: DnsCacheItem = { answer, stored: now(), ttl: Math.floor(ttl), hits: 0, last: now(), refreshing: false };
+    const item: DnsCacheItem = {
+      answer,
+      storedAt: now(),
+      ttl: Math.floor(ttl),
+      hits: 0,
+      lastHitAt: now(),
+      refreshing: false,
+    };
     if ((type === "denial" ? negative : positive).put(key, item)) counters.evictions(type);
     if (type === "success" && refreshed) negative.delete(key);
     counters.entries(positive.size, negative.size);
     return item;
   };
   /** Lets the response cache (dns/exchange.ts) reuse an item, while this plugin still counts the hits. */
-  const agingOf = (item: DnsCacheItem, key: string): Aging | undefined => {
+  const createAging = (item: DnsCacheItem, key: string): Aging | undefined => {
     const left = (): number | undefined => {
       const time = now();
       const seconds = remainingTtl(item, time);
@@ -108,7 +115,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       recordLookup(key, item);
       return options.keepTtl ? item.ttl : seconds;
     };
-    return prefetch.amount === 0 ? { left } : undefined;
+    return prefetch.amount === 0 ? { remainingTtl: left } : undefined;
   };
 
   /** Caches a fresh answer if possible, and returns the answer for the client. */
@@ -132,11 +139,11 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       return preventCaching(answer);
     }
     const kind = classifyResponse(answer, request.name, request.question, now() / 1000, dnssecOk);
-    const ttl = ttlOf(answer, kind);
+    const ttl = computeTtl(answer, kind);
     const capped = withAnswerTtl(answer, Math.floor(ttl));
     const shouldStore = ttl > 0 && isCacheable(answer, kind, request.name, request.question);
     const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, refreshed) : undefined;
-    return item ? { ...capped, aging: agingOf(item, key) } : capped;
+    return item ? { ...capped, aging: createAging(item, key) } : capped;
   };
   const forClient = (answer: DnsAnswer, request: DnsRequest, dnssecOk: boolean): DnsAnswer =>
     answer.ad && !dnssecOk && !(request.flags & FLAG.ad) ? { ...answer, ad: false } : answer;
@@ -148,11 +155,11 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     counters.prefetches();
     const done = (answer: DnsAnswer): void => {
       item.refreshing = false;
-      const old = remainingTtl(item, now()) <= 0;
-      if (old && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
+      const isExpired = remainingTtl(item, now()) <= 0;
+      if (isExpired && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
       cacheResponse(key, request, answer, dnssecOk, true);
       const renewed = negative.get(key) ?? positive.get(key);
-      if (renewed && renewed !== item) [renewed.hits, renewed.last] = [item.hits, now()];
+      if (renewed && renewed !== item) [renewed.hits, renewed.lastHitAt] = [item.hits, now()];
     };
     // Defer the refresh, so that the client gets its answer first.
     setImmediate(() => {
@@ -199,7 +206,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
           refresh(item, key, upstreamRequest, dnssecOk, next);
       }
       const answer = answerFromCache(item, request, dnssecOk, time);
-      return left > 0 ? { ...answer, aging: agingOf(item, key) } : answer;
+      return left > 0 ? { ...answer, aging: createAging(item, key) } : answer;
     },
   };
 }

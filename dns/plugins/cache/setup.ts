@@ -5,7 +5,7 @@ import { cacheOptions } from "./options.js";
 import { type CacheCounters, cache } from "./serve.js";
 
 /** Counters with CoreDNS's names. Source: plugin/cache/metrics.go. */
-function countersOf({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
+function createCounters({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const typed = (type: string): Readonly<Record<string, string>> => ({ server, type, zones: labels.zones, view: "" });
   /** Looks a series up on first use only, because the lookup takes longer than answering a query. */
@@ -13,19 +13,23 @@ function countersOf({ metrics, server }: SetupContext, zones: readonly string[])
     let series: Counter | undefined;
     return () => (series ??= make());
   };
-  const counter = (name: string, help: string, own: Readonly<Record<string, string>> = labels): (() => void) => {
-    const series = lazily(() => metrics.counter(`coredns_cache_${name}_total`, help, own));
+  const counter = (
+    name: string,
+    help: string,
+    seriesLabels: Readonly<Record<string, string>> = labels,
+  ): (() => void) => {
+    const series = lazily(() => metrics.counter(`coredns_cache_${name}_total`, help, seriesLabels));
     return () => {
       series().value++;
     };
   };
-  const both = <T>(of: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({
-    success: of("success"),
-    denial: of("denial"),
+  const perCacheType = <T>(create: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({
+    success: create("success"),
+    denial: create("denial"),
   });
-  const hits = both((type) => counter("hits", "The count of cache hits.", typed(type)));
-  const evictions = both((type) => counter("evictions", "The count of cache evictions.", typed(type)));
-  const entries = both((type) =>
+  const hits = perCacheType((type) => counter("hits", "The count of cache hits.", typed(type)));
+  const evictions = perCacheType((type) => counter("evictions", "The count of cache evictions.", typed(type)));
+  const entries = perCacheType((type) =>
     lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", typed(type))),
   );
   return {
@@ -49,5 +53,5 @@ function countersOf({ metrics, server }: SetupContext, zones: readonly string[])
 export const setup: PluginSetup = (directive, context, all) => {
   requireOnce(all);
   const options = cacheOptions(directive, context.block.zones);
-  return cache(options, () => context.clock.now(), countersOf(context, options.zones));
+  return cache(options, () => context.clock.now(), createCounters(context, options.zones));
 };

@@ -3,26 +3,26 @@ import type { DnsAnswer } from "../../wire/records.js";
 export interface DnsCacheItem {
   readonly answer: DnsAnswer;
   /** When the answer arrived, in milliseconds. */
-  readonly stored: number;
+  readonly storedAt: number;
   /** The answer's TTL when it was cached, in seconds. */
   readonly ttl: number;
   /** The number of queries, and the time of the last one in milliseconds. */
   hits: number;
-  last: number;
+  lastHitAt: number;
   /** A new answer has been requested. */
   refreshing: boolean;
 }
 
 /** The remaining TTL of an item in seconds; negative if it has expired. */
-export const remainingTtl = ({ ttl, stored }: DnsCacheItem, now: number): number =>
+export const remainingTtl = ({ ttl, storedAt: stored }: DnsCacheItem, now: number): number =>
   ttl - Math.floor((now - stored) / 1000);
 
 /**
  * Counts a query, and starts again at one if the last was more than `within` ms ago. Source: CoreDNS plugin/cache/freq.
  */
 export function recordHit(item: DnsCacheItem, within: number, now: number): void {
-  item.hits = item.last < now - within ? 1 : item.hits + 1;
-  item.last = now;
+  item.hits = item.lastHitAt < now - within ? 1 : item.hits + 1;
+  item.lastHitAt = now;
 }
 
 /** The items by key. When it is full, the oldest item is removed. */

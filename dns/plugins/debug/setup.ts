@@ -1,8 +1,8 @@
-import { argsOf } from "../../corefile/read.js";
+import { expectArgs } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 /** `debug` has no effect: an error in a plugin does not end this server anyway. Source: CoreDNS plugin/debug. */
 export const setup: PluginSetup = (_directive, _context, all) => {
-  for (const directive of all) argsOf(directive, 0);
+  for (const directive of all) expectArgs(directive, 0);
   return undefined;
 };

@@ -1,6 +1,6 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, durationOf, linesOf, requireOnce } from "../../corefile/read.js";
-import { regexpOf } from "../../corefile/regexp.js";
+import { blockProperties, expectArgs, parseDurationArg, requireOnce } from "../../corefile/read.js";
+import { compileGoRegexp } from "../../corefile/regexp.js";
 import type { PluginSetup } from "../../plugin.js";
 import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from "./serve.js";
 
@@ -8,10 +8,10 @@ const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfie
 const MAX_REGEXP = 10_000;
 
 /** Parses `consolidate DURATION REGEXP [LEVEL] [show_first]`. */
-function consolidationOf(property: CorefileDirective): Consolidation {
+function parseConsolidation(property: CorefileDirective): Consolidation {
   const { line } = property;
-  const [duration, written, ...options] = argsOf(property, 2, 4);
-  const ms = durationOf(duration, line);
+  const [duration, written, ...options] = expectArgs(property, 2, 4);
+  const ms = parseDurationArg(duration, line);
   if (written.length > MAX_REGEXP)
     throw new CorefileError(line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
   let level: DnsLogLevel | undefined;
@@ -25,7 +25,7 @@ function consolidationOf(property: CorefileDirective): Consolidation {
     else throw new CorefileError(line, `unknown option in consolidate: ${option}`);
   }
   return {
-    pattern: regexpOf(written, line),
+    pattern: compileGoRegexp(written, line),
     written,
     period: { ms, text: duration },
     level: level ?? "error",
@@ -47,11 +47,11 @@ const scheduleFlush: ScheduleFlush = (run, ms) => {
  */
 export const setup: PluginSetup = (directive, { print }, all) => {
   requireOnce(all);
-  const [file = "stdout"] = argsOf(directive, 0, 1);
+  const [file = "stdout"] = expectArgs(directive, 0, 1);
   if (file !== "stdout") throw new CorefileError(directive.line, `invalid log file: ${file}`);
-  const consolidations = linesOf(directive).flatMap((line) => {
+  const consolidations = blockProperties(directive).flatMap((line) => {
     if (line.name === "stacktrace") return [];
-    if (line.name === "consolidate") return [consolidationOf(line)];
+    if (line.name === "consolidate") return [parseConsolidation(line)];
     throw new CorefileError(
       line.line,
       `Syntax error: Unexpected token '${line.name}', expecting 'Unknown field ${line.name}'`,

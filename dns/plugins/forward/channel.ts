@@ -18,7 +18,8 @@ export interface UpstreamAddress {
 }
 
 /** Formats a host and port as `127.0.0.1:53` or `[::1]:53`. */
-export const addressOf = ({ host, port }: UpstreamAddress): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+export const formatHostPort = ({ host, port }: UpstreamAddress): string =>
+  `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused",
@@ -28,7 +29,7 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** Creates a network error with the message that CoreDNS would log. */
 const networkError = (operation: string, endpoint: UpstreamAddress, error: NodeJS.ErrnoException): Error =>
-  new Error(`${operation} ${addressOf(endpoint)}: ${REASONS[error.code ?? ""] ?? error.message}`);
+  new Error(`${operation} ${formatHostPort(endpoint)}: ${REASONS[error.code ?? ""] ?? error.message}`);
 
 const noopHandlers = (): Pick<Channel, "onMessage" | "onEnd"> => ({ onMessage: () => {}, onEnd: () => {} });
 
@@ -76,7 +77,7 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
     socket.on("close", () => {
       clearTimeout(timer);
       if (opened) channel.onEnd(failed);
-      else reject(failed ?? new Error(`dial tcp ${addressOf(endpoint)}: closed`));
+      else reject(failed ?? new Error(`dial tcp ${formatHostPort(endpoint)}: closed`));
     });
     const onData = readFrames((message) => channel.onMessage(message));
     socket.on("data", onData);

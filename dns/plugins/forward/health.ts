@@ -30,7 +30,7 @@ export function createHealth(
     const id = Math.floor(random() * 0x10000);
     const query = encode({ id, flags: health.recursion ? FLAG.rd : 0, question: { labels, type: TYPE.NS, class: 1 } });
     try {
-      await upstream.ask(query, forceTcp ? "tcp" : "udp");
+      await upstream.query(query, forceTcp ? "tcp" : "udp");
       fails = NONE;
       checking = false;
     } catch {

@@ -5,17 +5,17 @@ import { type CorefileDirective, CorefileError } from "../../corefile/directive.
 import {
   argError,
   atLine,
-  durationOf,
-  flagOf,
-  intOf,
-  optionsOf,
   type PropertyReaders,
+  parseDurationArg,
+  parseFlag,
+  parseIntArg,
+  parseProperties,
   requiredArgs,
   unknownProperty,
 } from "../../corefile/read.js";
-import { splitHostPort, splitTransport, zoneOf, zonesOf } from "../../corefile/zones.js";
-import { rcodeOf } from "../../wire/rcodes.js";
-import { addressOf, type UpstreamAddress } from "./channel.js";
+import { normalizeZone, parseZones, splitHostPort, splitTransport } from "../../corefile/zones.js";
+import { rcodeNumber } from "../../wire/rcodes.js";
+import { formatHostPort, type UpstreamAddress } from "./channel.js";
 
 /** The settings of one `forward`. Durations in milliseconds; zones in lower case, without the trailing dot. */
 export interface ForwardOptions {
@@ -68,7 +68,7 @@ const DEFAULTS: Omit<ForwardOptions, "from" | "to"> = {
 const UNSUPPORTED: readonly string[] = ["tls", "tls_servername", "doh_method", "resolver", "source_address"];
 
 /** Parses a 32-bit unsigned integer like Go's strconv.ParseUint. */
-function uintOf(text: string, line: number): number {
+function parseUint(text: string, line: number): number {
   if (!/^\d+$/.test(text))
     throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`);
   if (Number(text) > 0xffffffff)
@@ -80,44 +80,44 @@ const firstArg = (property: CorefileDirective): string => requiredArgs(property)
 
 function nonNegativeDuration(property: CorefileDirective): number {
   const text = firstArg(property);
-  const duration = durationOf(text, property.line);
+  const duration = parseDurationArg(text, property.line);
   if (duration < 0) throw new CorefileError(property.line, `${property.name} can't be negative: ${text}`);
   return duration;
 }
 
-function countOf(property: CorefileDirective): number {
-  const count = intOf(firstArg(property), property.line);
+function parseCount(property: CorefileDirective): number {
+  const count = parseIntArg(firstArg(property), property.line);
   if (count < 0) throw new CorefileError(property.line, `${property.name} can't be negative: ${count}`);
   return count;
 }
 
-function readTimeoutOf(property: CorefileDirective): number {
+function parseReadTimeout(property: CorefileDirective): number {
   const text = firstArg(property);
-  const duration = durationOf(text, property.line);
+  const duration = parseDurationArg(text, property.line);
   if (duration <= 0) throw new CorefileError(property.line, `read_timeout must be positive: ${text}`);
   return duration;
 }
 
-function policyOf(property: CorefileDirective): ForwardOptions["policy"] {
+function parsePolicy(property: CorefileDirective): ForwardOptions["policy"] {
   const policy = firstArg(property);
   if (policy !== "random" && policy !== "round_robin" && policy !== "sequential")
     throw new CorefileError(property.line, `unknown policy '${policy}'`);
   return policy;
 }
 
-const rcodesOf = (property: CorefileDirective): number[] =>
+const parseRcodes = (property: CorefileDirective): number[] =>
   requiredArgs(property).map((text) => {
-    const rcode = rcodeOf(text.toUpperCase());
+    const rcode = rcodeNumber(text.toUpperCase());
     if (rcode === undefined) throw new CorefileError(property.line, `${text} is not a valid rcode`);
     if (rcode === 0 && property.name === "failover")
       throw new CorefileError(property.line, "NoError cannot be used in failover");
     return rcode;
   });
 
-function healthOf(property: CorefileDirective): ForwardOptions["health"] {
+function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"] {
   const { line } = property;
   const [every, ...options] = requiredArgs(property);
-  const interval = durationOf(every, line);
+  const interval = parseDurationArg(every, line);
   if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
   let health = { ...DEFAULTS.health, interval };
   for (let i = 0; i < options.length; i++) {
@@ -127,7 +127,7 @@ function healthOf(property: CorefileDirective): ForwardOptions["health"] {
       const domain = options[++i];
       if (domain === undefined) throw argError(property);
       try {
-        health = { ...health, name: zoneOf(splitHostPort(domain).hosts[0]) };
+        health = { ...health, name: normalizeZone(splitHostPort(domain).hosts[0]) };
       } catch {
         throw new CorefileError(line, `health_check: invalid domain name ${domain}`);
       }
@@ -138,32 +138,32 @@ function healthOf(property: CorefileDirective): ForwardOptions["health"] {
 
 const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   except: (property, { except }) => ({
-    except: [...except, ...requiredArgs(property).flatMap((name) => atLine(property.line, () => zonesOf(name)))],
+    except: [...except, ...requiredArgs(property).flatMap((name) => atLine(property.line, () => parseZones(name)))],
   }),
-  next: (property, { next }) => ({ next: [...next, ...rcodesOf(property)] }),
-  failover: (property, { failover }) => ({ failover: [...failover, ...rcodesOf(property)] }),
-  max_fails: (property) => ({ maxFails: uintOf(firstArg(property), property.line) }),
-  max_connect_attempts: (property) => ({ maxAttempts: uintOf(firstArg(property), property.line) }),
-  health_check: (property) => ({ health: healthOf(property) }),
-  force_tcp: (property) => ({ forceTcp: flagOf(property) }),
-  prefer_udp: (property) => ({ preferUdp: flagOf(property) }),
+  next: (property, { next }) => ({ next: [...next, ...parseRcodes(property)] }),
+  failover: (property, { failover }) => ({ failover: [...failover, ...parseRcodes(property)] }),
+  max_fails: (property) => ({ maxFails: parseUint(firstArg(property), property.line) }),
+  max_connect_attempts: (property) => ({ maxAttempts: parseUint(firstArg(property), property.line) }),
+  health_check: (property) => ({ health: parseHealthCheck(property) }),
+  force_tcp: (property) => ({ forceTcp: parseFlag(property) }),
+  prefer_udp: (property) => ({ preferUdp: parseFlag(property) }),
   expire: (property) => ({ expire: nonNegativeDuration(property) }),
   max_age: (property) => ({ maxAge: nonNegativeDuration(property) }),
-  max_idle_conns: (property) => ({ maxIdle: countOf(property) }),
-  read_timeout: (property) => ({ readTimeout: readTimeoutOf(property) }),
-  policy: (property) => ({ policy: policyOf(property) }),
-  max_concurrent: (property) => ({ maxConcurrent: countOf(property) }),
-  next_on_nodata: (property) => ({ nextOnNodata: flagOf(property) }),
-  failfast_all_unhealthy_upstreams: (property) => ({ failfast: flagOf(property) }),
+  max_idle_conns: (property) => ({ maxIdle: parseCount(property) }),
+  read_timeout: (property) => ({ readTimeout: parseReadTimeout(property) }),
+  policy: (property) => ({ policy: parsePolicy(property) }),
+  max_concurrent: (property) => ({ maxConcurrent: parseCount(property) }),
+  next_on_nodata: (property) => ({ nextOnNodata: parseFlag(property) }),
+  failfast_all_unhealthy_upstreams: (property) => ({ failfast: parseFlag(property) }),
 };
 
-const unknown = (property: CorefileDirective): CorefileError =>
+const propertyError = (property: CorefileDirective): CorefileError =>
   UNSUPPORTED.includes(property.name)
     ? new CorefileError(property.line, `${property.name} is not supported; other servers are asked over UDP and TCP`)
     : unknownProperty(property);
 
 /** The servers in a file like /etc/resolv.conf. Throws CoreDNS's error messages. */
-function serversOf(file: string): UpstreamAddress[] {
+function readNameservers(file: string): UpstreamAddress[] {
   let text: string;
   try {
     text = readFileSync(file, "utf8");
@@ -183,7 +183,7 @@ function serversOf(file: string): UpstreamAddress[] {
  * Parses an upstream argument, which is either a file name or an address with an optional port. Source: CoreDNS
  * plugin/pkg/parse HostPortOrFile.
  */
-function endpointsOf(text: string, folder: string): UpstreamAddress[] {
+function parseUpstream(text: string, folder: string): UpstreamAddress[] {
   const { transport, rest } = splitTransport(text);
   if (transport !== "dns")
     throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
@@ -193,7 +193,7 @@ function endpointsOf(text: string, folder: string): UpstreamAddress[] {
   if (isIP(host.replace(/%.*/, "")) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
   const file = path.resolve(folder, rest);
   try {
-    return serversOf(file);
+    return readNameservers(file);
   } catch (error) {
     if (!/[/\\]/.test(rest) && /^[\w.-]+$/.test(host))
       throw new Error(`names of servers are not supported: write the address of ${JSON.stringify(host)}`);
@@ -201,9 +201,9 @@ function endpointsOf(text: string, folder: string): UpstreamAddress[] {
   }
 }
 
-function upstreamsOf(args: readonly string[], folder: string): UpstreamAddress[] {
-  const all = args.flatMap((arg) => endpointsOf(arg, folder));
-  const seen = new Map(all.map((endpoint) => [addressOf(endpoint), endpoint]));
+function parseUpstreams(args: readonly string[], folder: string): UpstreamAddress[] {
+  const all = args.flatMap((arg) => parseUpstream(arg, folder));
+  const seen = new Map(all.map((endpoint) => [formatHostPort(endpoint), endpoint]));
   if (seen.size === 0) throw new Error("no valid upstream addresses found");
   if (seen.size > MAX_UPSTREAMS) throw new Error(`more than ${MAX_UPSTREAMS} TOs configured: ${seen.size}`);
   return [...seen.values()];
@@ -219,13 +219,13 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
   if (from === undefined || to.length === 0) throw argError(directive);
   const zone = atLine(line, () => {
     try {
-      return zonesOf(from)[0];
+      return parseZones(from)[0];
     } catch {
       throw new Error(`unable to normalize '${from}'`);
     }
   });
-  const options = optionsOf(directive, DEFAULTS, PROPERTIES, unknown);
+  const options = parseProperties(directive, DEFAULTS, PROPERTIES, propertyError);
   if (options.maxAge > 0 && options.maxAge < options.expire)
     throw new CorefileError(line, "max_age must not be less than expire");
-  return { ...options, from: zone, to: atLine(line, () => upstreamsOf(to, folder)) };
+  return { ...options, from: zone, to: atLine(line, () => parseUpstreams(to, folder)) };
 }

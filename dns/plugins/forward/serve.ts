@@ -43,7 +43,7 @@ function permuted(servers: readonly ForwardServer[], random: () => number): Forw
 }
 
 /** The order in which servers are asked. Source: CoreDNS plugin/forward/policy.go. */
-export function policyOf(
+export function createServerOrder(
   name: ForwardOptions["policy"],
   servers: readonly ForwardServer[],
   random: () => number,
@@ -58,7 +58,7 @@ export function policyOf(
 }
 
 /** Builds the upstream query by copying the client's query with a new ID. */
-const outgoing = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
+const encodeUpstreamQuery = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
   encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
 
 /** Whether a message is the answer to this question. Source: CoreDNS request.Match. */
@@ -108,12 +108,12 @@ function toAnswer({ header, answers, authorities, additionals, edns, short = fal
 function createForwarder(
   options: ForwardOptions,
   servers: ForwardContext,
-  following: DnsPlugin["serve"] | undefined,
+  nextForwarder: DnsPlugin["serve"] | undefined,
 ): DnsPlugin["serve"] {
   const { all, random, now } = servers;
-  const list = policyOf(options.policy, all, random);
+  const orderServers = createServerOrder(options.policy, all, random);
   const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
-  const isOurs = (name: string): boolean =>
+  const shouldForward = (name: string): boolean =>
     isInZone(name, options.from) && (name === options.from || !options.except.some((zone) => isInZone(name, zone)));
   let concurrent = 0;
 
@@ -123,7 +123,7 @@ function createForwarder(
     const protocol = options.forceTcp ? "tcp" : options.preferUdp ? "udp" : clientProtocol;
     const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
       const from = now();
-      const reply = await server.upstream.ask(outgoing(request, random), transport);
+      const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
       if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
       server.observe(rcodeOf(reply), (now() - from) / 1000);
       return reply;
@@ -133,7 +133,7 @@ function createForwarder(
   };
 
   const forwardQuery = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
-    const order = list();
+    const order = orderServers();
     const deadline = now() + DEADLINE_MS;
     const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
     let error = "no healthy proxies";
@@ -163,13 +163,13 @@ function createForwarder(
       const tryNext =
         options.next.includes(answer.rcode) ||
         (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
-      return tryNext && following ? following(request, next) : answer;
+      return tryNext && nextForwarder ? nextForwarder(request, next) : answer;
     }
     return failure(RCODE.SERVFAIL, error);
   };
 
   return (request, next) => {
-    if (!isOurs(request.name)) return following ? following(request, next) : next(request);
+    if (!shouldForward(request.name)) return nextForwarder ? nextForwarder(request, next) : next(request);
     if (options.maxConcurrent > 0 && concurrent >= options.maxConcurrent) {
       servers.countRejected();
       return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
@@ -187,7 +187,7 @@ export function forward(
 ): DnsPlugin {
   const pass: DnsPlugin["serve"] = (request, next) => next(request);
   const first = parts.reduceRight<DnsPlugin["serve"] | undefined>(
-    (following, { options, servers }) => createForwarder(options, servers, following),
+    (nextForwarder, { options, servers }) => createForwarder(options, servers, nextForwarder),
     undefined,
   );
   return {

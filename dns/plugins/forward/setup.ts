@@ -1,6 +1,6 @@
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { rcodeName } from "../../wire/rcodes.js";
-import { addressOf } from "./channel.js";
+import { formatHostPort } from "./channel.js";
 import { createHealth } from "./health.js";
 import { type ForwardOptions, forwardOptions } from "./options.js";
 import { type ForwardContext, forward } from "./serve.js";
@@ -9,7 +9,7 @@ import { createUpstream, type UpstreamCounters } from "./upstream.js";
 const CACHE = "Counter of connection cache";
 
 /** Counters with CoreDNS's names. Source: plugin/pkg/proxy/metrics.go, plugin/forward/metrics.go. */
-function countersOf(
+function createCounters(
   { metrics }: SetupContext,
   to: string,
 ): UpstreamCounters & { failed(): void; observe(rcode: number, seconds: number): void } {
@@ -17,7 +17,7 @@ function countersOf(
   return {
     observe: (rcode, seconds) =>
       metrics
-        .times("coredns_proxy_request_duration_seconds", "Histogram of the time each request took.", {
+        .durationHistogram("coredns_proxy_request_duration_seconds", "Histogram of the time each request took.", {
           ...labels,
           rcode: rcodeName(rcode),
         })
@@ -41,7 +41,7 @@ function countersOf(
   };
 }
 
-function serversOf(options: ForwardOptions, context: SetupContext): ForwardContext {
+function createForwardContext(options: ForwardOptions, context: SetupContext): ForwardContext {
   const { metrics, random } = context;
   const broken = metrics.counter(
     "coredns_forward_healthcheck_broken_total",
@@ -55,7 +55,7 @@ function serversOf(options: ForwardOptions, context: SetupContext): ForwardConte
   );
   return {
     all: options.to.map((endpoint) => {
-      const counters = countersOf(context, addressOf(endpoint));
+      const counters = createCounters(context, formatHostPort(endpoint));
       const upstream = createUpstream(endpoint, options, counters);
       return { upstream, health: createHealth(upstream, options, random, counters.failed), observe: counters.observe };
     }),
@@ -74,6 +74,6 @@ export const setup: PluginSetup = (_directive, context, all) =>
   forward(
     all.map((directive) => {
       const options = forwardOptions(directive, context.folder);
-      return { options, servers: serversOf(options, context) };
+      return { options, servers: createForwardContext(options, context) };
     }),
   );

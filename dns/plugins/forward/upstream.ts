@@ -1,5 +1,5 @@
 import { type DnsReply, readMessage } from "../../wire/read.js";
-import { addressOf, type Channel, openTcp, openUdp, type UpstreamAddress } from "./channel.js";
+import { type Channel, formatHostPort, openTcp, openUdp, type UpstreamAddress } from "./channel.js";
 
 export type UpstreamProtocol = "udp" | "tcp";
 
@@ -7,7 +7,7 @@ export interface Upstream {
   /** The server's host and port, such as `127.0.0.1:53`. */
   readonly address: string;
   /** Sends a message and returns the first reply with its ID. Rejects if the server is unreachable or times out. */
-  ask(message: Buffer, protocol: UpstreamProtocol): Promise<DnsReply>;
+  query(message: Buffer, protocol: UpstreamProtocol): Promise<DnsReply>;
   stop(): void;
 }
 
@@ -43,26 +43,26 @@ const DIAL_MS = 5000;
 class ConnectionClosedError extends Error {}
 
 /** Sends a message and waits for the reply with the same ID. The channel is reusable once the promise resolves. */
-function answerOf(
+function sendAndReceive(
   channel: Channel,
   message: Buffer,
-  what: string,
+  errorPrefix: string,
   { readTimeout }: UpstreamOptions,
 ): Promise<DnsReply> {
   const id = message.readUInt16BE(0);
   return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => end(new Error(`${what}: i/o timeout`)), readTimeout);
+    const timer = setTimeout(() => fail(new Error(`${errorPrefix}: i/o timeout`)), readTimeout);
     const done = (): void => {
       clearTimeout(timer);
       channel.onMessage = () => {};
       channel.onEnd = () => {};
     };
-    const end = (error?: Error): void => {
+    const fail = (error?: Error): void => {
       done();
       channel.close();
-      reject(error ?? new ConnectionClosedError(`${what}: EOF`));
+      reject(error ?? new ConnectionClosedError(`${errorPrefix}: EOF`));
     };
-    channel.onEnd = end;
+    channel.onEnd = fail;
     channel.onMessage = (bytes) => {
       const reply = readMessage(bytes);
       // Ignore late replies to earlier queries, and unrelated messages.
@@ -80,7 +80,7 @@ export function createUpstream(
   options: UpstreamOptions,
   counters: UpstreamCounters,
 ): Upstream {
-  const address = addressOf(endpoint);
+  const address = formatHostPort(endpoint);
   const idle: Record<UpstreamProtocol, IdleConnection[]> = { udp: [], tcp: [] };
   let stopped = false;
 
@@ -92,8 +92,8 @@ export function createUpstream(
     }
     const evict = (): void => {
       clearTimeout(connection.timer);
-      const at = pooled.indexOf(connection);
-      if (at >= 0) pooled.splice(at, 1);
+      const index = pooled.indexOf(connection);
+      if (index >= 0) pooled.splice(index, 1);
       channel.close();
     };
     const timer = setTimeout(evict, options.expire);
@@ -115,7 +115,7 @@ export function createUpstream(
 
   return {
     address,
-    async ask(message, protocol) {
+    async query(message, protocol) {
       for (;;) {
         const pooled = acquire(protocol);
         if (pooled) counters.hit(protocol);
@@ -123,7 +123,7 @@ export function createUpstream(
         const channel =
           pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
         try {
-          const reply = await answerOf(channel, message, `read ${protocol} ${address}`, options);
+          const reply = await sendAndReceive(channel, message, `read ${protocol} ${address}`, options);
           release(protocol, channel, pooled?.opened ?? performance.now());
           return reply;
         } catch (error) {

@@ -1,6 +1,6 @@
 import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, linesOf } from "../../corefile/read.js";
+import { blockProperties, expectArgs } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
@@ -9,7 +9,7 @@ const ADDRESS = ":8080";
 /** Checks the duration of `lameduck`, which has no effect here. */
 function checkLameduck(property: CorefileDirective): void {
   if (property.name !== "lameduck") throw new CorefileError(property.line, `unknown property '${property.name}'`);
-  const [text] = argsOf(property, 1);
+  const [text] = expectArgs(property, 1);
   try {
     parseDuration(text);
   } catch (error) {
@@ -24,9 +24,9 @@ function checkLameduck(property: CorefileDirective): void {
 export const setup: PluginSetup = (_directive, { cluster }, all) => {
   let address = webAddress(ADDRESS, all[0].line);
   for (const directive of all) {
-    const [text] = argsOf(directive, 0, 1);
+    const [text] = expectArgs(directive, 0, 1);
     if (text !== undefined) address = webAddress(text, directive.line);
-    for (const line of linesOf(directive)) checkLameduck(line);
+    for (const line of blockProperties(directive)) checkLameduck(line);
   }
   return pagePlugin("health", cluster, address, { path: "/health", respond: () => ({ text: "OK" }) });
 };

@@ -2,7 +2,7 @@ import { isInZone } from "../../corefile/zones.js";
 import type { DnsPlugin, DnsRequest } from "../../plugin.js";
 import { reverseAddress } from "../../wire/address.js";
 import { type DnsAnswer, RCODE, type RecordData, type ResourceRecord, TYPE } from "../../wire/records.js";
-import { addressesOf, EMPTY, parseHosts, type Table } from "./table.js";
+import { EMPTY, findAddresses, parseHosts, type Table } from "./table.js";
 
 export interface HostsOptions {
   /** An absolute path. */
@@ -38,26 +38,26 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
   const { zones, ttl, fallthrough } = options;
   const inline = parseHosts(options.inline, zones, options.reverse);
   let tables: readonly Table[] = [EMPTY, inline];
-  let end: (() => void) | undefined;
+  let stopPolling: (() => void) | undefined;
 
-  const read = async (): Promise<void> => {
+  const reload = async (): Promise<void> => {
     const text = await file.read();
     if (text === undefined) return;
     tables = [parseHosts(text, zones, options.reverse), inline];
     file.changed();
   };
-  const records = (name: string, family: 4 | 6): RecordData[] =>
+  const addressRecords = (name: string, family: 4 | 6): RecordData[] =>
     tables
-      .flatMap((table) => addressesOf(table, name, family))
+      .flatMap((table) => findAddresses(table, name, family))
       .map((address) => ({ type: family === 4 ? TYPE.A : TYPE.AAAA, address }));
-  const pointers = (name: string): RecordData[] => {
+  const ptrRecords = (name: string): RecordData[] => {
     const address = reverseAddress(name.split("."));
     return address === undefined
       ? []
       : tables.flatMap((table) => table.names.get(address) ?? []).map((target) => ({ type: TYPE.PTR, target }));
   };
   const fallsThrough = (name: string): boolean => fallthrough.some((zone) => isInZone(name, zone));
-  const answer = ({ name }: DnsRequest, rcode: number, found: readonly RecordData[] = []): DnsAnswer => ({
+  const buildAnswer = ({ name }: DnsRequest, rcode: number, found: readonly RecordData[] = []): DnsAnswer => ({
     rcode,
     aa: rcode === RCODE.NOERROR,
     answers: found.map((data): ResourceRecord => ({ name, ttl, data })),
@@ -74,24 +74,24 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       const { type } = request.question;
       if (type === TYPE.PTR) {
         // PTR questions are answered in all zones, and unknown addresses go to the next plugin
-        const found = pointers(name);
-        return found.length > 0 ? answer(request, RCODE.NOERROR, found) : next(request);
+        const found = ptrRecords(name);
+        return found.length > 0 ? buildAnswer(request, RCODE.NOERROR, found) : next(request);
       }
       if (!zones.some((zone) => isInZone(name, zone))) return next(request);
-      const [ipv4, ipv6] = [records(name, 4), records(name, 6)];
+      const [ipv4, ipv6] = [addressRecords(name, 4), addressRecords(name, 6)];
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
       if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
       if (ipv4.length + ipv6.length > 0)
-        return answer(request, RCODE.NOERROR, type === TYPE.A ? ipv4 : type === TYPE.AAAA ? ipv6 : []);
+        return buildAnswer(request, RCODE.NOERROR, type === TYPE.A ? ipv4 : type === TYPE.AAAA ? ipv6 : []);
       // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
-      return fallsThrough(name) ? next(request) : answer(request, RCODE.SERVFAIL);
+      return fallsThrough(name) ? next(request) : buildAnswer(request, RCODE.SERVFAIL);
     },
     async start() {
-      await read();
-      if (options.reload > 0) end = file.every(options.reload, () => void read());
+      await reload();
+      if (options.reload > 0) stopPolling = file.every(options.reload, () => void reload());
     },
     async stop() {
-      end?.();
+      stopPolling?.();
     },
   };
 }

@@ -4,8 +4,8 @@ import path from "node:path";
 import { decodeText } from "../../../api/kinds/text.js";
 import { parseDuration } from "../../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { flagOf, linesOf, type PropertyReaders, requireOnce, unknownProperty } from "../../corefile/read.js";
-import { fallthroughZones, originsOf } from "../../corefile/zones.js";
+import { blockProperties, type PropertyReaders, parseFlag, requireOnce, unknownProperty } from "../../corefile/read.js";
+import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
 import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { type HostsFile, type HostsOptions, hosts } from "./serve.js";
 
@@ -20,7 +20,7 @@ const DEFAULTS = {
 };
 const MAX_TTL = 65535;
 
-function ttlOf({ args, line }: CorefileDirective): number {
+function parseTtl({ args, line }: CorefileDirective): number {
   if (args.length === 0) throw new CorefileError(line, "ttl needs a time in second");
   if (!/^[+-]?\d+$/.test(args[0])) throw new CorefileError(line, "ttl needs a number of second");
   const ttl = Number(args[0]);
@@ -28,7 +28,7 @@ function ttlOf({ args, line }: CorefileDirective): number {
   return ttl;
 }
 
-function reloadOf({ args, line }: CorefileDirective): number {
+function parseReload({ args, line }: CorefileDirective): number {
   if (args.length !== 1) throw new CorefileError(line, "reload needs a duration (zero seconds to disable)");
   let reload: number;
   try {
@@ -42,10 +42,10 @@ function reloadOf({ args, line }: CorefileDirective): number {
 
 const PROPERTIES: PropertyReaders<HostsOptions> = {
   fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
-  fallthrough_unsupported: (property) => ({ fallthroughUnsupported: flagOf(property) }),
+  fallthrough_unsupported: (property) => ({ fallthroughUnsupported: parseFlag(property) }),
   no_reverse: () => ({ reverse: false }),
-  ttl: (property) => ({ ttl: ttlOf(property) }),
-  reload: (property) => ({ reload: reloadOf(property) }),
+  ttl: (property) => ({ ttl: parseTtl(property) }),
+  reload: (property) => ({ reload: parseReload(property) }),
 };
 
 /**
@@ -53,10 +53,14 @@ const PROPERTIES: PropertyReaders<HostsOptions> = {
  * plugin/hosts/setup.go.
  */
 export function hostsOptions(directive: CorefileDirective, zones: readonly string[], folder: string): HostsOptions {
-  const [file = DEFAULTS.file, ...own] = directive.args;
-  let options: HostsOptions = { ...DEFAULTS, file: path.resolve(folder, file), zones: originsOf(own, zones) };
+  const [file = DEFAULTS.file, ...zoneArgs] = directive.args;
+  let options: HostsOptions = {
+    ...DEFAULTS,
+    file: path.resolve(folder, file),
+    zones: resolvePluginZones(zoneArgs, zones),
+  };
   const inline: string[] = [];
-  for (const property of linesOf(directive)) {
+  for (const property of blockProperties(directive)) {
     if (Object.hasOwn(PROPERTIES, property.name))
       options = { ...options, ...PROPERTIES[property.name](property, options) };
     // no hosts are allowed after `fallthrough`
@@ -69,14 +73,14 @@ export function hostsOptions(directive: CorefileDirective, zones: readonly strin
 }
 
 /** Reads the file again when its time or its size has changed. */
-function watched(file: string): HostsFile["read"] {
-  let last = "";
+function createChangeReader(file: string): HostsFile["read"] {
+  let lastVersion = "";
   return async () => {
     try {
       const { mtimeMs, size } = await stat(file);
-      if (last === `${mtimeMs} ${size}`) return undefined;
+      if (lastVersion === `${mtimeMs} ${size}`) return undefined;
       const text = decodeText(await readFile(file));
-      last = `${mtimeMs} ${size}`;
+      lastVersion = `${mtimeMs} ${size}`;
       return text;
     } catch {
       // Keep using the previous contents if the file was deleted.
@@ -86,7 +90,7 @@ function watched(file: string): HostsFile["read"] {
 }
 
 /** Accepts a file that does not exist, because it may be created later. */
-function check({ args, line }: CorefileDirective, file: string, log: SetupContext["log"]): void {
+function checkHostsFile({ args, line }: CorefileDirective, file: string, log: SetupContext["log"]): void {
   if (args.length === 0) return;
   try {
     if (statSync(file).isDirectory()) log.warn({ plugin: "hosts" }, `Hosts file "${file}" is a directory`);
@@ -100,9 +104,9 @@ function check({ args, line }: CorefileDirective, file: string, log: SetupContex
 export const setup: PluginSetup = (directive, { block, cluster, folder, log }, all) => {
   requireOnce(all);
   const options = hostsOptions(directive, block.zones, folder);
-  check(directive, options.file, log);
+  checkHostsFile(directive, options.file, log);
   return hosts(options, {
-    read: watched(options.file),
+    read: createChangeReader(options.file),
     every(ms, run) {
       const timer = setInterval(run, ms);
       timer.unref();

@@ -1,4 +1,4 @@
-import { isInZone, zoneOf } from "../../corefile/zones.js";
+import { isInZone, normalizeZone } from "../../corefile/zones.js";
 import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address.js";
 
 /** Longer words cannot be names. */
@@ -37,7 +37,7 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
     const address = parseAddress(first.replace(/%.*/s, ""));
     if (!address) continue;
     for (const word of rest) {
-      const name = zoneOf(word);
+      const name = normalizeZone(word);
       if (Buffer.byteLength(word) > MAX_WORD || !zones.some((zone) => isInZone(name, zone))) continue;
       push(addresses, name, address);
       if (reverse && !name.startsWith("*.")) push(names, formatAddress(address), name);
@@ -51,9 +51,9 @@ const wildcardOf = (name: string): string | undefined =>
   /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;
 
 /** Finds a name's addresses in one IP family: exact match first, then wildcard. */
-export function addressesOf({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {
-  const of = (key: string): readonly DnsAddress[] => (addresses.get(key) ?? []).filter((a) => a.family === family);
-  const own = of(name);
+export function findAddresses({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {
+  const lookUp = (key: string): readonly DnsAddress[] => (addresses.get(key) ?? []).filter((a) => a.family === family);
+  const exact = lookUp(name);
   const wildcard = wildcardOf(name);
-  return own.length > 0 || wildcard === undefined ? own : of(wildcard);
+  return exact.length > 0 || wildcard === undefined ? exact : lookUp(wildcard);
 }

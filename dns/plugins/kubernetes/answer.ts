@@ -79,7 +79,7 @@ const labelsOf = (zone: string): readonly string[] => (zone === "" ? [] : zone.s
 export const isReverse = (zone: string): boolean => /(^|\.)(in-addr|ip6)\.arpa$/.test(zone);
 
 /** Finds the longest zone that contains the question. Source: CoreDNS plugin.Zones.Matches. */
-function locate(labels: readonly string[], options: AnswerOptions): ZoneQuery | undefined {
+function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery | undefined {
   const low = lower(labels);
   let size = -1;
   for (const zone of options.zones) {
@@ -97,14 +97,14 @@ function locate(labels: readonly string[], options: AnswerOptions): ZoneQuery | 
 }
 
 /** The zone into which PTR records point. */
-const primary = (options: AnswerOptions): string => options.zones.find((zone) => !isReverse(zone)) ?? "";
+const primaryZone = (options: AnswerOptions): string => options.zones.find((zone) => !isReverse(zone)) ?? "";
 
 const matchesPort = (port: ZonePort, name: string, protocol: string): boolean =>
   (name === "" || name === port.name) && (protocol === "" || protocol === port.protocol);
 
 const unprefixed = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
 
-function servicesAt(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
+function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
   const { base } = query;
   const [service, namespace] = base.slice(-3, -1);
   const leadingLabels = base.slice(0, -3);
@@ -135,7 +135,7 @@ function servicesAt(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | N
   return targets.length ? targets : undefined;
 }
 
-function podsAt(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
+function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): readonly NameTarget[] | NoSuchName {
   if (options.pods === "disabled") return undefined;
   // further labels before the pod are ignored
   const [pod, namespace] = query.base.length === 2 ? ["", query.base[0]] : query.base.slice(-3, -1);
@@ -159,8 +159,8 @@ function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
   if (kind !== "svc" && kind !== "pod") return undefined;
   if (base.length === 1) return [];
   if (base.length > 5 || query.reverse || !zone.hasNamespace(base[base.length - 2])) return undefined;
-  if (kind === "pod") return podsAt(query, zone, options);
-  return base.length === 2 ? [] : servicesAt(query, zone);
+  if (kind === "pod") return findPodTargets(query, zone, options);
+  return base.length === 2 ? [] : findServiceTargets(query, zone);
 }
 
 /**
@@ -208,7 +208,7 @@ function addressRecords(
     if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias))
       continue;
     const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
-    const next = locate(labels, options);
+    const next = matchZone(labels, options);
     if (!next || next.zone.toLowerCase() !== query.zone.toLowerCase()) {
       // targets outside the zone are not resolved here
       records.push(record);
@@ -261,7 +261,10 @@ function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
   if (names.length === 0) return undefined;
   return {
     answers: Array.from(new Set(names), (name) => {
-      const data: RecordData = { type: TYPE.PTR, target: [name, "svc", primary(options)].filter(Boolean).join(".") };
+      const data: RecordData = {
+        type: TYPE.PTR,
+        target: [name, "svc", primaryZone(options)].filter(Boolean).join("."),
+      };
       return { name: query.name, ttl: options.ttl, data };
     }),
   };
@@ -299,7 +302,12 @@ function soa(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): Resource
   return { name: query.zone, ttl: Math.min(options.ttl, 300), data };
 }
 
-function find(type: number, query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
+function findRecords(
+  type: number,
+  query: ZoneQuery,
+  zone: ZoneView,
+  options: AnswerOptions,
+): AnswerRecords | NoSuchName {
   switch (type) {
     case TYPE.A:
     case TYPE.AAAA: {
@@ -328,11 +336,11 @@ const REFUSED = emptyAnswer(RCODE.REFUSED);
  * Answers a question of class IN from the zone, like the kubernetes plugin of CoreDNS 1.15; undefined for names outside
  * its zones. Pure. Zone transfers are REFUSED.
  */
-export function answerIn(question: DnsQuestion, zone: ZoneView, options: AnswerOptions): DnsAnswer | undefined {
-  const query = locate(question.labels, options);
+export function answerFromZone(question: DnsQuestion, zone: ZoneView, options: AnswerOptions): DnsAnswer | undefined {
+  const query = matchZone(question.labels, options);
   if (!query) return undefined;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return REFUSED;
-  const found = find(question.type, query, zone, options);
+  const found = findRecords(question.type, query, zone, options);
   if (found?.answers.length)
     return { ...REFUSED, rcode: RCODE.NOERROR, aa: true, answers: found.answers, additionals: found.additionals ?? [] };
   return {
@@ -343,6 +351,6 @@ export function answerIn(question: DnsQuestion, zone: ZoneView, options: AnswerO
   };
 }
 
-/** Like `answerIn`, but refuses names outside the zones. */
+/** Like `answerFromZone`, but refuses names outside the zones. */
 export const answer = (question: DnsQuestion, zone: ZoneView, options: AnswerOptions = DEFAULT_OPTIONS): DnsAnswer =>
-  answerIn(question, zone, options) ?? REFUSED;
+  answerFromZone(question, zone, options) ?? REFUSED;

@@ -1,9 +1,9 @@
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsPlugin, type DnsRequest, lookUpOf, type SetupContext } from "../../plugin.js";
+import { type DnsPlugin, type DnsRequest, nestedRequest, type SetupContext } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../wire/records.js";
-import { answerIn } from "./answer.js";
+import { answerFromZone } from "./answer.js";
 import type { KubernetesOptions } from "./options.js";
-import { viewOf } from "./view.js";
+import { createZoneView } from "./view.js";
 
 /** The CNAME targets of an A or AAAA answer that lie outside this zone, by record index. */
 function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): ReadonlyMap<number, string> {
@@ -19,7 +19,7 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 
 /** Answers the names of the cluster. Source: CoreDNS plugin/kubernetes handler.go. */
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
-  const view = viewOf(context.cluster, options);
+  const view = createZoneView(context.cluster, options);
   /** Resolves CNAME targets through the whole server. The client can look up unresolved ones elsewhere. */
   const resolveCnameTargets = (
     request: DnsRequest,
@@ -27,13 +27,13 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
     targets: ReadonlyMap<number, string>,
   ): DnsAnswer | Promise<DnsAnswer> => {
     const indexes = [...targets.keys()];
-    const merge = (all: readonly DnsAnswer[]): DnsAnswer => ({
+    const merge = (resolved: readonly DnsAnswer[]): DnsAnswer => ({
       ...found,
-      answers: found.answers.flatMap((record, i) => [record, ...(all[indexes.indexOf(i)]?.answers ?? [])]),
-      tc: all.some(({ tc }) => tc),
-      fixed: found.fixed && all.every(({ fixed }) => fixed),
+      answers: found.answers.flatMap((record, i) => [record, ...(resolved[indexes.indexOf(i)]?.answers ?? [])]),
+      tc: resolved.some(({ tc }) => tc),
+      fixed: found.fixed && resolved.every(({ fixed }) => fixed),
     });
-    const results = Array.from(targets.values(), (target) => context.resolve(lookUpOf(request, target)));
+    const results = Array.from(targets.values(), (target) => context.resolve(nestedRequest(request, target)));
     return results.some((result) => result instanceof Promise)
       ? Promise.all(results).then(merge)
       : merge(results as readonly DnsAnswer[]);
@@ -41,7 +41,7 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
   return {
     name: "kubernetes",
     serve(request, next) {
-      const found = answerIn(request.question, view, options);
+      const found = answerFromZone(request.question, view, options);
       if (!found) return next(request);
       if (found.rcode === RCODE.NXDOMAIN) {
         if (options.fallthrough.some((zone) => isInZone(request.name, zone))) return next(request);

@@ -1,18 +1,18 @@
 import { parseLabelSelector, type Selector } from "../../../api/kinds/labels.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
-  argsOf,
   atLine,
-  durationOf,
-  flagOf,
-  intOf,
-  optionsOf,
+  expectArgs,
   type PropertyReaders,
+  parseDurationArg,
+  parseFlag,
+  parseIntArg,
+  parseProperties,
   requiredArgs,
   requireOnce,
   unknownProperty,
 } from "../../corefile/read.js";
-import { fallthroughZones, originsOf } from "../../corefile/zones.js";
+import { fallthroughZones, resolvePluginZones } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { isReverse, type PodsMode } from "./answer.js";
 import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "./options.js";
@@ -38,7 +38,7 @@ const UNSUPPORTED: readonly string[] = ["zonal", "multicluster"];
  * Parses a label selector, rejecting the operators that a LabelSelector cannot express. Source: apimachinery
  * ParseToLabelSelector.
  */
-function selectorOf(text: string): Selector {
+function parseSelector(text: string): Selector {
   let selector: Selector;
   try {
     selector = parseLabelSelector(text);
@@ -52,19 +52,19 @@ function selectorOf(text: string): Selector {
   return selector;
 }
 
-function labelsOf(property: CorefileDirective, what: string): (labels: ZoneLabels) => boolean {
+function parseLabelMatcher(property: CorefileDirective, what: string): (labels: ZoneLabels) => boolean {
   const text = requiredArgs(property).join(" ");
   return atLine(property.line, () => {
     try {
-      return selectorOf(text).matches;
+      return parseSelector(text).matches;
     } catch (error) {
       throw new Error(`unable to parse ${what} value: '${text}': ${(error as Error).message}`);
     }
   });
 }
 
-function podsOf(property: CorefileDirective): PodsMode {
-  const [mode] = argsOf(property, 1);
+function parsePodsMode(property: CorefileDirective): PodsMode {
+  const [mode] = expectArgs(property, 1);
   if (!PODS.includes(mode))
     throw new CorefileError(
       property.line,
@@ -73,21 +73,21 @@ function podsOf(property: CorefileDirective): PodsMode {
   return mode as PodsMode;
 }
 
-function ttlOf(property: CorefileDirective): number {
-  const ttl = intOf(requiredArgs(property)[0], property.line);
+function parseTtl(property: CorefileDirective): number {
+  const ttl = parseIntArg(requiredArgs(property)[0], property.line);
   if (ttl < 0 || ttl > MAX_TTL) throw new CorefileError(property.line, `ttl must be in range [0, ${MAX_TTL}]: ${ttl}`);
   return ttl;
 }
 
 const PROPERTIES: PropertyReaders<KubernetesOptions> = {
-  pods: (property) => ({ pods: podsOf(property) }),
-  endpoint_pod_names: (property) => ({ podNames: flagOf(property) }),
+  pods: (property) => ({ pods: parsePodsMode(property) }),
+  endpoint_pod_names: (property) => ({ podNames: parseFlag(property) }),
   namespaces: (property, { namespaces }) => ({ namespaces: new Set([...namespaces, ...requiredArgs(property)]) }),
-  labels: (property) => ({ labels: labelsOf(property, "label selector") }),
-  namespace_labels: (property) => ({ namespaceLabels: labelsOf(property, "namespace_label selector") }),
+  labels: (property) => ({ labels: parseLabelMatcher(property, "label selector") }),
+  namespace_labels: (property) => ({ namespaceLabels: parseLabelMatcher(property, "namespace_label selector") }),
   fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
-  ttl: (property) => ({ ttl: ttlOf(property) }),
-  noendpoints: (property) => ({ noEndpoints: flagOf(property) }),
+  ttl: (property) => ({ ttl: parseTtl(property) }),
+  noendpoints: (property) => ({ noEndpoints: parseFlag(property) }),
   ignore({ args, line }) {
     if (args.length > 0 && args[0] !== "empty_service")
       throw new CorefileError(line, `unable to parse ignore value: '${args[0]}'`);
@@ -95,12 +95,12 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   },
   startup_timeout(property) {
     // Validated but unused: the zone is synced before the first query.
-    durationOf(requiredArgs(property)[0], property.line, (text) => `failed to parse startup_timeout: ${text}, `);
+    parseDurationArg(requiredArgs(property)[0], property.line, (text) => `failed to parse startup_timeout: ${text}, `);
     return {};
   },
 };
 
-function unknown(property: CorefileDirective): CorefileError {
+function propertyError(property: CorefileDirective): CorefileError {
   const { name, line } = property;
   if (CONNECTION_PROPERTIES.includes(name))
     return new CorefileError(line, `property '${name}' is not supported: this server stands inside of its cluster`);
@@ -114,9 +114,9 @@ function unknown(property: CorefileDirective): CorefileError {
  * plugin/kubernetes/setup.go.
  */
 export function kubernetesOptions(directive: CorefileDirective, zones: readonly string[]): KubernetesOptions {
-  const origins = originsOf(directive.args, zones);
+  const origins = resolvePluginZones(directive.args, zones);
   if (origins.every(isReverse)) throw new CorefileError(directive.line, "non-reverse zone name must be used");
-  const options = optionsOf(directive, { ...DIRECTIVE_DEFAULTS, zones: origins }, PROPERTIES, unknown);
+  const options = parseProperties(directive, { ...DIRECTIVE_DEFAULTS, zones: origins }, PROPERTIES, propertyError);
   if (options.namespaces.size > 0 && options.namespaceLabels)
     throw new CorefileError(directive.line, "namespaces and namespace_labels cannot both be set");
   return options;

@@ -6,7 +6,7 @@ import type { ClusterZone, PlacedEndpoint, ZoneEndpoint, ZoneService, ZoneView }
  * watch (plugin/kubernetes/controller.go). PTR records depend only on the list of namespaces, not on whether the
  * namespace exists.
  */
-export function viewOf(zone: ClusterZone, options: KubernetesOptions): ZoneView {
+export function createZoneView(zone: ClusterZone, options: KubernetesOptions): ZoneView {
   const { podNames, namespaces, labels, namespaceLabels, noEndpoints, ignoreEmpty } = options;
   const unfiltered = !podNames && namespaces.size === 0 && !labels && !namespaceLabels && !noEndpoints && !ignoreEmpty;
   return unfiltered ? zone : new FilteredZoneView(zone, options);

@@ -96,7 +96,7 @@ interface PortObject {
   readonly port?: number;
 }
 
-function portsOf(list: readonly PortObject[] | null | undefined): readonly ZonePort[] {
+function toZonePorts(list: readonly PortObject[] | null | undefined): readonly ZonePort[] {
   if (!list?.length) return NO_PORT;
   return list.map((p) => ({
     name: (p.name ?? "").toLowerCase(),
@@ -114,7 +114,7 @@ function dashed(address: string): string {
   return label.endsWith("-") ? `${label}0` : label;
 }
 
-function serviceOf(object: Service): ZoneService {
+function toZoneService(object: Service): ZoneService {
   const { type, clusterIP, clusterIPs, externalName, ports } = object.spec ?? {};
   const addresses: readonly string[] = clusterIPs?.length ? clusterIPs : [clusterIP ?? ""];
   return {
@@ -123,7 +123,7 @@ function serviceOf(object: Service): ZoneService {
     kind: type === "ExternalName" ? "ExternalName" : addresses[0] === "None" ? "Headless" : "ClusterIP",
     externalName: externalName ?? "",
     addresses: addresses.map(parseAddress).filter((a) => a !== undefined),
-    ports: portsOf(ports),
+    ports: toZonePorts(ports),
     labels: object.metadata.labels ?? {},
   };
 }
@@ -132,8 +132,8 @@ function serviceOf(object: Service): ZoneService {
 const podLabel = ({ targetRef }: Endpoint): string =>
   targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "";
 
-function sliceOf(object: EndpointSlice): Slice {
-  const ports = portsOf(object.ports);
+function toSlice(object: EndpointSlice): Slice {
+  const ports = toZonePorts(object.ports);
   const labels: ZoneLabels = object.metadata.labels ?? {};
   const endpoints: ZoneEndpoint[] = [];
   for (const endpoint of object.endpoints ?? []) {
@@ -174,7 +174,7 @@ class GroupedObjects<T> {
     return this.#objects.get(key);
   }
 
-  in(group: string): readonly T[] {
+  listGroup(group: string): readonly T[] {
     return Array.from(this.#groups.get(group) ?? [], (key) => this.#objects.get(key) as T);
   }
 
@@ -200,7 +200,7 @@ class GroupedObjects<T> {
   }
 }
 
-const ownerOf = ({ namespace, service }: Slice): string => `${namespace}/${service}`;
+const serviceKey = ({ namespace, service }: Slice): string => `${namespace}/${service}`;
 
 type Hosts = Map<string, ZoneEndpoint[]>;
 
@@ -222,7 +222,7 @@ export class ClusterZone implements ZoneView {
   readonly #services = new GroupedObjects<ZoneService>(({ addresses }) => addresses.map(({ text }) => text));
   /** Indexed by `namespace/service`, and by address. */
   readonly #slices = new GroupedObjects<Slice>((slice) => [
-    ownerOf(slice),
+    serviceKey(slice),
     ...slice.endpoints.flatMap(({ address }) => address?.text ?? []),
   ]);
   /** Indexed by `namespace/address`. */
@@ -259,7 +259,7 @@ export class ClusterZone implements ZoneView {
 
   putService(object: Service): void {
     const key = keyOf(object);
-    const service = serviceOf(object);
+    const service = toZoneService(object);
     const old = this.#services.get(key);
     this.#services.put(key, service);
     this.generation++;
@@ -277,28 +277,28 @@ export class ClusterZone implements ZoneView {
 
   putEndpointSlice(object: EndpointSlice): void {
     const key = keyOf(object);
-    const slice = sliceOf(object);
+    const slice = toSlice(object);
     const old = this.#slices.get(key);
     const same = old?.service === slice.service && old.fingerprint === slice.fingerprint;
     if (same && sameLabels(old.labels, slice.labels)) return;
     this.#slices.put(key, slice);
-    this.#forget(old);
-    this.#forget(slice);
+    this.#invalidateHosts(old);
+    this.#invalidateHosts(slice);
     if (same) this.generation++;
     else this.#touch();
   }
 
   removeEndpointSlice(object: ApiObject): void {
     const old = this.#slices.delete(keyOf(object));
-    this.#forget(old);
+    this.#invalidateHosts(old);
     if (old) this.#touch();
   }
 
   /** Drops the computed endpoints of a slice's service. */
-  #forget(slice: Slice | undefined): void {
+  #invalidateHosts(slice: Slice | undefined): void {
     if (!slice) return;
-    this.#hosts.host.delete(ownerOf(slice));
-    this.#hosts.podHost.delete(ownerOf(slice));
+    this.#hosts.host.delete(serviceKey(slice));
+    this.#hosts.podHost.delete(serviceKey(slice));
   }
 
   /** Indexes a pod's addresses, which only `pods verified` needs. */
@@ -340,17 +340,17 @@ export class ClusterZone implements ZoneView {
     const key = `${namespace}/${service}`;
     let hosts = this.#hosts[by].get(key);
     if (!hosts) {
-      hosts = this.#hostsOf(key, by);
+      hosts = this.#indexHosts(key, by);
       // unknown names are not stored, because clients could fill the memory with them
       if (hosts.get("")?.length) this.#hosts[by].set(key, hosts);
     }
     return hosts.get(host) ?? NONE;
   }
 
-  #hostsOf(key: string, by: "host" | "podHost"): Hosts {
+  #indexHosts(key: string, by: "host" | "podHost"): Hosts {
     const all: ZoneEndpoint[] = [];
     const hosts: Hosts = new Map([["", all]]);
-    for (const { endpoints } of this.#slices.in(key)) {
+    for (const { endpoints } of this.#slices.listGroup(key)) {
       for (const endpoint of endpoints) {
         all.push(endpoint);
         const label = endpoint[by].toLowerCase();
@@ -363,12 +363,12 @@ export class ClusterZone implements ZoneView {
   }
 
   servicesAt(address: string): readonly ZoneService[] {
-    return this.#services.in(address);
+    return this.#services.listGroup(address);
   }
 
   endpointsAt(address: string, by: "host" | "podHost" = "host"): readonly PlacedEndpoint[] {
     const placed: PlacedEndpoint[] = [];
-    for (const { namespace, service, labels, endpoints } of this.#slices.in(address)) {
+    for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
       // a slice without a service has no name
       if (service === "") continue;
       for (const e of endpoints)
@@ -383,6 +383,6 @@ export class ClusterZone implements ZoneView {
 
   /** The labels of each pod with this address. */
   podsAt(namespace: string, address: string): readonly ZoneLabels[] {
-    return this.#pods.in(`${namespace}/${address}`).map(({ labels }) => labels);
+    return this.#pods.listGroup(`${namespace}/${address}`).map(({ labels }) => labels);
   }
 }

@@ -1,5 +1,5 @@
 import { CorefileError } from "../../corefile/directive.js";
-import { linesOf, requireOnce, unknownProperty } from "../../corefile/read.js";
+import { blockProperties, requireOnce, unknownProperty } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { loadbalance } from "./serve.js";
 
@@ -11,7 +11,7 @@ export const setup: PluginSetup = (directive, _context, all) => {
     throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");
   if (policy !== "round_robin") throw new CorefileError(directive.line, `unknown policy: ${policy}`);
   if (more.length > 0) throw new CorefileError(directive.line, `unknown property for ${policy}`);
-  for (const line of linesOf(directive)) {
+  for (const line of blockProperties(directive)) {
     if (line.name === "prefer") throw new CorefileError(line.line, "prefer is not supported");
     throw unknownProperty(line);
   }

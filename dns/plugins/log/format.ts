@@ -23,7 +23,7 @@ const MIN_SIZE = 512;
 /** Larger than any answer. */
 const NO_SIZE_LIMIT = 1 << 24;
 
-function flagsOf({ request, answer }: DnsLogEntry): string {
+function formatFlags({ request, answer }: DnsLogEntry): string {
   const plain = opcodeOf(request) === 0;
   const { aa, tc, ra, ad } = answer;
   const [rd, cd] = [FLAG.rd, FLAG.cd].map((bit) => plain && (request.flags & bit) !== 0);
@@ -32,7 +32,7 @@ function flagsOf({ request, answer }: DnsLogEntry): string {
 }
 
 /** Computes the size of the response without EDNS, name compression or truncation. */
-function sizeOf({ request, answer }: DnsLogEntry): number {
+function responseSize({ request, answer }: DnsLogEntry): number {
   const { answers, authorities, additionals } = answer;
   return encode({ id: 0, flags: 0, question: request.question, answers, authorities, additionals }, NO_SIZE_LIMIT)
     .length;
@@ -46,7 +46,7 @@ const countedSize = ({ size, edns }: DnsRequest, answer: DnsAnswer): number =>
   isBareError(answer) ? size : size - (edns?.options?.length ?? 0);
 
 /** Formats a duration as decimal seconds with up to nine digits, as Go does. */
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+$/, "")}s`;
+const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(9).replace(/\.?0+$/, "")}s`;
 
 const bracketed = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
 
@@ -67,14 +67,14 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{>bufsize}": ({ request }) =>
     String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
-  "{rsize}": (entry) => String(sizeOf(entry)),
-  "{duration}": ({ took }) => seconds(took),
-  "{>rflags}": flagsOf,
+  "{rsize}": (entry) => String(responseSize(entry)),
+  "{duration}": ({ took }) => formatSeconds(took),
+  "{>rflags}": formatFlags,
 };
 
 /**
  * Expands the placeholders of a log format. Unknown placeholders are left unchanged. Metadata placeholders (`{/…}`)
  * become "-", because there is no metadata.
  */
-export const lineOf = (format: string, entry: DnsLogEntry): string =>
+export const formatLogLine = (format: string, entry: DnsLogEntry): string =>
   format.replace(/\{[^{}]*\}/g, (field) => FIELDS[field]?.(entry) ?? (field.startsWith("{/") ? EMPTY : field));

@@ -1,7 +1,7 @@
 import { isInZone } from "../../corefile/zones.js";
 import { type DnsPlugin, mapAnswer, type Print, preventCaching } from "../../plugin.js";
 import { type DnsAnswer, RCODE, TYPE, typeOf } from "../../wire/records.js";
-import { lineOf } from "./format.js";
+import { formatLogLine } from "./format.js";
 
 export type ResponseClass = "all" | "success" | "denial" | "error";
 
@@ -13,7 +13,10 @@ export interface DnsLogRule {
 }
 
 /** Source: CoreDNS plugin/pkg/response Typify and Classify. */
-export function classOf({ rcode, answers, authorities }: DnsAnswer, type: number): Exclude<ResponseClass, "all"> {
+export function classifyAnswer(
+  { rcode, answers, authorities }: DnsAnswer,
+  type: number,
+): Exclude<ResponseClass, "all"> {
   if (type === TYPE.AXFR || type === TYPE.IXFR) return "error";
   if (rcode === RCODE.NXDOMAIN) return answers.length > 0 ? "error" : "denial";
   if (rcode !== RCODE.NOERROR) return "error";
@@ -32,8 +35,8 @@ export const log = (rules: readonly DnsLogRule[], print: Print, now: () => numbe
     const started = now();
     return mapAnswer(next(request), (answer) => {
       const { classes, format } = rule;
-      if (classes.includes("all") || classes.includes(classOf(answer, request.question.type)))
-        print("info", lineOf(format, { request, answer, took: now() - started }));
+      if (classes.includes("all") || classes.includes(classifyAnswer(answer, request.question.type)))
+        print("info", formatLogLine(format, { request, answer, took: now() - started }));
       // Bypass the response cache, so that every query is logged.
       return preventCaching(answer);
     });

@@ -1,13 +1,13 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { linesOf, requiredArgs } from "../../corefile/read.js";
-import { zoneOf } from "../../corefile/zones.js";
+import { blockProperties, requiredArgs } from "../../corefile/read.js";
+import { normalizeZone } from "../../corefile/zones.js";
 import type { PluginSetup } from "../../plugin.js";
 import { COMBINED, COMMON } from "./format.js";
 import { type DnsLogRule, log, type ResponseClass } from "./serve.js";
 
 const CLASSES: readonly string[] = ["all", "success", "denial", "error"] satisfies ResponseClass[];
 
-function classesOf(property: CorefileDirective): ResponseClass[] {
+function parseClasses(property: CorefileDirective): ResponseClass[] {
   if (property.name !== "class") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   return requiredArgs(property).map((name) => {
     if (!CLASSES.includes(name)) throw new CorefileError(property.line, `invalid Class: ${name}`);
@@ -16,20 +16,20 @@ function classesOf(property: CorefileDirective): ResponseClass[] {
 }
 
 /** Parses `log [NAMES...] [FORMAT] { class CLASSES... }`. Source: CoreDNS plugin/log/setup.go. */
-function rulesOf(directive: CorefileDirective): DnsLogRule[] {
+function parseRules(directive: CorefileDirective): DnsLogRule[] {
   const { args } = directive;
   const last = args.at(-1) ?? "";
   // a single argument is always a name
   const hasFormat = args.length > 1 && last.includes("{");
   const format = hasFormat ? last.replaceAll("{common}", COMMON).replaceAll("{combined}", COMBINED) : COMMON;
   const names = hasFormat ? args.slice(0, -1) : args;
-  const classes = linesOf(directive).flatMap(classesOf);
+  const classes = blockProperties(directive).flatMap(parseClasses);
   return (names.length > 0 ? names : ["."]).map((name) => ({
-    zone: zoneOf(name),
+    zone: normalizeZone(name),
     format,
     classes: classes.length > 0 ? classes : ["all"],
   }));
 }
 
 export const setup: PluginSetup = (_directive, { print }, all) =>
-  log(all.flatMap(rulesOf), print, () => performance.now());
+  log(all.flatMap(parseRules), print, () => performance.now());

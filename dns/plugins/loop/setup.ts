@@ -1,4 +1,4 @@
-import { argsOf, requireOnce } from "../../corefile/read.js";
+import { expectArgs, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 /**
@@ -7,6 +7,6 @@ import type { PluginSetup } from "../../plugin.js";
  */
 export const setup: PluginSetup = (directive, _context, all) => {
   requireOnce(all);
-  argsOf(directive, 0);
+  expectArgs(directive, 0);
   return undefined;
 };

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, linesOf, requireOnce } from "../../corefile/read.js";
+import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
@@ -9,7 +9,7 @@ const ADDRESS = "localhost:9153";
 function check(property: CorefileDirective): void {
   if (property.name === "tls") throw new CorefileError(property.line, "tls is not supported");
   if (property.name !== "runtime_metrics") throw new CorefileError(property.line, `unknown option: ${property.name}`);
-  argsOf(property, 0);
+  expectArgs(property, 0);
 }
 
 /**
@@ -18,8 +18,8 @@ function check(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, metrics }, all) => {
   requireOnce(all);
-  const [text = ADDRESS] = argsOf(directive, 0, 1);
-  for (const line of linesOf(directive)) check(line);
+  const [text = ADDRESS] = expectArgs(directive, 0, 1);
+  for (const line of blockProperties(directive)) check(line);
   const page = {
     path: "/metrics",
     type: "text/plain; version=0.0.4; charset=utf-8",

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { argsOf, linesOf, requireOnce } from "../../corefile/read.js";
+import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
@@ -9,7 +9,7 @@ const MONITOR: readonly string[] = ["until-ready", "continuously"];
 /** Validates `monitor`. Both of its values behave the same here, because the zone never becomes unsynced. */
 function checkMonitor(property: CorefileDirective): void {
   if (property.name !== "monitor") throw new CorefileError(property.line, `unknown property '${property.name}'`);
-  const [type] = argsOf(property, 1);
+  const [type] = expectArgs(property, 1);
   if (!MONITOR.includes(type)) throw new CorefileError(property.line, `monitor type '${type}' not supported`);
 }
 
@@ -19,8 +19,8 @@ function checkMonitor(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, block }, all) => {
   requireOnce(all);
-  const [text = ADDRESS] = argsOf(directive, 0, 1);
-  for (const line of linesOf(directive)) checkMonitor(line);
+  const [text = ADDRESS] = expectArgs(directive, 0, 1);
+  for (const line of blockProperties(directive)) checkMonitor(line);
   const waitsFor = block.directives.some(({ name }) => name === "kubernetes");
   const respond = () => (waitsFor && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });
   return pagePlugin("ready", cluster, webAddress(text, directive.line), { path: "/ready", respond });

@@ -1,5 +1,5 @@
 import { type CorefileDirective, CorefileError, type ServerBlock } from "../../corefile/directive.js";
-import { argsOf, durationOf } from "../../corefile/read.js";
+import { expectArgs, parseDurationArg } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 const MIN_INTERVAL = 2000;
@@ -7,12 +7,12 @@ const MIN_JITTER = 1000;
 const DEFAULT_INTERVAL = 30_000;
 
 /** How often the file is checked, in milliseconds. The jitter is not needed, because there is only one server. */
-function intervalOf(directive: CorefileDirective): number {
+function parseInterval(directive: CorefileDirective): number {
   const { line } = directive;
-  const [every, jitter] = argsOf(directive, 0, 2);
-  const interval = every === undefined ? DEFAULT_INTERVAL : durationOf(every, line);
+  const [every, jitter] = expectArgs(directive, 0, 2);
+  const interval = every === undefined ? DEFAULT_INTERVAL : parseDurationArg(every, line);
   if (interval < MIN_INTERVAL) throw new CorefileError(line, "interval value must be greater or equal to 2s");
-  const spread = jitter === undefined ? 0 : durationOf(jitter, line);
+  const spread = jitter === undefined ? 0 : parseDurationArg(jitter, line);
   if (spread !== 0 && spread < MIN_JITTER)
     throw new CorefileError(line, "jitter value must be 0 or greater or equal to 1s");
   return interval;
@@ -21,7 +21,7 @@ function intervalOf(directive: CorefileDirective): number {
 /** Returns the Corefile's reload interval, or undefined if it has no `reload` directive. */
 export function reloadInterval(blocks: readonly ServerBlock[]): number | undefined {
   const directive = blocks.flatMap(({ directives }) => directives).find(({ name }) => name === "reload");
-  return directive && intervalOf(directive);
+  return directive && parseInterval(directive);
 }
 
 /**
@@ -29,6 +29,6 @@ export function reloadInterval(blocks: readonly ServerBlock[]): number | undefin
  * immediately. Source: CoreDNS plugin/reload/setup.go.
  */
 export const setup: PluginSetup = (directive) => {
-  intervalOf(directive);
+  parseInterval(directive);
   return undefined;
 };

@@ -1,6 +1,6 @@
 import { CorefileError } from "../../corefile/directive.js";
-import { regexpOf } from "../../corefile/regexp.js";
-import { zoneOf } from "../../corefile/zones.js";
+import { compileGoRegexp } from "../../corefile/regexp.js";
+import { normalizeZone } from "../../corefile/zones.js";
 
 // Names here are in lower case and end with a dot, as in CoreDNS, because prefixes and parts of names depend on it.
 
@@ -10,24 +10,24 @@ export type Replace = (name: string) => string | undefined;
 const MAX_REGEXP = 10_000;
 
 /** Normalizes a name to lower case with a trailing dot. Source: CoreDNS plugin/normalize.go. */
-export const normalized = (name: string): string => `${zoneOf(name)}.`;
+export const normalized = (name: string): string => `${normalizeZone(name)}.`;
 
 /**
  * Replaces the placeholders `{0}`, `{1}` and so on with a match's capture groups. Source: CoreDNS
  * plugin/rewrite/name.go.
  */
-function fill(text: string, groups: readonly (string | undefined)[]): string {
+function substituteGroups(text: string, groups: readonly (string | undefined)[]): string {
   return groups.reduce<string>((filled, group, i) => filled.replaceAll(`{${i}}`, group ?? ""), text);
 }
 
-const groupsOf = (pattern: RegExp): number => (new RegExp(`${pattern.source}|`).exec("")?.length ?? 1) - 1;
-const usedBy = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
+const countGroups = (pattern: RegExp): number => (new RegExp(`${pattern.source}|`).exec("")?.length ?? 1) - 1;
+const countPlaceholders = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
 
 /** Reads a pattern, and checks that `to` only uses groups that exist. Throws CorefileError. */
-export function patternOf(from: string, to: string, line: number): RegExp {
+export function parsePattern(from: string, to: string, line: number): RegExp {
   if (from.length > MAX_REGEXP) throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP}`);
-  const pattern = regexpOf(from, line);
-  if (usedBy(to) > groupsOf(pattern)) {
+  const pattern = compileGoRegexp(from, line);
+  if (countPlaceholders(to) > countGroups(pattern)) {
     throw new CorefileError(
       line,
       `the rewrite regex pattern (${to}) uses more subexpressions than its corresponding matching regex pattern (${from})`,
@@ -40,7 +40,7 @@ export function patternOf(from: string, to: string, line: number): RegExp {
 export const byPattern = (pattern: RegExp, to: string): Replace => {
   return (name) => {
     const groups = pattern.exec(name);
-    return groups ? fill(to, groups) : undefined;
+    return groups ? substituteGroups(to, groups) : undefined;
   };
 };
 
@@ -71,7 +71,7 @@ export type NameMatch = keyof typeof REPLACING | "regex";
 export const isMatch = (word: string): word is NameMatch => word === "regex" || Object.hasOwn(REPLACING, word);
 
 /** How a rule replaces the names that it applies to. Throws CorefileError. */
-export const replaceOf = (match: NameMatch, from: string, to: string, line: number): Replace =>
+export const createReplacer = (match: NameMatch, from: string, to: string, line: number): Replace =>
   match === "regex"
-    ? byPattern(patternOf(from, to, line), normalized(to))
+    ? byPattern(parsePattern(from, to, line), normalized(to))
     : REPLACING[match](normalized(from), normalized(to));

@@ -1,5 +1,14 @@
 import { CorefileError } from "../../corefile/directive.js";
-import { byPattern, bySuffix, byZone, isMatch, normalized, patternOf, type Replace, replaceOf } from "./match.js";
+import {
+  byPattern,
+  bySuffix,
+  byZone,
+  createReplacer,
+  isMatch,
+  normalized,
+  parsePattern,
+  type Replace,
+} from "./match.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";
 
 interface AnswerRewrites {
@@ -12,7 +21,7 @@ interface AnswerRewrites {
  * Parses the options `answer auto`, `answer name FROM TO` and `answer value FROM TO`. Source: CoreDNS
  * plugin/rewrite/name.go parseAnswerRules.
  */
-function answersOf(match: string, args: readonly string[], line: number): AnswerRewrites {
+function parseAnswerRules(match: string, args: readonly string[], line: number): AnswerRewrites {
   if (args.length < 2) throw new CorefileError(line, `invalid arguments for ${match} rule`);
   const undo: ResponseRule[] = [];
   let auto = false;
@@ -34,7 +43,7 @@ function answersOf(match: string, args: readonly string[], line: number): Answer
       throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
     const [from, to] = args.slice(i, i + 2);
     if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
-    undo.push({ kind, replace: byPattern(patternOf(from, to, line), normalized(to)) });
+    undo.push({ kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) });
     if (kind === "name") names++;
     i += 2;
   }
@@ -52,18 +61,18 @@ const nameAndValueRules = (replace: Replace): ResponseRule[] => [
  * Parses a name rule of the form `[MATCH] FROM TO [answer …]`. Throws CorefileError. Source: CoreDNS
  * plugin/rewrite/name.go newNameRule.
  */
-export function nameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {
+export function parseNameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {
   if (args.length < 2) throw new CorefileError(line, "too few arguments for a name rule");
   const [match, from, to] = args.length === 2 ? ["exact", ...args] : [args[0].toLowerCase(), args[1], args[2]];
   if (args[3] === "metadata") throw new CorefileError(line, "metadata is not supported");
-  const answers = args.length > 3 ? answersOf(match, args.slice(3), line) : { auto: false, undo: [] };
+  const answers = args.length > 3 ? parseAnswerRules(match, args.slice(3), line) : { auto: false, undo: [] };
   if (!isMatch(match)) {
     throw new CorefileError(
       line,
       `name rule supports only exact, prefix, suffix, substring, and regex name matching, received: ${match}`,
     );
   }
-  const replace = replaceOf(match, from, to, line);
+  const replace = createReplacer(match, from, to, line);
   // An exact match always restores the original name in the answer. With `answer auto`, a suffix match restores it with
   // the inverse rule, which does not depend on the query.
   const suffix =

@@ -25,21 +25,21 @@ export interface RewriteRule {
 }
 
 /** The replaced name without the trailing dot; the same name if there is no match. */
-function replaced(name: string, replace: Replace): string {
+function rewriteName(name: string, replace: Replace): string {
   const text = replace(`${name}.`);
   return text === undefined ? name : undotted(text);
 }
 
 /** Source: CoreDNS plugin/rewrite/reverter.go getRecordValueForRewrite. */
 function withValue(data: RecordData, replace: Replace): RecordData {
-  if ("target" in data) return { ...data, target: replaced(data.target, replace) };
-  return data.type === TYPE.SOA ? { ...data, primary: replaced(data.primary, replace) } : data;
+  if ("target" in data) return { ...data, target: rewriteName(data.target, replace) };
+  return data.type === TYPE.SOA ? { ...data, primary: rewriteName(data.primary, replace) } : data;
 }
 
-function recordAfter(record: ResourceRecord, undo: ResponseRule): ResourceRecord {
+function rewriteRecord(record: ResourceRecord, undo: ResponseRule): ResourceRecord {
   switch (undo.kind) {
     case "name":
-      return { ...record, name: replaced(record.name, undo.replace) };
+      return { ...record, name: rewriteName(record.name, undo.replace) };
     case "value":
       return { ...record, data: withValue(record.data, undo.replace) };
     case "ttl":
@@ -52,8 +52,8 @@ function recordAfter(record: ResourceRecord, undo: ResponseRule): ResourceRecord
 /** Applies response rules to an answer, in reverse order. */
 export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]): DnsAnswer {
   const backwards = undo.toReversed();
-  const all = (records: readonly ResourceRecord[]): ResourceRecord[] =>
-    records.map((record) => backwards.reduce(recordAfter, record));
+  const rewriteRecords = (records: readonly ResourceRecord[]): ResourceRecord[] =>
+    records.map((record) => backwards.reduce(rewriteRecord, record));
   const rcode = backwards.reduce(
     (code, rule) => (rule.kind === "rcode" && rule.from === code ? rule.to : code),
     answer.rcode,
@@ -64,8 +64,8 @@ export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]):
     ...answer,
     rcode,
     aging,
-    answers: all(answer.answers),
-    authorities: all(answer.authorities),
-    additionals: all(answer.additionals),
+    answers: rewriteRecords(answer.answers),
+    authorities: rewriteRecords(answer.authorities),
+    additionals: rewriteRecords(answer.additionals),
   };
 }

@@ -1,10 +1,10 @@
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
-import { linesOf } from "../../corefile/read.js";
+import { blockProperties } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
-import { rcodeOf } from "../../wire/rcodes.js";
+import { rcodeNumber } from "../../wire/rcodes.js";
 import { typeNumber } from "../../wire/types.js";
-import { isMatch, replaceOf } from "./match.js";
-import { nameRule } from "./name.js";
+import { createReplacer, isMatch } from "./match.js";
+import { parseNameRule } from "./name.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";
 import { rewrite } from "./serve.js";
 
@@ -23,7 +23,7 @@ const typeRule: RuleReader = (stop, args, line) => {
     if (type === undefined) throw new CorefileError(line, `invalid type ${JSON.stringify(name.toUpperCase())}`);
     return type;
   });
-  return { stop, rewrite: (asked) => (asked.type === from ? { type: to, undo: [] } : undefined) };
+  return { stop, rewrite: (question) => (question.type === from ? { type: to, undo: [] } : undefined) };
 };
 
 /** Parses a TTL or TTL range: `30`, `30-`, `-30`, `30-60`. */
@@ -41,35 +41,36 @@ function parseTtlRange(text: string, line: number): { readonly min: number; read
  * arguments.
  */
 const answerRule =
-  (kind: string, own: number, undo: (args: readonly string[], line: number) => ResponseRule): RuleReader =>
+  (kind: string, argCount: number, undo: (args: readonly string[], line: number) => ResponseRule): RuleReader =>
   (stop, args, line) => {
-    if (args.length < own + 1) throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
-    if (args.length > own + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
-    const [match, name] = args.length === own + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
-    const what = undo(args.slice(-own), line);
+    if (args.length < argCount + 1)
+      throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
+    if (args.length > argCount + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
+    const [match, name] = args.length === argCount + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
+    const subject = undo(args.slice(-argCount), line);
     if (!isMatch(match))
       throw new CorefileError(
         line,
         `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
       );
-    const replace = replaceOf(match, name, "", line);
-    return { stop, rewrite: (asked) => (replace(asked.name) === undefined ? undefined : { undo: [what] }) };
+    const replace = createReplacer(match, name, "", line);
+    return { stop, rewrite: (question) => (replace(question.name) === undefined ? undefined : { undo: [subject] }) };
   };
 
-const rcodeAt = (text: string, what: string, line: number): number => {
-  const rcode = /^\d+$/.test(text) && Number(text) <= MAX_RCODE ? Number(text) : rcodeOf(text.toUpperCase());
-  if (rcode === undefined) throw new CorefileError(line, `invalid ${what} RCODE '${text}' for a rcode rule`);
+const parseRcode = (text: string, subject: string, line: number): number => {
+  const rcode = /^\d+$/.test(text) && Number(text) <= MAX_RCODE ? Number(text) : rcodeNumber(text.toUpperCase());
+  if (rcode === undefined) throw new CorefileError(line, `invalid ${subject} RCODE '${text}' for a rcode rule`);
   return rcode;
 };
 
 const RULES: Readonly<Record<string, RuleReader>> = {
-  name: nameRule,
+  name: parseNameRule,
   type: typeRule,
   ttl: answerRule("ttl", 1, ([text], line) => ({ kind: "ttl", ...parseTtlRange(text, line) })),
   rcode: answerRule("rcode", 2, ([from, to], line) => ({
     kind: "rcode",
-    from: rcodeAt(from, "matching", line),
-    to: rcodeAt(to, "replacement", line),
+    from: parseRcode(from, "matching", line),
+    to: parseRcode(to, "replacement", line),
   })),
   answer(_stop, _args, line) {
     throw new CorefileError(line, "response rewrites must begin with a name rule");
@@ -80,11 +81,11 @@ const RULES: Readonly<Record<string, RuleReader>> = {
  * Parses one `rewrite` directive. Throws CorefileError if it is invalid. Source: CoreDNS plugin/rewrite/rewrite.go
  * newRule.
  */
-function ruleOf(directive: CorefileDirective): RewriteRule {
+function parseRule(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
   const args =
     directive.args.length < 2
-      ? [...directive.args, ...linesOf(directive).flatMap((property) => [property.name, ...property.args])]
+      ? [...directive.args, ...blockProperties(directive).flatMap((property) => [property.name, ...property.args])]
       : directive.args;
   if (args.length === 0) throw new CorefileError(line, "no rule type specified for rewrite");
   const mode = args[0].toLowerCase();
@@ -102,4 +103,4 @@ function ruleOf(directive: CorefileDirective): RewriteRule {
   );
 }
 
-export const setup: PluginSetup = (_directive, _context, all) => rewrite(all.map(ruleOf));
+export const setup: PluginSetup = (_directive, _context, all) => rewrite(all.map(parseRule));

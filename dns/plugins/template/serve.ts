@@ -1,5 +1,5 @@
 import { isInZone } from "../../corefile/zones.js";
-import { type DnsHandler, type DnsPlugin, type DnsRequest, lookUpOf } from "../../plugin.js";
+import { type DnsHandler, type DnsPlugin, type DnsRequest, nestedRequest } from "../../plugin.js";
 import {
   CLASS_ANY,
   type DnsAnswer,
@@ -41,7 +41,7 @@ const appliesTo = (rule: Template, question: DnsQuestion): boolean =>
   (rule.class === CLASS_ANY || question.class === CLASS_ANY || rule.class === question.class);
 
 /** The data from the first pattern that matches the name. */
-function dataOf(
+function matchTemplate(
   { patterns, type, class: ruleClass }: Template,
   request: DnsRequest,
   zone: string,
@@ -49,10 +49,10 @@ function dataOf(
   const name = `${request.name}.`;
   const { type: queryType, class: queryClass } = request.question;
   for (const { pattern, written } of patterns) {
-    const found = pattern.exec(name);
-    if (!found) continue;
-    const Match = Array.from(found, (group) => group ?? "");
-    const named = Object.entries(found.groups ?? {}).map(([key, value]) => [key, value ?? ""] as const);
+    const result = pattern.exec(name);
+    if (!result) continue;
+    const Match = Array.from(result, (group) => group ?? "");
+    const named = Object.entries(result.groups ?? {}).map(([key, value]) => [key, value ?? ""] as const);
     return {
       Zone: `${zone}.`,
       Name: name,
@@ -79,9 +79,9 @@ async function resolveCnames(
   for (const record of records) {
     answers.push(record);
     if (record.data.type !== TYPE.CNAME) continue;
-    const found = await resolve(lookUpOf(request, record.data.target));
-    tc = found.tc ?? false;
-    answers.push(...found.answers);
+    const result = await resolve(nestedRequest(request, record.data.target));
+    tc = result.tc ?? false;
+    answers.push(...result.answers);
   }
   return { answers, tc };
 }
@@ -95,7 +95,7 @@ export function template(
   resolve: DnsHandler,
   matched: (data: TemplateContext) => void,
 ): DnsPlugin {
-  const answer = (rule: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
+  const renderAnswer = (rule: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
     if (rule.rcode === RCODE.SERVFAIL) return failed();
     const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
       texts.map((text) => parseRecord(text.render(data)));
@@ -106,8 +106,18 @@ export function template(
         render(rule.additionals),
         render(rule.authorities),
       ];
-      const personal = [...rule.answers, ...rule.additionals, ...rule.authorities].some((text) => text.dependsOnClient);
-      rendered = { rcode: rule.rcode, aa: true, answers, authorities, additionals, fixed: !personal, by: "template" };
+      const dependsOnClient = [...rule.answers, ...rule.additionals, ...rule.authorities].some(
+        (text) => text.dependsOnClient,
+      );
+      rendered = {
+        rcode: rule.rcode,
+        aa: true,
+        answers,
+        authorities,
+        additionals,
+        fixed: !dependsOnClient,
+        by: "template",
+      };
     } catch (error) {
       return failed((error as Error).message);
     }
@@ -126,10 +136,10 @@ export function template(
       for (const rule of templates) {
         const zone = zoneFor(name, rule.zones);
         if (zone === undefined || !appliesTo(rule, question)) continue;
-        const data = dataOf(rule, request, zone);
+        const data = matchTemplate(rule, request, zone);
         if (data) {
           matched(data);
-          return answer(rule, data, request);
+          return renderAnswer(rule, data, request);
         }
         if (!rule.fallthrough.some((below) => isInZone(name, below))) return failed();
       }

@@ -22,10 +22,10 @@ type TemplatePart = (data: TemplateContext) => string;
 const FIELDS = ["Zone", "Name", "Regex", "Class", "Type", "Remote"] as const;
 
 /** Compiles a template action, which is the text between `{{` and `}}`. */
-function partOf(action: string): TemplatePart {
+function compileAction(action: string): TemplatePart {
   const [, field] = /^\.(\w+)$/.exec(action) ?? [];
-  const known = FIELDS.find((name) => name === field);
-  if (known) return (data) => data[known];
+  const fieldName = FIELDS.find((name) => name === field);
+  if (fieldName) return (data) => data[fieldName];
   if (action === ".Question.Name") return (data) => data.Question.Name;
   const [, index] = /^index\s+\.Match\s+(\d+)$/.exec(action) ?? [];
   if (index !== undefined) {
@@ -66,7 +66,7 @@ export function parseTemplate(template: string): AnswerTemplate {
     const action = inner.slice(left ? 1 : 0, right ? -1 : undefined).trim();
     if (/^\/\*.*\*\/$/s.test(action)) continue;
     actions.push(action);
-    parts.push(partOf(action));
+    parts.push(compileAction(action));
   }
   const tail = rest;
   parts.push(() => tail);

@@ -4,7 +4,13 @@ import { loadLocation, UTC } from "../../../api/machinery/time-zone.js";
 import type { CronJob, Job } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { cronJobController } from "../../../controllers/cronjob/index.js";
-import { decide, findJobsOverLimit, jobOf, UnschedulableError, untilNext } from "../../../controllers/cronjob/plan.js";
+import {
+  buildJob,
+  findJobsOverLimit,
+  planCronJob,
+  UnschedulableError,
+  untilNext,
+} from "../../../controllers/cronjob/plan.js";
 import { FakeCluster } from "../support/fake.js";
 import { cronJob, job } from "../support/objects.js";
 
@@ -17,7 +23,7 @@ const made = (spec: Partial<CronJob["spec"]> = {}): CronJob => {
 };
 const every5 = parseSchedule("*/5 * * * *");
 const decision = (spec: Partial<CronJob["spec"]>, status: CronJob["status"], minutes: number) => {
-  const { at, action, tooMany } = decide(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
+  const { at, action, tooMany } = planCronJob(made(spec), status ?? {}, every5, T0 + minutes * MINUTE);
   return [at === undefined ? undefined : (at - T0) / MINUTE, action, tooMany];
 };
 const active = (...names: string[]) =>
@@ -70,15 +76,15 @@ describe("CronJob scheduling", () => {
   });
   it("throws for an impossible date, and does not requeue", () => {
     const never = parseSchedule("0 0 31 2 *");
-    expect(() => decide(made(), {}, never, T0)).toThrow(UnschedulableError);
+    expect(() => planCronJob(made(), {}, never, T0)).toThrow(UnschedulableError);
     expect(untilNext(made(), {}, never, T0)).toBe(Number.POSITIVE_INFINITY);
   });
   it("counts @every from lastScheduleTime", () => {
     const status = { lastScheduleTime: timestamp(T0 + 7_000) };
-    expect(decide(made(), status, parseSchedule("@every 90s"), T0 + 400_000).at).toBe(T0 + 7_000 + 360_000);
+    expect(planCronJob(made(), status, parseSchedule("@every 90s"), T0 + 400_000).at).toBe(T0 + 7_000 + 360_000);
   });
   it("builds the Job from the template, with an owner reference and the scheduled timestamp", () => {
-    const of = jobOf(made({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
+    const of = buildJob(made({ timeZone: "Asia/Kolkata" }), T0, loadLocation("Asia/Kolkata"));
     expect(of.metadata).toEqual({
       name: `cj-${T0 / MINUTE}`,
       labels: { from: "cj" },
@@ -95,7 +101,7 @@ describe("CronJob scheduling", () => {
       ],
     });
     expect(of.spec).toEqual(made().spec.jobTemplate.spec);
-    expect(jobOf(made(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"]).toBe(
+    expect(buildJob(made(), T0, UTC).metadata.annotations?.["batch.kubernetes.io/cronjob-scheduled-timestamp"]).toBe(
       "2024-01-01T00:00:00Z",
     );
   });

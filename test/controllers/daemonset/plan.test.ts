@@ -1,8 +1,14 @@
 import { describe, expect, it } from "vitest";
 import type { DaemonSet, Node, Pod } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
-import { Failures } from "../../../controllers/daemonset/failures.js";
-import { daemonTolerations, isUpdated, podFor, shouldRun, targetNode } from "../../../controllers/daemonset/nodes.js";
+import { FailedPodBackoff } from "../../../controllers/daemonset/failures.js";
+import {
+  buildDaemonPod,
+  daemonTolerations,
+  isUpdated,
+  shouldRun,
+  targetNode,
+} from "../../../controllers/daemonset/nodes.js";
 import { type DaemonSetState, planDaemonSetUpkeep, rollingUpdate } from "../../../controllers/daemonset/plan.js";
 import { calculateStatus } from "../../../controllers/daemonset/status.js";
 
@@ -151,7 +157,7 @@ describe("DaemonSet pod placement", () => {
         { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute", tolerationSeconds: 5 },
       ],
     });
-    const made = podFor(template, "n1", HASH);
+    const made = buildDaemonPod(template, "n1", HASH);
     expect(made.metadata).toMatchObject({
       generateName: "ds-",
       labels: { a: "b", "pod-template-generation": "2", "controller-revision-hash": HASH },
@@ -271,7 +277,7 @@ describe("DaemonSet pod management", () => {
   });
 
   it("replaces failed pods with exponential backoff", () => {
-    const failures = new Failures();
+    const failures = new FailedPodBackoff();
     const failed = world(["a"], { a: [pod("p", "a", { phase: "Failed" })] });
     const at = (ms: number) => planDaemonSetUpkeep(failed, () => failures.wait("a", NOW + ms));
     expect(at(0)).toMatchObject({ delete: ["p"], retryMs: undefined, ended: [{ node: "a" }] });

@@ -16,7 +16,7 @@ import {
   planRecreate,
   planScaling,
   type Scale,
-  sortSets,
+  splitNewAndOld,
 } from "../../../controllers/deployment/plan.js";
 import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/replica-counts.js";
 import { calculateRolloutStatus, nextProgressCheck } from "../../../controllers/deployment/status.js";
@@ -128,7 +128,7 @@ describe("Deployment planning", () => {
     const dep = deployment();
     const [young, elder] = [set("young", 0, 0, { image: "img:1" }), set("elder", 0, 0, { age: 9, image: "img:1" })];
     for (const s of [young, elder]) s.spec.template!.metadata!.labels = { app: "d", "pod-template-hash": "x" };
-    const sets = sortSets(dep, [young, set("other", 1), elder]);
+    const sets = splitNewAndOld(dep, [young, set("other", 1), elder]);
     expect(sets.newSet?.metadata.name).toBe("elder");
     expect(sets.oldSets.map((s) => s.metadata.name).sort()).toEqual(["other", "young"]);
   });

@@ -4,12 +4,12 @@ import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import {
+  buildStatus,
   countHealthyPods,
-  expectation,
+  expectedCounts,
   findDisruptedPods,
   getDisruptionTimeout,
   needsControllerScale,
-  statusOf,
 } from "../../../controllers/disruption/plan.js";
 import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
 import { FakeCluster } from "../support/fake.js";
@@ -56,7 +56,7 @@ describe("PodDisruptionBudget calculation", () => {
     ["a maxUnavailable above the replica count", { maxUnavailable: 9 }, 3, 5, 5, 0],
     ["an empty spec", {}, 3, 5, 0, 0],
   ])("computes expectedPods and desiredHealthy for %s", (_title, spec, pods, scale, expected, desired) => {
-    expect(expectation(spec, pods, scale)).toEqual({ expected, desired });
+    expect(expectedCounts(spec, pods, scale)).toEqual({ expected, desired });
   });
   it("needs the controllers' scale only for percentages and maxUnavailable", () => {
     expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(needsControllerScale)).toEqual([
@@ -68,9 +68,9 @@ describe("PodDisruptionBudget calculation", () => {
   });
   it("allows one disruption per surplus healthy pod, and none without expected pods", () => {
     const allowed = (expected: number, desired: number, current: number) =>
-      statusOf(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
+      buildStatus(budget(), { expected, desired }, current, {}, NOW).disruptionsAllowed;
     expect([allowed(3, 2, 3), allowed(3, 2, 2), allowed(3, 2, 0), allowed(0, 0, 1)]).toEqual([1, 0, 0, 0]);
-    expect(statusOf(budget(), { expected: 3, desired: 1 }, 3, { x: timestamp(NOW) }, NOW)).toEqual({
+    expect(buildStatus(budget(), { expected: 3, desired: 1 }, 3, { x: timestamp(NOW) }, NOW)).toEqual({
       observedGeneration: 2,
       disruptedPods: { x: timestamp(NOW) },
       disruptionsAllowed: 2,

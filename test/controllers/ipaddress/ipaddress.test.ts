@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { addressObject } from "../../../api/kinds/networking/ipaddress/allocation.js";
 import { ipAddressRepairController } from "../../../controllers/ipaddress/index.js";
-import { type AddressFacts, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
+import { type AddressListers, planAddress, planService } from "../../../controllers/ipaddress/plan.js";
 import { START } from "../../server/pipeline/world.js";
 import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
@@ -12,7 +12,7 @@ const service = (name: string, clusterIP: string, type = "ClusterIP"): Fixture =
 });
 const A = service("a", "10.0.0.1");
 const good = addressObject("10.0.0.1", A);
-const facts = (addresses: Fixture[], services: Fixture[] = [A], inRange = true): AddressFacts => ({
+const facts = (addresses: Fixture[], services: Fixture[] = [A], inRange = true): AddressListers => ({
   address: (name) => addresses.find((o) => o.metadata.name === name),
   service: (namespace, name) => services.find((o) => o.metadata.namespace === namespace && o.metadata.name === name),
   inRange: () => inRange,

@@ -7,7 +7,7 @@ import { earlyFinishCondition, isComplete, plan } from "../../../controllers/job
 import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers/job/pods.js";
 import { matchPodFailurePolicy, matchSuccessPolicy } from "../../../controllers/job/policies.js";
 import { survey } from "../../../controllers/job/survey.js";
-import { count, track } from "../../../controllers/job/track.js";
+import { countReleasedPods, planTracking } from "../../../controllers/job/track.js";
 import { job } from "../support/objects.js";
 
 const NOW = Date.UTC(2024, 0, 2);
@@ -314,22 +314,28 @@ describe("Job pod tracking", () => {
       pod("c"),
       pod("d", { phase: "Succeeded", tracked: false }),
     ];
-    const { status, release } = track(job({ backoffLimit: 9 }), { succeeded: 1 }, see(job(), pods), undefined, NOW);
+    const { status, release } = planTracking(
+      job({ backoffLimit: 9 }),
+      { succeeded: 1 },
+      see(job(), pods),
+      undefined,
+      NOW,
+    );
     expect(status).toEqual({ succeeded: 1, uncountedTerminatedPods: { succeeded: ["a"], failed: ["b"] } });
     expect(names(release)).toEqual(["a", "b"]);
-    expect(count(status, new Set(["b"]))).toEqual({
+    expect(countReleasedPods(status, new Set(["b"]))).toEqual({
       succeeded: 2,
       failed: 0,
       uncountedTerminatedPods: { failed: ["b"] },
     });
-    expect(count(status, new Set(["a", "b"]))).toBe(status);
+    expect(countReleasedPods(status, new Set(["a", "b"]))).toBe(status);
   });
   it("keeps the finalizer of a failed indexed pod until its replacement exists", () => {
     const of = indexed({ backoffLimitPerIndex: 1 });
     const pods = [failed("a", { index: 0 })];
-    expect(names(track(of, {}, see(of, pods), undefined, NOW).release)).toEqual([]);
+    expect(names(planTracking(of, {}, see(of, pods), undefined, NOW).release)).toEqual([]);
     expect(
-      names(track(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release),
+      names(planTracking(of, {}, see(of, [...pods, pod("b", { index: 0, failures: 1 })]), undefined, NOW).release),
     ).toEqual(["a"]);
   });
   it("records completedIndexes instead of UIDs for an Indexed Job", () => {
@@ -339,7 +345,7 @@ describe("Job pod tracking", () => {
       pod("a", { index: 1, phase: "Succeeded" }),
       pod("x", { index: 9, phase: "Succeeded" }),
     ];
-    const { status, release } = track(
+    const { status, release } = planTracking(
       of,
       { completedIndexes: "0", succeeded: 1 },
       see({ ...of, status: { completedIndexes: "0" } }, pods),
@@ -351,7 +357,7 @@ describe("Job pod tracking", () => {
   });
   it("removes at most 500 finalizers per sync", () => {
     const pods = Array.from({ length: 600 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
-    const { release, more } = track(job({ completions: 600 }), {}, see(job(), pods), undefined, NOW);
+    const { release, more } = planTracking(job({ completions: 600 }), {}, see(job(), pods), undefined, NOW);
     expect([release.length, more]).toEqual([500, true]);
   });
 });

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Node } from "../../../client/api.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { azureDiskLimit, ebsLimit, persistentDiskLimit } from "../../../controllers/node/attach-limits.js";
-import { csiNodeOf } from "../../../controllers/node/csinodes.js";
+import { buildCSINode } from "../../../controllers/node/csinodes.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import { csiDriversFor } from "../../../controllers/volume/index.js";
 
@@ -60,7 +60,7 @@ describe("CSINode", () => {
   it.each<ClusterEnvironment>(["eks", "gke", "aks", "kind", "minikube", "k3s", "none"])(
     "lists the CSI drivers of the %s environment",
     (environment) => {
-      const drivers = csiNodeOf(node, environment).spec.drivers ?? [];
+      const drivers = buildCSINode(node, environment).spec.drivers ?? [];
       expect(drivers.map(({ name }) => name)).toEqual(csiDriversFor(environment).map(({ metadata }) => metadata.name));
       // only drivers that attach volumes have a limit
       expect(drivers.map(({ allocatable }) => allocatable !== undefined)).toEqual(
@@ -72,12 +72,15 @@ describe("CSINode", () => {
   it("has no volume limit without a cloud instance type", () => {
     for (const type of ["mockube.large", ""]) {
       const own = { ...node, metadata: { ...node.metadata, labels: { "node.kubernetes.io/instance-type": type } } };
-      expect(csiNodeOf(own, "aks").spec.drivers?.map(({ allocatable }) => allocatable)).toEqual([undefined, undefined]);
+      expect(buildCSINode(own, "aks").spec.drivers?.map(({ allocatable }) => allocatable)).toEqual([
+        undefined,
+        undefined,
+      ]);
     }
   });
 
   it("derives nodeID from providerID, or else from the node's UID", () => {
-    const idOf = (machine: Node) => csiNodeOf(machine, "eks").spec.drivers?.[0]?.nodeID;
+    const idOf = (machine: Node) => buildCSINode(machine, "eks").spec.drivers?.[0]?.nodeID;
     expect([idOf(node), idOf({ ...node, spec: { providerID: "aws:///us-east-1a/i-0123" } })]).toEqual([
       "i-0a1b2c3d4e5f40618",
       "i-0123",

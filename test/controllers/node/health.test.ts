@@ -24,7 +24,7 @@ const lease = (renewTime: string) => ({ metadata: {}, spec: { renewTime } });
 describe("node heartbeat tracking", () => {
   const now = T0 + 30_000;
   const saved: NodeHealth = {
-    probe: T0 + 10_000,
+    lastSeenAt: T0 + 10_000,
     reported: true,
     heartbeat: MADE,
     renewTime: "2025-01-01T00:00:10.000000Z",
@@ -37,9 +37,15 @@ describe("node heartbeat tracking", () => {
       node(ready("True")),
       lease("2025-01-01T00:00:10.000000Z"),
       saved,
-      saved.probe,
+      saved.lastSeenAt,
     ],
-    ["ignores an older Lease renewal", node(ready("True")), lease("2025-01-01T00:00:00.000000Z"), saved, saved.probe],
+    [
+      "ignores an older Lease renewal",
+      node(ready("True")),
+      lease("2025-01-01T00:00:00.000000Z"),
+      saved,
+      saved.lastSeenAt,
+    ],
     ["counts a Lease renewal", node(ready("True")), lease("2025-01-01T00:00:20.000000Z"), saved, now],
     ["counts a live kubelet that skips Lease renewals", node(ready("True")), true, saved, now],
     [
@@ -50,7 +56,7 @@ describe("node heartbeat tracking", () => {
       now,
     ],
     ["counts a new lastHeartbeatTime", node(ready("True", "2025-01-01T00:00:20Z")), undefined, saved, now],
-    ["counts the first status report", node(ready("True")), undefined, { probe: T0, reported: false }, now],
+    ["counts the first status report", node(ready("True")), undefined, { lastSeenAt: T0, reported: false }, now],
     [
       "counts the Lease of a node that never reported",
       node(undefined),
@@ -58,16 +64,16 @@ describe("node heartbeat tracking", () => {
       undefined,
       now,
     ],
-    ["ignores a removed Ready condition", node(undefined), undefined, saved, saved.probe],
+    ["ignores a removed Ready condition", node(undefined), undefined, saved, saved.lastSeenAt],
   ])("%s", (_, n, l, before, probe) => {
-    expect(observe(n, l as never, before, now).probe).toBe(probe);
+    expect(observe(n, l as never, before, now).lastSeenAt).toBe(probe);
   });
 
   it("applies the grace period, or the startup grace period before the first report", () => {
-    expect(isUnresponsive({ probe: T0, reported: true }, T0 + GRACE_MS)).toBe(false);
-    expect(isUnresponsive({ probe: T0, reported: true }, T0 + GRACE_MS + 1)).toBe(true);
-    expect(isUnresponsive({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS)).toBe(false);
-    expect(isUnresponsive({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS + 1)).toBe(true);
+    expect(isUnresponsive({ lastSeenAt: T0, reported: true }, T0 + GRACE_MS)).toBe(false);
+    expect(isUnresponsive({ lastSeenAt: T0, reported: true }, T0 + GRACE_MS + 1)).toBe(true);
+    expect(isUnresponsive({ lastSeenAt: T0, reported: false }, T0 + STARTUP_GRACE_MS)).toBe(false);
+    expect(isUnresponsive({ lastSeenAt: T0, reported: false }, T0 + STARTUP_GRACE_MS + 1)).toBe(true);
   });
 
   it("sets all conditions except NetworkUnavailable to Unknown for an unresponsive node", () => {

@@ -6,7 +6,7 @@ import {
   type ResourceClaimTemplate,
   resolvePodClaim,
 } from "../../../client/helpers/resource-claims.js";
-import { claimFrom, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
+import { buildClaim, FINALIZER, isDone, planClaim, reservation } from "../../../controllers/resourceclaim/plan.js";
 
 const pod = (more: object = {}, meta: object = {}): Pod =>
   ({
@@ -62,7 +62,7 @@ describe("a ResourceClaim generated from a template", () => {
     spec: { metadata: { labels: { a: "b" }, annotations: { c: "d" } }, spec: { devices: { requests: [] } } },
   } as unknown as ResourceClaimTemplate;
   it("has the template's metadata and spec, and the pod as its owner", () => {
-    expect(claimFrom(template, pod(), { name: "gpu" })).toEqual({
+    expect(buildClaim(template, pod(), { name: "gpu" })).toEqual({
       apiVersion: "resource.k8s.io/v1",
       kind: "ResourceClaim",
       metadata: {
@@ -76,7 +76,7 @@ describe("a ResourceClaim generated from a template", () => {
     });
   });
   it("truncates long pod and claim names proportionally in generateName", () => {
-    const { metadata } = claimFrom(template, pod({}, { name: "p".repeat(60) }), { name: "g".repeat(30) });
+    const { metadata } = buildClaim(template, pod({}, { name: "p".repeat(60) }), { name: "g".repeat(30) });
     expect(metadata.generateName).toBe(`${"p".repeat(37)}-${"g".repeat(18)}`);
   });
 });

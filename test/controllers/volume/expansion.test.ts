@@ -13,7 +13,7 @@ import { Resizer } from "../../../controllers/volume/expansion/resizer.js";
 import { RETRY_MAX_MS, RETRY_START_MS } from "../../../controllers/volume/expansion/slow-set.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { createKubelet } from "../../../kubelet/index.js";
-import { nodeExpansion } from "../../../kubelet/volume-manager/expansion.js";
+import { nodeExpansionSize } from "../../../kubelet/volume-manager/expansion.js";
 import type { Fixture } from "../../support/fixture.js";
 import { type Live, live } from "../support/live.js";
 import { Cluster, claim, pod, volume, withClaim } from "./support.js";
@@ -153,7 +153,7 @@ describe("volume expansion planning", () => {
       { asks: "3Gi", has: "1Gi", holds: "4Gi", allocated: "3Gi", state: "NodeResizeInfeasible" },
       undefined,
     ],
-  ])("%s", (_, state, expected) => expect(nodeExpansion(asClaim(state), asVolume(state.holds))).toBe(expected));
+  ])("%s", (_, state, expected) => expect(nodeExpansionSize(asClaim(state), asVolume(state.holds))).toBe(expected));
 });
 
 describe("volume expansion with driver errors", () => {

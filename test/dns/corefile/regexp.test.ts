@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { regexpOf } from "../../../dns/corefile/regexp.js";
+import { compileGoRegexp } from "../../../dns/corefile/regexp.js";
 
 describe("Go regular expressions in a Corefile", () => {
   it.each([
@@ -11,13 +11,13 @@ describe("Go regular expressions in a Corefile", () => {
     ["a dot that excludes newlines", "a.b", "a\nb", false],
     ["an escaped backslash before a digit", "\\\\1", "\\1", true],
   ])("supports %s", (_title, text, subject, matches) => {
-    expect(regexpOf(text, 1).test(subject)).toBe(matches);
+    expect(compileGoRegexp(text, 1).test(subject)).toBe(matches);
   });
 
   it.each(["a(?=b)", "(?<!a)b", "(a)\\1", "\\pL", "\\Qa\\E", "(?i:a)b", "a(?i)b", "[[:^alpha:]]", "("])(
     "rejects %s with the line number",
     (text) => {
-      expect(() => regexpOf(text, 3)).toThrow(/^Corefile:3: error parsing regexp: /);
+      expect(() => compileGoRegexp(text, 3)).toThrow(/^Corefile:3: error parsing regexp: /);
     },
   );
 });

@@ -6,7 +6,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { DnsExchange, DnsPeer } from "../../../dns/exchange.js";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsPlugin, DnsRequest } from "../../../dns/plugin.js";
-import { policyOf } from "../../../dns/plugins/forward/serve.js";
+import { createServerOrder } from "../../../dns/plugins/forward/serve.js";
 import { ClusterZone } from "../../../dns/plugins/kubernetes/zone.js";
 import { type Listening, listen } from "../../../dns/responder.js";
 import type { Transport } from "../../../dns/wire/message.js";
@@ -273,15 +273,15 @@ describe("DNS forward plugin", () => {
 
   it("orders upstreams by the round_robin, sequential and random policies", () => {
     const all = ["a", "b", "c"].map((name) => ({ upstream: { address: name }, health: {} })) as never as Parameters<
-      typeof policyOf
+      typeof createServerOrder
     >[1];
-    const names = (list: ReturnType<ReturnType<typeof policyOf>>): string =>
+    const names = (list: ReturnType<ReturnType<typeof createServerOrder>>): string =>
       list.map(({ upstream }) => upstream.address).join("");
-    const robin = policyOf("round_robin", all, () => 0);
+    const robin = createServerOrder("round_robin", all, () => 0);
     expect([names(robin()), names(robin()), names(robin())]).toEqual(["bac", "cab", "abc"]);
-    expect(names(policyOf("sequential", all, () => 0)())).toBe("abc");
+    expect(names(createServerOrder("sequential", all, () => 0)())).toBe("abc");
     const draws = [0, 0, 0.99, 0.99, 0, 0.99, 0.5, 0.99, 0.99, 0, 0.5, 0];
-    const random = policyOf("random", all, () => draws.shift() ?? 0);
+    const random = createServerOrder("random", all, () => draws.shift() ?? 0);
     expect(new Set(Array.from({ length: 6 }, () => names(random()))).size).toBe(6);
   });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { COMMON, lineOf } from "../../../dns/plugins/log/format.js";
-import { classOf, log } from "../../../dns/plugins/log/serve.js";
+import { COMMON, formatLogLine } from "../../../dns/plugins/log/format.js";
+import { classifyAnswer, log } from "../../../dns/plugins/log/serve.js";
 import { setup } from "../../../dns/plugins/log/setup.js";
 import { type DnsAnswer, RCODE, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, answerOf, contextOf, directiveOf, faultOf, pluginOf, request } from "../corefile/support.js";
@@ -36,20 +36,22 @@ describe("DNS log plugin", () => {
     ).serve(asked, () => found);
     expect(printed).toEqual([common]);
     expect(
-      lineOf("{proto} {>bufsize} {>do} {type} {remote} {>opcode} {local} {/a/b} {none} {}", {
+      formatLogLine("{proto} {>bufsize} {>do} {type} {remote} {>opcode} {local} {/a/b} {none} {}", {
         ...exchanged,
         request: { ...asked, transport: "tcp" },
       }),
     ).toBe("tcp 65535 false A 127.0.0.1 0 - - {none} {}");
     const cookie = { ...asked, size: 54, edns: { size: 1232, ttl: 0, options: Buffer.alloc(12) } };
-    expect(lineOf("{size}", { ...exchanged, request: cookie })).toBe("42");
-    expect(lineOf("{size}", { ...exchanged, request: cookie, answer: answerOf({ rcode: RCODE.SERVFAIL }) })).toBe("54");
+    expect(formatLogLine("{size}", { ...exchanged, request: cookie })).toBe("42");
+    expect(
+      formatLogLine("{size}", { ...exchanged, request: cookie, answer: answerOf({ rcode: RCODE.SERVFAIL }) }),
+    ).toBe("54");
     const other = request("a.example.org 4711", {
       peer: { address: "::1", port: 1 },
       edns: { size: 4096, ttl: 0x8000 },
     });
     expect(
-      lineOf("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
+      formatLogLine("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
         request: other,
         answer: answerOf({ rcode: 16 }),
         took: 1500,
@@ -77,7 +79,7 @@ describe("DNS log plugin", () => {
       "denial",
     ],
   ] as const)("classifies %s", (_title, answer, type, expected) => {
-    expect(classOf(answer, type)).toBe(expected);
+    expect(classifyAnswer(answer, type)).toBe(expected);
   });
 
   it("applies the first rule that matches the name, filtered by response class", async () => {

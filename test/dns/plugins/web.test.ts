@@ -46,7 +46,7 @@ describe("DNS: health, ready and prometheus", () => {
   it("serves counters at /metrics", async () => {
     const port = await freePort();
     const metrics = createMetrics();
-    metrics.panicked();
+    metrics.countPanic();
     await start(`prometheus localhost:${port}`, { metrics });
     expect(await get(port, "/metrics")).toMatch(
       /^200 # HELP coredns_panics_total .*\n# TYPE coredns_panics_total counter\ncoredns_panics_total 1\n/,

@@ -110,8 +110,8 @@ export function deviceFacts(
     selectors: new SelectorPrograms(),
     classes: (name) => classes.find(({ metadata }) => metadata.name === name),
     slices: {
-      near: (node) => slices.filter(({ spec }) => spec.nodeName === undefined || spec.nodeName === node),
-      ofPool: (driver, pool) => slices.filter(({ spec }) => spec.driver === driver && spec.pool.name === pool),
+      forNode: (node) => slices.filter(({ spec }) => spec.nodeName === undefined || spec.nodeName === node),
+      forPool: (driver, pool) => slices.filter(({ spec }) => spec.driver === driver && spec.pool.name === pool),
     },
     newId: () => "share",
   };
