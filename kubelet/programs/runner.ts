@@ -32,7 +32,7 @@ import type { ContainerAccess, LaunchConfig, ProgramOptions } from "./types.js";
 
 interface RunnerOptions extends ProgramOptions {
   readonly clock: Clock;
-  readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf" | "notMounted">;
+  readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf" | "mountPointErrorMessage">;
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
   /** Called when a program changes something that requires a sync of the pod. */
