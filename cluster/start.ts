@@ -38,6 +38,7 @@ import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
+import { applyNewDefaults } from "./state/upgrade.js";
 
 /**
  * Starts a cluster in this process, and resolves when its API server, controllers, nodes and DNS are ready. Without
@@ -83,8 +84,10 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     if (folder) await finishRestore(folder, store, onNotice);
     if (folder && store.count("") === 0) writeVersionFile(folder, release);
     else if (folder && resolveRelease(folder) !== release) {
-      upgrade = beginUpgrade(folder, store, resolveRelease(folder));
+      const previous = resolveRelease(folder);
+      upgrade = beginUpgrade(folder, store, previous);
       writeVersionFile(folder, release);
+      await applyNewDefaults(store, previous, release);
     }
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./control/etcd/restore.js");

@@ -7,6 +7,13 @@ import { openStore, type Store } from "../../storage/index.js";
 import { readStoredKinds } from "../copies/snapshots/disk.js";
 import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
 import { writeVersionFile } from "./version-file.js";
+import type { WriteDecision } from "../../storage/store.js";
+import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
+import { canonicalize } from "../../server/pipeline/objects.js";
+import { readWrittenObject } from "../../server/pipeline/objects.js";
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import { encodeAt } from "../../server/pipeline/objects.js";
 
 export interface Upgrade {
   /** Makes the upgrade permanent after a successful start. */
@@ -40,4 +47,23 @@ export function beginUpgrade(folder: string, opened: Store, previous: Release): 
       }
     },
   };
+}
+
+/**
+ * Adds the defaults that are new in `release` to the stored objects. kube-apiserver applies them on every read, but
+ * mockube serves stored bytes. Without this, the next update would look like a change of the spec.
+ */
+export function applyNewDefaults(store: Store, previous: Release, release: Release): Promise<void> {
+  const changes = new Map<string, WriteDecision>();
+  for (const kind of getBuiltInKinds(release).filter(({ defaults, storedAs }) => defaults && !storedAs))
+    for (const entry of store.list(storagePrefix(kind)).entries) {
+      const [before, after] = [previous, release].map((settings) => {
+        const object = canonicalize(kind, readWrittenObject(entry, kind));
+        kind.defaults?.(object, settings);
+        return object;
+      });
+      if (!sameJson(before, after))
+        changes.set(entry.key, { action: "put", encode: (revision) => encodeAt(canonicalize(kind, after), revision, kind.schema) });
+    }
+  return commitAll(store, changes);
 }

@@ -31,11 +31,13 @@ export function mergeStructs(versions) {
 
 const mapValues = (object, map) => Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value)]));
 
+const DELETE_OPTIONS = "io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions";
+
 /** Builds descriptions.json. api/kinds/schema/descriptions.ts documents its format. */
 export function mergeDescriptions(versions, mergedStructs) {
   const texts = [...new Set(versions.flatMap(({ descriptions }) => descriptions.texts))];
   const indexes = new Map(texts.map((text, index) => [text, index]));
-  const entries = versions.map(({ version, descriptions, structs }) => {
+  const entries = versions.map(({ version, descriptions, structs, definitions }) => {
     const reindex = (index) => indexes.get(descriptions.texts[index]) ?? -1;
     const isInMergedSchema = (name, field) =>
       mergedStructs[name].fields.some((other) => isDeepStrictEqual(field, other));
@@ -46,6 +48,7 @@ export function mergeDescriptions(versions, mergedStructs) {
           reindex(text),
           mapValues(fields, reindex),
         ]),
+        groupVersions: definitions[DELETE_OPTIONS]["x-kubernetes-group-version-kind"].map((gvk) => [gvk.group, gvk.version]),
         parameters: mapValues(descriptions.parameters, (parameters) => mapValues(parameters, reindex)),
         structs: Object.fromEntries(
           Object.entries(structs).filter(

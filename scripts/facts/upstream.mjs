@@ -69,11 +69,9 @@ function compile(sources, gitVersion) {
   );
   const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-facts-"));
   const modfile = path.join(folder, "go.mod");
-  // like Go's own version tags, `kubernetes1.37` means 1.37 or newer
-  const tags = VERSIONS.slice(0, VERSIONS.indexOf(gitVersion) + 1).map((version) => `kubernetes1.${minorOf(version)}`);
   const run = (program, input) =>
     JSON.parse(
-      execFileSync("go", ["run", "-mod=mod", `-modfile=${modfile}`, `-tags=${tags}`, program], {
+      execFileSync("go", ["run", "-mod=mod", `-modfile=${modfile}`, program], {
         cwd: import.meta.dirname,
         env: { ...process.env, CGO_ENABLED: "0" },
         input: JSON.stringify(input),

@@ -1,4 +1,4 @@
-/** `npm run docs:reference` runs this file with `--update`, which rewrites the two pages. */
+/** `npm run docs:reference` runs this file with `--update`, which rewrites the pages. */
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -10,6 +10,7 @@ import { type Api, readApi } from "../../scripts/reference/api.js";
 import { fullName, helpText, renderCommands } from "../../scripts/reference/commands.js";
 import { membersOf, renderLibrary } from "../../scripts/reference/library.js";
 import { ROOT } from "../repository/files.js";
+import { renderFeatureGates } from "../../scripts/reference/feature-gates.js";
 
 const { emitDeclarations } = await import(new URL("../../scripts/types.mjs", import.meta.url).href);
 
@@ -36,6 +37,10 @@ describe("the command reference", () => {
       expect(flags, example).toEqual(expect.arrayContaining(own.match(/(?<= )--?[a-z][\w-]*/g) ?? []));
     }
   });
+});
+
+it("the feature gate reference is up to date (npm run docs:reference)", async () => {
+  await expect(renderFeatureGates()).toMatchFileSnapshot(path.join(ROOT, "docs/reference/feature-gates.md"));
 });
 
 describe("the library reference", () => {

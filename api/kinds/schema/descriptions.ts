@@ -16,6 +16,8 @@ export interface Descriptions {
   parameter(options: string, name: string): string | undefined;
   /** Returns a struct if this version defines its fields differently from `facts.json`. */
   struct?(name: string): StructFact | undefined;
+  /** Every group version in kube-apiserver's scheme, including those that it does not serve. */
+  readonly groupVersions: readonly (readonly [group: string, version: string])[];
 }
 
 /** The file format, which stores each description once and refers to it by index. */
@@ -24,7 +26,7 @@ interface DescriptionsFile {
   readonly versions: Readonly<Record<string, VersionDescriptions>>;
 }
 
-interface VersionDescriptions {
+interface VersionDescriptions extends Pick<Descriptions, "groupVersions"> {
   readonly structs: Readonly<Record<string, StructFact>>;
   /** For each definition, the index of its description (-1 if none) and the indexes of its fields' descriptions. */
   readonly definitions: Readonly<Record<string, readonly [number, Readonly<Record<string, number>>]>>;
@@ -40,11 +42,12 @@ let file: DescriptionsFile | undefined;
 export function descriptions({ compiledVersion }: Release): Descriptions {
   file ??= JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile;
   const { texts } = file;
-  const { definitions, parameters, structs } = file.versions[compiledVersion];
+  const { definitions, parameters, structs, groupVersions } = file.versions[compiledVersion];
   return {
     definition: (name) => texts[definitions[name]?.[0]],
     field: (name, field) => texts[definitions[name]?.[1][field]],
     parameter: (options, name) => texts[parameters[options]?.[name]],
     struct: (name) => structs[name],
+    groupVersions,
   };
 }

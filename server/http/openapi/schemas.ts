@@ -2,7 +2,6 @@ import { DEFAULT_RELEASE, type Release } from "../../../api/kinds/releases/index
 import type { Descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../api/kinds/schema/index.js";
 import type { OpenApiDocument, Payload } from "./model.js";
-import { SCHEME_VERSIONS, SERVERS_ONLY } from "./scheme.js";
 
 /** Descriptions of definitions and their fields. */
 export type SchemaText = Omit<Descriptions, "parameter">;
@@ -57,6 +56,9 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
   float64: { type: "number", format: "double" },
   bytes: { type: "string", format: "byte" },
 };
+
+/** Groups that are absent from client-go's scheme, which upstream uses for the documents of custom resources. */
+const SERVER_ONLY_GROUPS = new Set(["admission.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io", "imagepolicy.k8s.io"]);
 
 /** Kinds that apimachinery registers in every group version. */
 const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
@@ -144,9 +146,8 @@ export class Schemas {
       const core = { group: "", kind, version: "v1" };
       return own.group === "" && own.version === "v1" ? [core] : [core, own];
     }
-    const known =
-      this.scope.version === 2 ? SCHEME_VERSIONS : SCHEME_VERSIONS.filter(([group]) => !SERVERS_ONLY.has(group));
-    return known.flatMap(([group, versions]) => versions.map((version) => ({ group, kind, version })));
+    return this.text.groupVersions
+.filter(([group]) => this.scope.version === 2 || !SERVER_ONLY_GROUPS.has(group)).map(([group, version]) => ({ group, kind, version }));
   }
 
   private property(struct: string, field: FieldFact): OpenApiDocument {

@@ -4,6 +4,7 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../client/ap
 import { newPod, type Revision } from "../../../controllers/statefulset/identity.js";
 import { plan, type StatefulSetPlan } from "../../../controllers/statefulset/plan.js";
 import { claimTemplate, statefulSet } from "../support/objects.js";
+import { getRelease } from "../../../api/kinds/releases/index.js";
 
 const NOW = Date.UTC(2024, 0, 1, 1);
 const READY_SINCE = "2024-01-01T00:00:00Z";
@@ -498,5 +499,49 @@ describe("StatefulSet blockers", () => {
       pods: ["0:unready", "1:unready", "2:unready", "3:unready"],
     });
     expect(blockers).toMatchObject([{ by: ["web-0", "web-1", "web-2"].map(named) }]);
+  });
+});
+
+describe("a rolling update with maxUnavailable", () => {
+  /** Plans a set whose pods have the given states, by ordinal. Returns the ordinals that it deletes for the update. */
+  function deletions(states: string, rollingUpdate: object, spec: object = parallel, { features } = getRelease("1.37")) {
+    const pods = states.split(" ").map((state, ordinal) => `${ordinal}:${state.replace(/^old$/, "ready@old")}`);
+    const set = { replicas: pods.length, updateStrategy: { type: "RollingUpdate", rollingUpdate }, ...spec };
+    const planned = formatPlan(run({ spec: set, pods: pods.filter((pod) => !pod.endsWith("missing")) }, { features }));
+    return [...planned.matchAll(/delete (\d) \(update\)/g)].map(([, ordinal]) => ordinal).join();
+  }
+
+  it.each([
+    ["deletes the highest pods up to the budget", "old old old old", { maxUnavailable: 2 }, "3,2"],
+    ["has a budget of 1 by default", "old old old", {}, "2"],
+    ["rounds a percentage down", "old old old old", { maxUnavailable: "74%" }, "3,2"],
+    ["rounds a small percentage up to one pod", "old old", { maxUnavailable: "1%" }, "1"],
+    ["stops at the partition", "old old old", { maxUnavailable: 3, partition: 2 }, "2"],
+    ["counts an unready updated pod", "old old unready", { maxUnavailable: 2 }, "1"],
+    ["counts missing and terminating pods", "old missing terminating", { maxUnavailable: 2 }, ""],
+    ["counts but keeps an unready pod below the partition", "unready@old old", { partition: 1 }, ""],
+    ["replaces unavailable outdated pods beyond the budget", "unready@old old pending@old", {}, "2,0"],
+    ["replaces unavailable pods before available ones", "unready@old old old", { maxUnavailable: 2 }, "0,2"],
+  ])("%s", (_, states, rollingUpdate, expected) => {
+    expect(deletions(states, rollingUpdate)).toBe(expected);
+  });
+
+  it("deletes pods of an OrderedReady set only when all are available", () => {
+    expect(deletions("old old old", { maxUnavailable: 2 }, {})).toBe("2,1");
+    expect(deletions("old old unready", { maxUnavailable: 2 }, {})).toBe("");
+  });
+
+  it("treats outdated pods within minReadySeconds as unavailable", () => {
+    expect(deletions("old old old", {}, { ...parallel, minReadySeconds: 2 ** 30 })).toBe("2,1,0");
+  });
+
+  it("does not exempt unavailable pods from the budget in 1.36", () => {
+    const release = getRelease("1.36", { MaxUnavailableStatefulSet: true });
+    expect(deletions("old unready@old", {}, parallel, release)).toBe("");
+    expect(deletions("unready@old old old", { maxUnavailable: 2 }, parallel, release)).toBe("2");
+  });
+
+  it("counts the missing replicas of a huge set without listing them", () => {
+    expect(deletions("old old", { maxUnavailable: 1000 }, { ...parallel, replicas: 2 ** 31 - 1 })).toBe("");
   });
 });

@@ -21,7 +21,6 @@ export type * as eventsV1 from "./events.v1.js";
 export type * as flowcontrolV1 from "./flowcontrol.v1.js";
 export type * as metaV1 from "./meta.v1.js";
 export type * as metaV1beta1 from "./meta.v1beta1.js";
-export type * as metricsV1 from "./metrics.v1.js";
 export type * as metricsV1beta1 from "./metrics.v1beta1.js";
 export type * as networkingV1 from "./networking.v1.js";
 export type * as nodeV1 from "./node.v1.js";

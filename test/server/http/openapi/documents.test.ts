@@ -7,8 +7,9 @@ import type { OpenApiDocument } from "../../../../server/http/openapi/model.js";
 // biome-ignore lint/suspicious/noExplicitAny: documents are walked as they come
 type Json = any;
 
+const { groupVersions } = descriptions(DEFAULT_RELEASE);
 const documents = createOpenApiDocuments(KINDS, {
-  text: { definition: () => undefined, field: () => undefined, parameter: () => undefined },
+  text: { groupVersions, definition: () => undefined, field: () => undefined, parameter: () => undefined },
 });
 const parse = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 const gvOf = (kind: Kind): string => (kind.group ? `apis/${kind.group}/${kind.version}` : `api/${kind.version}`);
@@ -208,7 +209,7 @@ describe("OpenAPI compatibility with kube-apiserver", () => {
 
 describe("openapi: descriptions", () => {
   it("adds available descriptions to definitions, fields and parameters", () => {
-    const text = {
+    const text = { groupVersions,
       definition: (name: string) => (name.endsWith("StatefulSetSpec") ? "A spec." : undefined),
       field: (name: string, field: string) =>
         name.endsWith("StatefulSetSpec") && field === "replicas" ? "How many." : undefined,
