@@ -228,7 +228,6 @@ export function createControlPlane(
         waitForQuiet,
         folder,
         isFolderLost: () => store.findLoss?.() !== undefined,
-        release: config.release,
         clusterIPs: ranges.clusterIPs,
         dns: () => plane.dns,
         api: () => plane.apiListener,

@@ -34,11 +34,10 @@ import { rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
-import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
+import { applyNewDefaults, beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
-import { applyNewDefaults } from "./state/upgrade.js";
 
 /**
  * Starts a cluster in this process, and resolves when its API server, controllers, nodes and DNS are ready. Without

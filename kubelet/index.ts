@@ -1,4 +1,3 @@
-import { DEFAULT_RELEASE, type Release } from "../api/kinds/releases/index.js";
 import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
 import { createAnnotatedBehaviour } from "./annotations.js";
@@ -22,8 +21,6 @@ export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;
   /** The Service CIDR, which is excluded from pod IP allocation. */
   readonly clusterIPs?: string;
-  /** The version of Kubernetes; by default the newest. */
-  readonly release?: Release;
   readonly behaviour?: Behaviour;
   /** Which images exist; `known` by default. */
   readonly images?: ImageChoice;
@@ -73,11 +70,12 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     start(ctx) {
       const network = createNetwork(options.clusterIPs);
       const { behaviour, containerMode, onSkip, isSecretUnknown } = options;
-      const { release = DEFAULT_RELEASE, leaseRenewMs = 10_000, reach } = options;
+      const { release } = ctx;
+      const { leaseRenewMs = 10_000, reach } = options;
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
       const conditions = restoreConditions(ctx, pressure.hasMemoryPressure);
-      const gpus = !release.features.DynamicResourceAllocation ? undefined : runGPUDriver(ctx);
+      const gpus = release.features.DynamicResourceAllocation ? runGPUDriver(ctx) : undefined;
       const pods = runPods(ctx, {
         onEviction: pressure.onEviction,
         network,

@@ -137,6 +137,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     for (const pod of resizing.waitingOn(node)) wake(keyOf(pod));
   };
   const allocations = createAllocations({
+    features: ctx.release.features,
     podsOn,
     isAdmitted: (pod) => !!pod.status?.startTime && !isPodTerminal(pod),
     onCapacityFreed: retryResizes,

@@ -2,18 +2,16 @@
  * A start with a newer version of Kubernetes upgrades the state folder permanently, but only if that start succeeds.
  */
 import path from "node:path";
+import { sameJson } from "../../api/kinds/go-fmt.js";
+import { storagePrefix } from "../../api/kinds/kind.js";
+import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
 import type { Release } from "../../api/kinds/releases/types.js";
+import { canonicalize, encodeAt, readWrittenObject } from "../../server/pipeline/objects.js";
 import { openStore, type Store } from "../../storage/index.js";
+import type { WriteDecision } from "../../storage/store.js";
 import { readStoredKinds } from "../copies/snapshots/disk.js";
 import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
 import { writeVersionFile } from "./version-file.js";
-import type { WriteDecision } from "../../storage/store.js";
-import { getBuiltInKinds } from "../../api/kinds/releases/kinds.js";
-import { storagePrefix } from "../../api/kinds/kind.js";
-import { canonicalize } from "../../server/pipeline/objects.js";
-import { readWrittenObject } from "../../server/pipeline/objects.js";
-import { sameJson } from "../../api/kinds/go-fmt.js";
-import { encodeAt } from "../../server/pipeline/objects.js";
 
 export interface Upgrade {
   /** Makes the upgrade permanent after a successful start. */
@@ -63,7 +61,10 @@ export function applyNewDefaults(store: Store, previous: Release, release: Relea
         return object;
       });
       if (!sameJson(before, after))
-        changes.set(entry.key, { action: "put", encode: (revision) => encodeAt(canonicalize(kind, after), revision, kind.schema) });
+        changes.set(entry.key, {
+          action: "put",
+          encode: (revision) => encodeAt(canonicalize(kind, after), revision, kind.schema),
+        });
     }
   return commitAll(store, changes);
 }

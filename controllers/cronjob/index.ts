@@ -20,6 +20,7 @@ export const cronJobController: Controller = {
     const reconcile = createReconcile({
       client: controllerClient(ctx.client, "cronjob-controller"),
       informers: ctx.informers,
+      features: ctx.release.features,
       clock: ctx.clock,
       recorder,
     });

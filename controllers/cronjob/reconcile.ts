@@ -1,6 +1,7 @@
 /** Reconciles one CronJob. Source: pkg/controller/cronjob/cronjob_controllerv2.go. */
 
 import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/schedule.js";
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { ZoneError } from "../../api/machinery/time-zone.js";
 import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../../client/api.js";
@@ -15,6 +16,7 @@ import { CRON_JOB, findJobsOverLimit, planCronJob, referenceTo, UnschedulableErr
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
 
 interface CronJobDeps {
+  readonly features: Features;
   /** A client that authenticates as the controller's service account. */
   readonly client: Client;
   readonly informers: Informers;
@@ -125,7 +127,8 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     if (!cronJob) return undefined;
     const recordEvent: RecordCronJobEvent = (type, reason, message) =>
       deps.recorder.event(withGvk(cronJob, CRON_JOB), type, reason, message);
-    const children = jobs.list(namespace).filter((job) => controllerOf(job)?.name === name);
+    const identity = deps.features.CronJobMatchesJobsByUID ? "uid" : "name";
+    const children = jobs.list(namespace).filter((job) => controllerOf(job)?.[identity] === cronJob.metadata[identity]);
     let status: CronJobStatus = cronJob.status ?? {};
     for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
     status = control.syncActiveJobs(children, status, recordEvent);

@@ -250,7 +250,7 @@ class DeploymentSync {
 
   private async createNewSet(oldSets: readonly ReplicaSet[]): Promise<void> {
     const deployment = this.deployment;
-    const wanted = newReplicaSet(deployment, oldSets, this.r.release);
+    const wanted = newReplicaSet(deployment, oldSets, this.context.release);
     const { namespace = "", name } = wanted.metadata;
     const now = this.context.clock.now();
     let existed = false;

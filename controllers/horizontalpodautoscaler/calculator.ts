@@ -184,6 +184,7 @@ export function proposeForValue(
   value: number,
   wanted: number,
 ): number {
+  if (replicas === 0) return Math.ceil(value / wanted);
   if (isWithinTolerance(tolerances, value / wanted)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
   return Math.ceil((value / wanted) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);

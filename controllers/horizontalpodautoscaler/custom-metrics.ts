@@ -91,8 +91,10 @@ export function proposeForObject(
     labelSelectorAsSelector(metric.selector);
     if (!isPerPod && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
-    // The odd order of the namespace, name and slash matches upstream's message.
-    const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
+    // The odd order of the namespace, name and slash in the older message matches upstream.
+    const context = metricsContext.features.HPARewordedErrors
+      ? `unable to get metric ${metric.name} on ${describedObject.kind} ${metricsContext.namespace}/${describedObject.name}: `
+      : `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
     const [reading] = withErrorPrefix(context, () => requireReadings(response, "custom"));
     const buildStatus = (current: object): MetricProposal["status"] => ({
       type: "Object",

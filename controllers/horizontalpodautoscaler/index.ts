@@ -9,27 +9,21 @@ import { explainAutoscaler } from "./explanations.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
 
-/**
- * Scales the targets of HorizontalPodAutoscalers. As upstream, an autoscaler is first synced one period after its
- * creation.
- */
+/** Scales the targets of HorizontalPodAutoscalers. */
 export const horizontalPodAutoscalerController = (
   served: ServedResources,
   fetchAggregatedApi: AskServer,
 ): Controller => ({
   name: "horizontal-pod-autoscaler",
   start(ctx) {
+    const { features } = ctx.release;
     const autoscalers = ctx.informers.informer<Autoscaler>(AUTOSCALERS);
     const pods = ctx.informers.informer(PODS);
     const client = controllerClient(ctx.client, "horizontal-pod-autoscaler");
-    const {
-      reconcile,
-      forget,
-      autoscalersForPod: ofPod,
-      autoscalersInNamespace: ofNamespace,
-    } = createReconcile({
+    const { reconcile, forget, autoscalersForPod, autoscalersInNamespace } = createReconcile({
+      features,
       client,
-      adapters: createAdapters({ client, served, fetchAggregatedApi: fetchAggregatedApi }),
+      adapters: createAdapters({ client, served, fetchAggregatedApi }),
       autoscalers,
       pods,
       served,
@@ -37,21 +31,21 @@ export const horizontalPodAutoscalerController = (
       recorder: ctx.recorder("horizontal-pod-autoscaler"),
     });
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
-    // A change to an autoscaler takes effect at its next periodic sync, not immediately.
-    const enqueueNextSync = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
+    const enqueue = (hpa: Autoscaler, isUrgent: boolean): void =>
+      isUrgent ? queue.add(keyOf(hpa)) : queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
     const unsubscribe = autoscalers.handle({
-      add: enqueueNextSync,
-      update: enqueueNextSync,
+      add: (hpa) => enqueue(hpa, features.HPASyncOnCreate),
+      update: (hpa, old) => enqueue(hpa, features.HPAGeneration && hpa.metadata.generation !== old.metadata.generation),
       delete: (hpa) => forget(keyOf(hpa)),
     });
     // pod usage may have changed, so let a fast-forwarding clock advance to the next sync
     const scheduleSyncs = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };
-    const unsubscribePods = pods.handle({ update: (pod) => scheduleSyncs(ofPod(pod)) });
+    const unsubscribePods = pods.handle({ update: (pod) => scheduleSyncs(autoscalersForPod(pod)) });
     const unsubscribeServices = ctx.informers
       .informer(SERVICES)
-      .handle({ update: ({ metadata }) => scheduleSyncs(ofNamespace(metadata.namespace)) });
+      .handle({ update: ({ metadata }) => scheduleSyncs(autoscalersInNamespace(metadata.namespace)) });
     const stopExplaining = ctx.journal.source(
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),

@@ -3,6 +3,7 @@
  * (computeReplicasForMetric, replica_calculator.go, metrics/client.go).
  */
 
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { MetricSpec, MetricStatus, ResourceMetricSource } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
@@ -38,6 +39,7 @@ export interface MetricProposal {
 
 /** The state and metrics of a scale target. */
 export interface MetricsContext {
+  readonly features: Features;
   readonly namespace: string;
   readonly replicas: number;
   /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */

@@ -3,6 +3,7 @@
  * reconcileAutoscaler.
  */
 
+import type { Features } from "../../api/kinds/releases/types.js";
 import type {
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerCondition,
@@ -26,6 +27,8 @@ interface AutoscalerEvent {
 
 /** The target, as its scale subresource describes it. */
 export interface ScaleTarget {
+  /** The features of the target's cluster. */
+  readonly features: Features;
   readonly replicas: number;
   readonly selector: string;
   /** Set if the selector is invalid, or if another autoscaler selects the same pods. */
@@ -80,7 +83,7 @@ const warning = (reason: string, message: string): AutoscalerEvent => ({ type: "
 const removeCondition = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
   conditions.filter((c) => c.type !== type);
 
-/** The new status. As in upstream's setStatus, observedGeneration is not kept. */
+/** Builds a status without observedGeneration, which the reconciler adds if autoscalers have generations. */
 function buildStatus(
   hpa: Autoscaler,
   currentReplicas: number,
@@ -117,16 +120,28 @@ function rescaleIntoBounds({ spec }: Autoscaler, current: number): AutoscalerPla
   const { maxReplicas, minReplicas = 1 } = spec;
   if (current > maxReplicas)
     return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
-  return current < minReplicas
+  // From zero replicas, the metrics decide, and may propose more than the minimum.
+  return current > 0 && current < minReplicas
     ? { replicas: minReplicas, reason: "Current number of replicas below Spec.MinReplicas" }
     : undefined;
 }
 
+/** Whether the target has no replicas and stays that way. Scaling resumes only if the autoscaler itself scaled to zero. */
+const isScalingDisabled = ({ status }: Autoscaler, replicas: number, features: Features): boolean =>
+  replicas === 0 &&
+  !(features.HPAScaleToZero && status?.conditions?.some((c) => c.type === "ScaledToZero" && c.status === "True"));
+
 /** Whether the decision depends on metrics. */
 export const needsMetrics = (
   hpa: Autoscaler,
-  { replicas, selector, selectorFault }: Pick<ScaleTarget, "replicas" | "selector" | "selectorFault">,
-): boolean => replicas !== 0 && !rescaleIntoBounds(hpa, replicas) && selector !== "" && !selectorFault;
+  {
+    features,
+    replicas,
+    selector,
+    selectorFault,
+  }: Pick<ScaleTarget, "features" | "replicas" | "selector" | "selectorFault">,
+): boolean =>
+  !isScalingDisabled(hpa, replicas, features) && !rescaleIntoBounds(hpa, replicas) && selector !== "" && !selectorFault;
 
 /** Plans one sync. The replica bounds are checked first, as they need no metrics. */
 export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?: ScaleHistory): AutoscalerPlan {
@@ -137,12 +152,10 @@ export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?:
     ["AbleToScale", "True", "SucceededGetScale", "the HPA controller was able to get the target's current scale"],
     now,
   );
-  if (current === 0) {
+  if (isScalingDisabled(hpa, current, target.features)) {
     const message = "scaling is disabled since the replica count of the target is zero";
-    const conditions = removeCondition(
-      setCondition(baseConditions, ["ScalingActive", "False", "ScalingDisabled", message], now),
-      "ScaledToZero",
-    );
+    const inactive = setCondition(baseConditions, ["ScalingActive", "False", "ScalingDisabled", message], now);
+    const conditions = target.features.HPAScaleToZero ? inactive : removeCondition(inactive, "ScaledToZero");
     return { status: buildStatus(hpa, 0, 0, conditions), events: [], history };
   }
   const bound = rescaleIntoBounds(hpa, current);
@@ -219,6 +232,7 @@ function planMetrics(
 ): AutoscalerPlan {
   const { replicas: current, pods, metrics, answers, running } = target;
   const context: MetricsContext = {
+    features: target.features,
     namespace: hpa.metadata.namespace ?? "",
     replicas: current,
     running,
@@ -256,7 +270,9 @@ function planMetrics(
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
   });
-  const { replicas, ableToScale, limit } = allowed;
+  const { ableToScale, limit } = allowed;
+  // A stabilization window or a percentage policy must not hold the target at zero after minReplicas was raised.
+  const replicas = current === 0 ? Math.max(allowed.replicas, hpa.spec.minReplicas ?? 1) : allowed.replicas;
   let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", active], now);
   conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
   conditions = setCondition(
@@ -269,7 +285,9 @@ function planMetrics(
       ? `${highest.name} above target`
       : highest.replicas < current
         ? "All metrics below target"
-        : "";
+        : replicas > allowed.replicas
+          ? "Current number of replicas below Spec.MinReplicas"
+          : "";
   return {
     status: buildStatus(hpa, current, current, conditions, statuses),
     events,
@@ -285,6 +303,7 @@ export function planAfterRescale(
   before: AutoscalerPlan,
   error: string | undefined,
   now: number,
+  features: Features,
 ): AutoscalerPlan {
   const { replicas = 0, reason = "" } = before.rescale ?? {};
   const { conditions = [], currentReplicas = 0, currentMetrics } = before.status;
@@ -302,10 +321,14 @@ export function planAfterRescale(
     };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
-  const rescaled = removeCondition(
-    setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now),
-    "ScaledToZero",
-  );
+  const able = setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now);
+  const scaledToZero: ConditionUpdate =
+    replicas === 0
+      ? ["ScaledToZero", "True", "ScaledToZero", "the HPA controller scaled the workload to zero"]
+      : ["ScaledToZero", "False", "NotScaledToZero", "the HPA controller did not scale the workload to zero"];
+  const rescaled = features.HPAScaleToZero
+    ? setCondition(able, scaledToZero, now)
+    : removeCondition(able, "ScaledToZero");
   return {
     status: { ...buildStatus(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),

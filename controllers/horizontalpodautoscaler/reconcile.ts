@@ -6,6 +6,7 @@
 import { groupOf } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector } from "../../api/kinds/labels.js";
 import { METRICS_API } from "../../api/kinds/metrics/index.js";
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { API_SERVICES, keyOf, type Pod, splitKey, withGvk } from "../../client/api.js";
@@ -36,6 +37,7 @@ export const SYNC_MS = 15_000;
 const ATTEMPTS = 5;
 
 interface AutoscalerDeps {
+  readonly features: Features;
   readonly client: Client;
   readonly adapters: Adapters;
   readonly autoscalers: Informer<Autoscaler>;
@@ -61,7 +63,7 @@ interface AutoscalerReconciler {
 
 /** Creates the reconciler. It requeues every autoscaler after the sync period, even after an error. */
 export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
-  const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
+  const { features, client, adapters, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selector of each autoscaler's target, used to detect autoscalers that control the same pods. */
   const selectors = new Map<string, Selector>();
   /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
@@ -104,10 +106,13 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       .filter(([, other]) => selectedPods.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
-    const shown = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`).join(" ");
+    const shown = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`);
+    const owners = features.HPARewordedErrors
+      ? `more than one HPA (e.g. [${shown.slice(0, 2).join(" ")}])`
+      : `multiple HPAs: [${shown.join(" ")}]`;
     return {
       reason: "AmbiguousSelector",
-      message: `pods by selector ${text} are controlled by multiple HPAs: [${shown}]`,
+      message: `pods by selector ${text} are controlled by ${owners}`,
     };
   }
 
@@ -170,6 +175,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     const { namespace = "" } = hpa.metadata;
     const key = keyOf(hpa);
     const scale = {
+      features,
       replicas: target.scale.spec?.replicas ?? 0,
       selector,
       selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
@@ -183,8 +189,11 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     const parsed = selectors.get(key);
     const selected = parsed ? pods.list(namespace).filter((pod) => parsed.matches(pod.metadata.labels ?? {})) : [];
     const planned = plan(hpa, { ...scale, metrics, answers, running, pods: selected }, clock.now(), histories.get(key));
-    if (!planned.rescale) return planned;
-    return planAfterRescale(hpa, planned, await resize(target, planned.rescale.replicas), clock.now());
+    const result = planned.rescale
+      ? planAfterRescale(hpa, planned, await resize(target, planned.rescale.replicas), clock.now(), features)
+      : planned;
+    if (!features.HPAGeneration) return result;
+    return { ...result, status: { observedGeneration: hpa.metadata.generation ?? 0, ...result.status } };
   }
 
   return {

@@ -37,10 +37,22 @@ export function hasEnoughCapacity(
   labels: Readonly<Record<string, string>>,
   listers: CapacityListers,
 ): boolean {
-  const requested = claim.spec.resources?.requests?.storage;
-  if (requested === undefined || !listers.driver(storageClass.provisioner)?.spec.storageCapacity) return true;
-  const size = Math.ceil(amount(requested));
+  const isChecked = claim.spec.resources?.requests?.storage !== undefined && reportsCapacity(storageClass, listers);
+  return !isChecked || findCapacity(claim, storageClass, labels, listers) !== undefined;
+}
+
+export const reportsCapacity = ({ provisioner }: StorageClass, listers: CapacityListers): boolean =>
+  listers.driver(provisioner)?.spec.storageCapacity === true;
+
+/** Finds storage that a node with these labels can access, and that is large enough for the claim. */
+export function findCapacity(
+  claim: PersistentVolumeClaim,
+  storageClass: StorageClass,
+  labels: Readonly<Record<string, string>>,
+  listers: CapacityListers,
+): CSIStorageCapacity | undefined {
+  const size = Math.ceil(amount(claim.spec.resources?.requests?.storage));
   return listers
     .capacities(storageClass.metadata.name ?? "")
-    .some((capacity) => (volumeLimit(capacity) ?? -1) >= size && nodeHasAccess(capacity, labels));
+    .find((capacity) => (volumeLimit(capacity) ?? -1) >= size && nodeHasAccess(capacity, labels));
 }

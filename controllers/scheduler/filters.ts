@@ -4,6 +4,7 @@
  */
 
 import type { Selector } from "../../api/kinds/labels.js";
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { tolerates, untoleratedTaint } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
@@ -18,7 +19,7 @@ import {
 } from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
 import { declaredFeatures, neededFeatures } from "./features.js";
-import { attaches, exceedsVolumeLimits } from "./limits.js";
+import { attaches, exceedsVolumeLimits, findMissingDriver } from "./limits.js";
 import { matchesNodeAffinity, namedNodes } from "./node-affinity.js";
 import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
@@ -90,6 +91,7 @@ export interface CycleState {
 }
 
 export interface SchedulingContext {
+  readonly features: Features;
   readonly cluster: ClusterInfo;
   readonly volumes: VolumeListers;
   readonly namespaceLabels: NamespaceLabels;
@@ -210,6 +212,9 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
       "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
       false,
     );
+  const missingDriver = state.attaches && context.features.VolumeLimitScaling && findMissingDriver(pod, node, volumes);
+  if (missingDriver)
+    return rejection("NodeVolumeLimits", `${missingDriver} CSI driver is not installed on the node`, false);
   if (state.attaches && exceedsVolumeLimits(pod, node, volumes))
     return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
   let choice: SchedulingChoice = NO_CHOICE;

@@ -128,6 +128,9 @@ const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
 const migrated = ({ now, old }: HintChange<CSINode>): boolean =>
   !!now && (!old || now.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
 
+const hasNewDriver = ({ now, old }: HintChange<CSINode>): boolean =>
+  (now?.spec.drivers ?? []).some(({ name }) => !old?.spec.drivers?.some((driver) => driver.name === name));
+
 /** Whether a driver's volume limit has increased. A missing limit counts as 0. */
 function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
   const before = volumeLimits(old);
@@ -209,7 +212,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeVolumeLimits: {
     Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => attaches(old, volume)),
     Claim: (change) => wasAdded(change) && ownClaimChanged(change),
-    CSINode: hasHigherLimit,
+    CSINode: (change) => hasHigherLimit(change) || hasNewDriver(change),
     Attachment: wasDeleted,
   },
   VolumeBinding: {

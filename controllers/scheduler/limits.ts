@@ -139,3 +139,15 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
     return limit !== undefined && countForDriver(attached, driver) + countForDriver(wanted, driver) > limit;
   });
 }
+
+/** Finds a CSI driver that the pod needs, that the node lacks, and that sets `preventPodSchedulingIfMissing`. */
+export function findMissingDriver(pod: Pod, node: NodeInfo, listers: VolumeListers): string | undefined {
+  const csiNode = listers.csiNode(node.name);
+  const wanted: CountedVolumes = new Map();
+  countPod(pod, csiNode, listers, wanted);
+  return [...wanted.values()].find(
+    (driver) =>
+      listers.driver(driver)?.spec.preventPodSchedulingIfMissing &&
+      !csiNode?.spec.drivers?.some(({ name }) => name === driver),
+  );
+}

@@ -83,7 +83,7 @@ export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): Sch
   if (feasible.length) {
     const preferred =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode({ info, nodes: feasible, facts, deviceScore: preferred });
+    const node = chooseNode({ info, nodes: feasible, facts, choices, deviceScore: preferred });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
   const counts = new Map<string, number>();

@@ -66,7 +66,7 @@ export class Scheduler implements RunningController {
 
   constructor(private readonly ctx: ControllerContext) {
     this.client = ctx.client.as("system:kube-scheduler", "kube-scheduler");
-    this.view = new SchedulerCache(ctx.informers, () => ctx.clock.now());
+    this.view = new SchedulerCache(ctx.informers, () => ctx.clock.now(), ctx.release.features);
     addClaimIndex(this.view.pods);
     this.events = createEventSeriesRecorder(ctx, this.client, NAME);
     this.notes = ctx.journal.notes(NAME, "Pod");

@@ -10,12 +10,17 @@ import { preferredNodeScore } from "./node-affinity.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import type { SchedulerResources } from "./resources.js";
 import { scoreSpread } from "./spread-score.js";
+import { scoreStorage } from "./storage-score.js";
+import type { VolumeChoice } from "./volumes.js";
+import { NO_CHOICE } from "./volumes.js";
 
 interface ScoreInput {
   readonly info: PodInfo;
   /** The nodes that passed the filters. */
   readonly nodes: readonly NodeInfo[];
   readonly facts: SchedulingContext;
+  /** The volumes that the pod would get on each node. */
+  readonly choices: ReadonlyMap<NodeInfo, VolumeChoice>;
   /** Only for pods that claim devices. */
   readonly deviceScore?: (node: NodeInfo) => number;
 }
@@ -88,6 +93,14 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
     name: "NodeResourcesFit",
     weight: 1,
     score: ({ info, nodes }) => nodes.map((node) => fitScore(info, node)),
+  },
+  {
+    name: "VolumeBinding",
+    weight: 1,
+    score: ({ nodes, facts, choices }) =>
+      facts.features.StorageCapacityScoring
+        ? nodes.map((node) => scoreStorage(choices.get(node) ?? NO_CHOICE, node, facts.volumes))
+        : undefined,
   },
   {
     name: "PodTopologySpread",

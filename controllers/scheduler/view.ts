@@ -4,6 +4,7 @@
  */
 
 import { selectorFromSet } from "../../api/kinds/labels.js";
+import type { Features } from "../../api/kinds/releases/types.js";
 import { NAMESPACES, POD_DISRUPTION_BUDGETS, SERVICES } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer, type Informers } from "../../client/client.js";
 import { indexServices } from "../runtime/endpoints/pods.js";
@@ -60,6 +61,7 @@ export class SchedulerCache {
   constructor(
     private readonly informers: Informers,
     now: () => number,
+    features: Features,
   ) {
     this.pods = informers.informer(PODS);
     this.claims = informers.informer(CLAIMS);
@@ -74,6 +76,7 @@ export class SchedulerCache {
       return [useOf(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
     });
     this.facts = {
+      features,
       cluster: this.cluster,
       nominations: this.nominations,
       serviceSelector: (pod) => selectorFromSet(Object.assign({}, ...servicesOf(pod).map(({ spec }) => spec.selector))),

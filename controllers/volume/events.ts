@@ -1,4 +1,6 @@
 /** Routes object changes to the work queues of the volume controllers. */
+
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { Informer } from "../../client/client.js";
 import type { WorkQueue } from "../../client/component/types.js";
 import {
@@ -18,6 +20,7 @@ import { wantsExpansion } from "./expansion/plan.js";
 import { shouldEnqueueExpansion } from "./expansion/reconcile.js";
 import { concernsResizer, shouldEnqueueResize } from "./expansion/resizer.js";
 import { shouldEnqueueModify } from "./modify/reconcile.js";
+import { hasStopped } from "./protection/unused.js";
 import { isDueForDeletion, volumesOnDisk } from "./provisioner/deletion.js";
 import { driverForVolume } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, CLONING_PROTECTION, dataSourceOf, sourceKey } from "./provisioner/source.js";
@@ -57,7 +60,9 @@ export function createVolumeEvents(
   }: { readonly claims: Informer<PersistentVolumeClaim>; readonly volumes: Informer<PersistentVolume> },
   queues: VolumeQueues,
   drivers: Drivers,
+  features: Features,
 ): VolumeEvents {
+  const tracksUsage = features.PersistentVolumeClaimUnusedSinceTime;
   const enqueueWaitingClaims = (key: string): void => {
     for (const claim of claims.byIndex(WAITING_CLAIMS, key)) queues.claims.add(keyOf(claim));
   };
@@ -81,7 +86,7 @@ export function createVolumeEvents(
       if (volume && concernsResizer(claim, volume) && shouldEnqueueResize(claim, old)) queues.resize.add(key);
       if (shouldEnqueueModify(claim, old)) queues.modify.add(key);
     }
-    if (claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
+    if (tracksUsage || claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
       queues.claimProtection.add(key);
   };
   const onDiskFreed = (volume: PersistentVolume): void => {
@@ -122,8 +127,9 @@ export function createVolumeEvents(
     const keys = claimKeysOf(pod);
     const isUnschedulable = (p: Pod | undefined): boolean =>
       p?.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") ?? false;
+    const changesUsage = tracksUsage && (!old || hasStopped(old) !== hasStopped(pod));
     for (const key of keys) {
-      if (pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
+      if (changesUsage || pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
       if (old && !isUnschedulable(old) && isUnschedulable(pod)) queues.claims.add(key);
     }
   };

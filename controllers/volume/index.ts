@@ -142,7 +142,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     onDiskFreed,
     onClass,
     onPod,
-  } = createVolumeEvents({ claims, volumes }, queues, drivers);
+  } = createVolumeEvents({ claims, volumes }, queues, drivers, ctx.release.features);
   const adoptDisk = (volume: PersistentVolume): void => {
     try {
       directories.disks.adopt(volume);

@@ -3,6 +3,7 @@
  * pkg/scheduler/eventhandlers.go AdmissionCheck, noderesources/fit.go.
  */
 
+import type { Features } from "../../api/kinds/releases/types.js";
 import { quote } from "../../api/machinery/field.js";
 import type { Node, Pod } from "../../client/api.js";
 import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.js";
@@ -77,10 +78,14 @@ const SAFE_SYSCTLS = new Set([
   ),
 ]);
 
+const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
+
 /** Source: pkg/kubelet/sysctl/allowlist.go. */
-function forbiddenSysctl({ spec }: Pod): PodRejection | undefined {
+function forbiddenSysctl({ spec }: Pod, features: Features): PodRejection | undefined {
   const names = (spec?.securityContext?.sysctls ?? []).map(({ name }) => name.replaceAll("/", "."));
-  const unsafe = names.find((name) => !SAFE_SYSCTLS.has(name));
+  const unsafe = names.find(
+    (name) => !SAFE_SYSCTLS.has(name) && !(features.SafeTCPLatencySysctls && TCP_LATENCY_SYSCTLS.includes(name)),
+  );
   return unsafe === undefined
     ? undefined
     : { reason: "SysctlForbidden", message: `forbidden sysctl: ${quote(unsafe)} not allowlisted` };
@@ -92,8 +97,9 @@ export function findRejection(
   demand: PodDemand,
   node: Node,
   capacity: NodeCapacity,
+  features: Features,
 ): PodRejection | undefined {
-  const rejection = forbiddenSysctl(pod) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
+  const rejection = forbiddenSysctl(pod, features) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
   if (rejection) return rejection;
   if (!fitsNodeAffinity(pod.spec, { name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} }))
     return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");

@@ -1,10 +1,13 @@
 /** The resources that nodes have allocated to their pods. Source: pkg/kubelet/allocation/allocation_manager.go. */
+
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { Node, Pod } from "../../client/api.js";
 import { findRejection, type PodRejection } from "./admission.js";
 import { computePodDemand, NodeCapacity } from "./node-capacity.js";
 import { readAllocationFromStatus, withAllocation } from "./resources.js";
 
 interface AllocationsOptions {
+  readonly features: Features;
   podsOn(node: string): readonly Pod[];
   /** Whether the node has accepted the pod, and still holds resources for it. */
   isAdmitted(pod: Pod): boolean;
@@ -22,7 +25,7 @@ export interface Allocations {
   forgetNode(name: string): void;
 }
 
-export function createAllocations({ podsOn, isAdmitted, onCapacityFreed }: AllocationsOptions): Allocations {
+export function createAllocations({ features, podsOn, isAdmitted, onCapacityFreed }: AllocationsOptions): Allocations {
   const capacities = new Map<string, NodeCapacity>();
   const capacityOf = (name: string): NodeCapacity => {
     let capacity = capacities.get(name);
@@ -41,7 +44,7 @@ export function createAllocations({ podsOn, isAdmitted, onCapacityFreed }: Alloc
   const allocate = (pod: Pod, node: Node): PodRejection | undefined => {
     const capacity = capacityOf(node.metadata.name ?? "");
     const demand = computePodDemand(pod);
-    const rejection = findRejection(pod, demand, node, capacity);
+    const rejection = findRejection(pod, demand, node, capacity, features);
     if (!rejection) capacity.reserve(pod.metadata.uid ?? "", demand);
     return rejection;
   };

@@ -93,7 +93,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       reach: endpoint,
       now: timestamp(ctx.clock.now()),
       seed: createHash("sha256").update(`node/${name}`).digest("hex"),
-      version: options.release.gitVersion,
+      release: options.release,
     };
     await clients
       .of(name)

@@ -51,7 +51,7 @@ interface MachineInfo {
   readonly now: string;
   /** Hex digits for the machine's ID and the boot ID. */
   readonly seed: string;
-  readonly version: string;
+  readonly release: Release;
 }
 
 const isNonEmpty = <T>(value: T | undefined): value is T =>
@@ -142,10 +142,11 @@ export function nodeStatus(
       kernelVersion: "6.12.0",
       osImage: OS_IMAGE,
       containerRuntimeVersion: "containerd://2.2.1",
-      kubeletVersion: machine.version,
+      kubeletVersion: machine.release.gitVersion,
       kubeProxyVersion: "",
       operatingSystem: node.metadata.labels?.["kubernetes.io/os"] ?? "linux",
       architecture: node.metadata.labels?.["kubernetes.io/arch"] ?? "amd64",
+      ...(machine.release.features.KubeletInUserNamespace && { runningInUserNamespace: false }),
     },
     runtimeHandlers: [
       { name: "", features: { recursiveReadOnlyMounts: true, userNamespaces: true } },

@@ -1,7 +1,6 @@
 /** The kubelet's client for gRPC's health protocol. Source: pkg/probe/grpc, grpc's health.proto. */
 import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
-import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { ProbeResult } from "./run-probe.js";
 
 const CHECK = "/grpc.health.v1.Health/Check";
@@ -30,7 +29,12 @@ const decodeStatus = (response: Buffer): string =>
   STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
 
 /** Sends a health check for a service. Rejects if there is no response. */
-export function checkHealth(connection: Duplex, service: string, signal: AbortSignal): Promise<ProbeResult> {
+export function checkHealth(
+  connection: Duplex,
+  service: string,
+  userAgent: string,
+  signal: AbortSignal,
+): Promise<ProbeResult> {
   return new Promise((resolve, reject) => {
     const session = connect("http://pod", { createConnection: () => connection });
     const close = (): void => {
@@ -48,7 +52,7 @@ export function checkHealth(connection: Duplex, service: string, signal: AbortSi
       ":path": CHECK,
       "content-type": "application/grpc",
       te: "trailers",
-      "user-agent": `kube-probe/${DEFAULT_RELEASE.version}`,
+      "user-agent": userAgent,
     });
     const chunks: Buffer[] = [];
     let [code, text] = [0, ""];

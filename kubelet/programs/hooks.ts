@@ -1,6 +1,5 @@
 /** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
 
-import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped } from "../../containers/container.js";
@@ -11,6 +10,7 @@ import { run } from "./exec.js";
 import { gatewayOf, get, NotTlsError, type ProbeRequest } from "./http.js";
 
 interface HookContext {
+  readonly kubernetesVersion: string;
   readonly containers: Containers;
   readonly clock: Clock;
   readonly c: ContainerRuntime;
@@ -30,7 +30,7 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
  * The request comes from the node, so it can reach pod and Service IPs but does not use cluster DNS.
  */
 async function runHttpHook(
-  { containers, c, ip, usesHostNetwork, recordEvent, skipped }: HookContext,
+  { containers, c, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
   const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
@@ -40,7 +40,7 @@ async function runHttpHook(
   // Source: resolvePort. The hook names a port that the container does not declare.
   if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";
-  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${DEFAULT_RELEASE.version}` };
+  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${kubernetesVersion}` };
   const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
   const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
   try {

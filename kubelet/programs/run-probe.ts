@@ -1,6 +1,5 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
-import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { execID } from "../identity.js";
@@ -18,6 +17,7 @@ export interface ProbeResult {
 
 /** The container that is probed. */
 interface ProbeTarget {
+  readonly kubernetesVersion: string;
   readonly container: RunningContainer;
   readonly containers: Pick<Containers, "connect">;
   readonly skipped: OnSkipped;
@@ -26,7 +26,7 @@ interface ProbeTarget {
   readonly clock: Clock;
 }
 
-const AGENT = `kube-probe/${DEFAULT_RELEASE.version}`;
+const userAgent = ({ kubernetesVersion }: ProbeTarget): string => `kube-probe/${kubernetesVersion}`;
 /** Source: pkg/probe/http RedirectChecker. */
 const MAX_REDIRECTS = 10;
 
@@ -74,7 +74,7 @@ async function httpProbe(
       port: Number(url.port || (isSecure ? 443 : 80)),
       path: `${url.pathname}${url.search}`,
       headers,
-      agent: AGENT,
+      agent: userAgent(probed),
     };
     const reply = await get(probed.containers, target, signal);
     const next = reply.status >= 300 && reply.status < 400 && reply.location ? new URL(reply.location, url) : undefined;
@@ -95,7 +95,7 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
     // Import lazily, because HTTP/2 is slow to load and few probes need it.
     const grpc = probe.grpc && (await import("./grpc.js"));
     const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
-    if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", timeout.signal);
+    if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", userAgent(probed), timeout.signal);
     connection.destroy();
     return PASSED;
   } catch (error) {

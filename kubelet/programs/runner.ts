@@ -31,6 +31,7 @@ import { createStopper, startDeferred } from "./stopping.js";
 import type { ContainerAccess, LaunchConfig, ProgramOptions } from "./types.js";
 
 interface RunnerOptions extends ProgramOptions {
+  readonly kubernetesVersion: string;
   readonly clock: Clock;
   readonly helper: Pick<RuntimeHelper, "takeSnapshot" | "podOf" | "launchConfigOf" | "mountPointErrorMessage">;
   pods(): Iterable<PodRuntime>;
@@ -147,7 +148,7 @@ function canProbe(
 }
 
 export function createRunner(options: RunnerOptions): Runner {
-  const { containers, logs, clock, helper, find } = options;
+  const { containers, logs, clock, helper, find, kubernetesVersion } = options;
   const work = new PodWork();
   const onChange = (runtime: PodRuntime): void => {
     if (!work.isWatched(runtime)) options.onChange(runtime);
@@ -173,6 +174,7 @@ export function createRunner(options: RunnerOptions): Runner {
     const run = (): Promise<boolean> =>
       runHook(
         {
+          kubernetesVersion,
           containers,
           clock,
           c,
@@ -301,7 +303,9 @@ export function createRunner(options: RunnerOptions): Runner {
         !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
       const ready = isFirst ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
       const answered = ready
-        .then(() => runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped }, probe))
+        .then(() =>
+          runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped, kubernetesVersion }, probe),
+        )
         .then((answer) => {
           done(answer);
           onChange(runtime);

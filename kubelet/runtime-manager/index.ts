@@ -65,7 +65,16 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
   const runner =
     inside &&
-    createRunner({ ...inside, helper, clock: ctx.clock, pods: () => runtimes.values(), find, onChange, recordEvents });
+    createRunner({
+      ...inside,
+      helper,
+      clock: ctx.clock,
+      kubernetesVersion: ctx.release.version,
+      pods: () => runtimes.values(),
+      find,
+      onChange,
+      recordEvents,
+    });
 
   /** Restarts the programs of running containers after a restart of mockube. */
   const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {

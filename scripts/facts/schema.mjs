@@ -48,7 +48,10 @@ export function mergeDescriptions(versions, mergedStructs) {
           reindex(text),
           mapValues(fields, reindex),
         ]),
-        groupVersions: definitions[DELETE_OPTIONS]["x-kubernetes-group-version-kind"].map((gvk) => [gvk.group, gvk.version]),
+        groupVersions: definitions[DELETE_OPTIONS]["x-kubernetes-group-version-kind"].map((gvk) => [
+          gvk.group,
+          gvk.version,
+        ]),
         parameters: mapValues(descriptions.parameters, (parameters) => mapValues(parameters, reindex)),
         structs: Object.fromEntries(
           Object.entries(structs).filter(

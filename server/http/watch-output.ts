@@ -1,5 +1,7 @@
 /** Delivers watch events over an HTTP response body or a WebSocket. */
+
 import type { ServerResponse } from "node:http";
+import { gzipSync } from "node:zlib";
 import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "./upgrade.js";
 
@@ -75,6 +77,21 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
     end: () => void response.end(),
     onClose: (run) => void response.on("close", run),
   };
+}
+
+/**
+ * Like `bodyOutput`, but sends each batch as a complete gzip member, so that an idle watch holds no compressor. Source:
+ * handlers perFlushGzipWriter.
+ */
+export function gzipBodyOutput(response: ServerResponse): WatchOutput {
+  const output = bodyOutput(response);
+  const { begin, send } = output;
+  output.begin = (mediaType) => {
+    response.setHeader("content-encoding", "gzip").setHeader("vary", "Accept-Encoding");
+    begin(mediaType);
+  };
+  output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level: 1 })], onSent);
+  return output;
 }
 
 /** The origins that url.ParseRequestURI accepts. */

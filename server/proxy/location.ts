@@ -6,12 +6,22 @@ import { endpoints as ENDPOINTS } from "../../api/kinds/core/endpoints/index.js"
 import { node as NODE } from "../../api/kinds/core/node/index.js";
 import { pod as POD } from "../../api/kinds/core/pod/index.js";
 import { service as SERVICE } from "../../api/kinds/core/service/index.js";
+import { endpointSlice } from "../../api/kinds/discovery/endpointslice/index.js";
 import type { Kind } from "../../api/kinds/kind.js";
-import type { EndpointAddress, Endpoints, Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
+import { storageKey } from "../../api/kinds/kind.js";
+import type {
+  EndpointAddress,
+  EndpointSubset,
+  Endpoints,
+  Node,
+  Pod,
+  Service,
+} from "../../api/kinds/schema/api/core.v1.js";
 import { isGlobalUnicast } from "../../api/machinery/addresses.js";
 import { quote } from "../../api/machinery/field.js";
 import { type ApiError, badRequest, bareError, customError } from "../errors.js";
 import { get } from "../pipeline/get.js";
+import { decodeEntry } from "../pipeline/objects.js";
 import type { Services } from "../pipeline/types.js";
 import { type SchemeNamePort, splitSchemeNamePort } from "./names.js";
 
@@ -55,6 +65,19 @@ function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[
   return [...all.slice(first), ...all.slice(0, first)];
 }
 
+/** Lists the ready endpoints in a Service's EndpointSlices, in the format of Endpoints. */
+const listSliceSubsets = ({ store }: Services, namespace: string, service: string): EndpointSubset[] =>
+  store
+    .list(storageKey(endpointSlice, namespace, ""))
+    .entries.map((entry) => decodeEntry(entry, endpointSlice))
+    .filter(({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === service)
+    .map(({ endpoints, ports }) => ({
+      addresses: endpoints
+        ?.filter(({ conditions }) => conditions?.ready !== false)
+        .map(({ addresses, targetRef }) => ({ ip: addresses?.[0] ?? "", targetRef })),
+      ports: ports?.flatMap(({ name, port }) => (port === undefined ? [] : [{ name, port }])),
+    }));
+
 const services: Locate = (server, namespace, { scheme, name, port }, id) => {
   let portName = port;
   if (/^[+-]?\d+$/.test(port)) {
@@ -64,7 +87,10 @@ const services: Locate = (server, namespace, { scheme, name, port }, id) => {
     if (!found) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
     portName = found.name ?? "";
   }
-  const { subsets } = read<Endpoints>(server, ENDPOINTS, namespace, name);
+  const usesSlices = server.kinds.release.features.ServiceProxyUsesEndpointSlices;
+  const subsets = usesSlices
+    ? listSliceSubsets(server, namespace, name)
+    : read<Endpoints>(server, ENDPOINTS, namespace, name).subsets;
   if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
   const random = (): number => server.random();
   for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
@@ -73,7 +99,7 @@ const services: Locate = (server, namespace, { scheme, name, port }, id) => {
       target && rotateRandomly(addresses, random).find((address) => isValidPodEndpoint(server, namespace, address));
     if (found) return { isSecure: scheme === "https", address: found.ip, port: String(target.port) };
   }
-  throw serviceUnavailable(`no endpoints available for service ${quote(id)}`);
+  throw serviceUnavailable(`no endpoints available for service ${quote(usesSlices ? name : id)}`);
 };
 
 const KUBELET_PORT = 10250;

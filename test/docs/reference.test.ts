@@ -8,9 +8,9 @@ import { createProgram, withSubcommands } from "../../cli/commands.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { type Api, readApi } from "../../scripts/reference/api.js";
 import { fullName, helpText, renderCommands } from "../../scripts/reference/commands.js";
+import { renderFeatureGates } from "../../scripts/reference/feature-gates.js";
 import { membersOf, renderLibrary } from "../../scripts/reference/library.js";
 import { ROOT } from "../repository/files.js";
-import { renderFeatureGates } from "../../scripts/reference/feature-gates.js";
 
 const { emitDeclarations } = await import(new URL("../../scripts/types.mjs", import.meta.url).href);
 

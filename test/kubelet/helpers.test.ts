@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
 import { canonicalImage, imageID, pullsAlways } from "../../kubelet/identity.js";
 import { createNetwork } from "../../kubelet/network.js";
@@ -161,7 +162,7 @@ describe("kubelet: node status", () => {
         ],
       },
     };
-    const status = nodeStatus(node, { ip: "1.2.3.4", now: "t1", seed: "0".repeat(64), version: "v1.36.3" });
+    const status = nodeStatus(node, { ip: "1.2.3.4", now: "t1", seed: "0".repeat(64), release: DEFAULT_RELEASE });
     expect(status).toMatchObject({
       capacity: { cpu: "2" },
       allocatable: { cpu: "2" },

@@ -21,13 +21,16 @@ export const SWITCHABLE_GATES: readonly FeatureGate[] = [
   "MatchLabelKeysInPodTopologySpreadSelectorMerge",
   "MaxUnavailableStatefulSet",
   "MutablePodResourcesForSuspendedJobs",
+  "PersistentVolumeClaimUnusedSinceTime",
   "PodObservedGenerationTracking",
   "PodTopologyLabelsAdmission",
   "PreferSameTrafficDistribution",
   "RelaxedServiceNameValidation",
   "RestartAllContainersOnContainerExits",
+  "StorageCapacityScoring",
   "StrictIPCIDRValidation",
   "WatchList",
+  "WatchListCompression",
 ];
 
 const isFeatureGate = (name: string): name is FeatureGate => Object.hasOwn(FEATURE_GATES, name);

@@ -7,11 +7,25 @@ export const UNGATED_FEATURES = {
 
   // API server
 
+  /** The proxy subresource of a Service reads EndpointSlices instead of Endpoints. */
+  ServiceProxyUsesEndpointSlices: "1.37",
   /** The items of lists and maps have no default in OpenAPI v3. */
   OpenAPIItemsWithoutDefaults: "1.37",
 
   // Controllers and the kubelet
 
+  /** A CronJob finds its Jobs by its UID, so it ignores those of a deleted CronJob with the same name. */
+  CronJobMatchesJobsByUID: "1.37",
+  /** The autoscaler has new messages for ambiguous selectors and for object metrics that it cannot get. */
+  HPARewordedErrors: "1.37",
+  /** An autoscaler is synced as soon as it is created, instead of one period later. */
+  HPASyncOnCreate: "1.37",
+  /** Only bound claims get the Unused condition. */
+  PersistentVolumeClaimUnusedOnlyWhenBound: "1.37",
+  /** The kubelet allows the sysctls `tcp_slow_start_after_idle` and `tcp_notsent_lowat`. */
+  SafeTCPLatencySysctls: "1.37",
+  /** The Event `Multi-Attach error` is called `Waiting for detach`. */
+  WaitingForDetachEvent: "1.37",
   /** The StatefulSet controller keeps the conditions that others have written. */
   StatefulSetKeepsConditions: "1.37",
   /** The current revision of an OnDelete StatefulSet advances when all pods are updated and ready. */

@@ -4,6 +4,7 @@
  * (IsMultiAttachAllowed), pkg/volume/csi/csi_attacher.go.
  */
 import { createHash } from "node:crypto";
+import type { Features } from "../../../api/kinds/releases/types.js";
 import { isNodeReady } from "../../../client/helpers/nodes.js";
 import { isPodTerminal, isTerminating } from "../../../client/helpers/pod-util.js";
 import { keyOf, type Node, type PersistentVolume, type Pod } from "../api.js";
@@ -41,6 +42,7 @@ const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): bool
   node?.status?.volumesInUse?.includes(uniqueName) ?? false;
 
 export interface AttachPlanInput {
+  readonly features: Features;
   readonly volume: PersistentVolume;
   readonly attachable: AttachableVolume;
   /** Pods that need the volume, on nodes whose volumes the controller attaches. */
@@ -64,16 +66,19 @@ export interface AttachPlan {
 }
 
 /** Pods of other namespaces are counted, but not named. Source: reportMultiAttachError. */
-function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[]): string {
+function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[], features: Features): string {
   const local = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
     .map((user) => user.metadata.name);
   const others = users.length - local.length;
   const elsewhere = `${others} pod(s) in different namespaces`;
-  let why = "Volume is already exclusively attached to one node and can't be attached to another";
+  let why = features.WaitingForDetachEvent
+    ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
+    : "Volume is already exclusively attached to one node and can't be attached to another";
   if (local.length) why = `Volume is already used by pod(s) ${local.join(", ")}${others ? ` and ${elsewhere}` : ""}`;
   else if (others) why = `Volume is already used by ${elsewhere}`;
-  return `Multi-Attach error for volume "${volume.metadata.name}" ${why}`;
+  const prefix = features.WaitingForDetachEvent ? "Waiting for detach" : "Multi-Attach error";
+  return `${prefix} for volume "${volume.metadata.name}" ${why}`;
 }
 
 /** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
@@ -117,7 +122,7 @@ export function planAttachments(facts: AttachPlanInput): AttachPlan {
     node,
     texts: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
       const users = [...attachmentByNode.keys()].flatMap((other) => podsByNode.get(other) ?? []);
-      return [pod, multiAttachMessage(volume, pod, users)];
+      return [pod, multiAttachMessage(volume, pod, users, facts.features)];
     }),
   }));
   return { ...plan, attach: [], refuse };

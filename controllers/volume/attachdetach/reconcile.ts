@@ -115,6 +115,7 @@ export class AttachDetach {
     }
     const unneededSince = (a: VolumeAttachment): number => this.unneeded.get(nameOf(a)) ?? now;
     const plan = planAttachments({
+      features: this.ctx.release.features,
       volume,
       attachable: known,
       pods,

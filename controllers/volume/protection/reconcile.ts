@@ -1,10 +1,12 @@
-/** Adds and removes the protecting finalizers. */
-import type { Informer } from "../../../client/client.js";
+/** Maintains the protection finalizers of claims and volumes, and the claims' Unused condition. */
+import type { Client, Informer } from "../../../client/client.js";
+import { controllerClient } from "../../../client/component/context.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
 import type { ControllerContext } from "../../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../../client/errors.js";
 import {
   CLAIM_PROTECTION,
+  CLAIMS,
   hasFinalizer,
   type KubeMeta,
   type PersistentVolume,
@@ -19,6 +21,7 @@ import {
 import { protectedClaim, protectedVolume } from "../explanations.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { type ProtectionAction, planClaimProtection, planVolumeProtection, podHoldsClaim } from "./plan.js";
+import { planUnusedCondition } from "./unused.js";
 
 function apply<T extends KubeMeta>(object: T, action: ProtectionAction, finalizer: string): T | undefined {
   if (action === "leave") return undefined;
@@ -28,20 +31,20 @@ function apply<T extends KubeMeta>(object: T, action: ProtectionAction, finalize
 export class Protection {
   private readonly claimNotes: DecisionNotes;
   private readonly volumeNotes: DecisionNotes;
+  private readonly claimClient: Client;
   private readonly claimWriter: VolumeWriter;
   private readonly volumeWriter: VolumeWriter;
 
   constructor(
-    ctx: ControllerContext,
+    private readonly ctx: ControllerContext,
     private readonly claims: Informer<PersistentVolumeClaim>,
     private readonly volumes: Informer<PersistentVolume>,
     private readonly pods: Informer<Pod>,
   ) {
     this.claimNotes = ctx.journal.notes("pvc-protection-controller", "PersistentVolumeClaim");
     this.volumeNotes = ctx.journal.notes("pv-protection-controller", "PersistentVolume");
-    this.claimWriter = createWriter(
-      ctx.client.as("system:serviceaccount:kube-system:pvc-protection-controller", "kube-controller-manager"),
-    );
+    this.claimClient = controllerClient(ctx.client, "pvc-protection-controller");
+    this.claimWriter = createWriter(this.claimClient);
     this.volumeWriter = createWriter(
       ctx.client.as("system:serviceaccount:kube-system:pv-protection-controller", "kube-controller-manager"),
     );
@@ -55,6 +58,7 @@ export class Protection {
       const isProtected = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
       const holders = isProtected ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
       this.claimNotes.state(key, isProtected ? [protectedClaim(claim, holders)] : undefined);
+      if (claim) await this.syncUnusedCondition(claim, users);
       return;
     }
     this.claimNotes.state(key);
@@ -63,6 +67,17 @@ export class Protection {
       apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
     // Removing the last finalizer deletes the object, so NotFound is expected.
     await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
+  }
+
+  private async syncUnusedCondition(claim: PersistentVolumeClaim, pods: readonly Pod[]): Promise<void> {
+    const update = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
+      planUnusedCondition(current, pods, this.ctx.release.features, this.ctx.clock.now());
+    if (!update(claim)) return;
+    const { namespace = "", name = "" } = claim.metadata;
+    await this.claimClient
+      .resource(CLAIMS)
+      .modify(namespace, name, update, { subresource: "status" })
+      .catch(ignoreErrors(isNotFound));
   }
 
   async syncVolume(name: string): Promise<void> {

@@ -1,11 +1,12 @@
 import type { Selection } from "../../pipeline/selection.js";
 import { tooOldToWatch } from "../../pipeline/watch.js";
+import { acceptsGzip } from "../compress.js";
 import { getFaultTarget, isSilentFromStart, registerWatch } from "../fault-injection.js";
 import { getProtobufEncoder } from "../protobuf.js";
 import type { ListQuery } from "../query.js";
 import type { ResponseOptions } from "../respond.js";
 import { getWebSocketConnection } from "../upgrade.js";
-import { bodyOutput, makePausable, webSocketOutput } from "../watch-output.js";
+import { bodyOutput, gzipBodyOutput, makePausable, webSocketOutput } from "../watch-output.js";
 import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";
 
@@ -23,9 +24,14 @@ export async function watchCollection(
   for (const [name, value] of Object.entries(reply.getHeaders()))
     if (value !== undefined) response.setHeader(name, value as string);
   const connection = getWebSocketConnection(request.raw);
+  const isCompressed =
+    services.kinds.release.features.WatchListCompression &&
+    query.sendInitialEvents &&
+    query.allowWatchBookmarks &&
+    acceptsGzip(request.headers["accept-encoding"]);
   const direct = connection
     ? await webSocketOutput(response, connection, protobuf !== undefined)
-    : bodyOutput(response);
+    : (isCompressed ? gzipBodyOutput : bodyOutput)(response);
   if (!direct) return void reply.hijack();
   const output = makePausable(direct, server.metrics?.watching(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();

@@ -58,7 +58,12 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
 };
 
 /** Groups that are absent from client-go's scheme, which upstream uses for the documents of custom resources. */
-const SERVER_ONLY_GROUPS = new Set(["admission.k8s.io", "apiextensions.k8s.io", "apiregistration.k8s.io", "imagepolicy.k8s.io"]);
+const SERVER_ONLY_GROUPS = new Set([
+  "admission.k8s.io",
+  "apiextensions.k8s.io",
+  "apiregistration.k8s.io",
+  "imagepolicy.k8s.io",
+]);
 
 /** Kinds that apimachinery registers in every group version. */
 const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
@@ -147,7 +152,8 @@ export class Schemas {
       return own.group === "" && own.version === "v1" ? [core] : [core, own];
     }
     return this.text.groupVersions
-.filter(([group]) => this.scope.version === 2 || !SERVER_ONLY_GROUPS.has(group)).map(([group, version]) => ({ group, kind, version }));
+      .filter(([group]) => this.scope.version === 2 || !SERVER_ONLY_GROUPS.has(group))
+      .map(([group, version]) => ({ group, kind, version }));
   }
 
   private property(struct: string, field: FieldFact): OpenApiDocument {

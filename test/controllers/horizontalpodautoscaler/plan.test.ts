@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE, getRelease } from "../../../api/kinds/releases/index.js";
 import type { MetricSpec } from "../../../api/kinds/schema/api/autoscaling.v2.js";
 import { notServedMessage } from "../../../controllers/horizontalpodautoscaler/custom-metrics.js";
 import { proposeForMetric } from "../../../controllers/horizontalpodautoscaler/metrics.js";
@@ -29,7 +30,13 @@ const autoscaler = (spec: object = {}, status: object = {}): Autoscaler =>
     status: { desiredReplicas: 0, ...status },
   }) as unknown as Autoscaler;
 const UNSERVED = { pods: [], metrics: notServedMessage("pods.metrics.k8s.io") };
-const target = (replicas: number, more: object = {}) => ({ replicas, selector: "app=d", ...UNSERVED, ...more });
+const target = (replicas: number, more: object = {}) => ({
+  features: DEFAULT_RELEASE.features,
+  replicas,
+  selector: "app=d",
+  ...UNSERVED,
+  ...more,
+});
 const brief = (conditions: readonly { type: string; status: string; reason?: string }[] | undefined) =>
   (conditions ?? []).map((c) => `${c.type}=${c.status} ${c.reason}`);
 
@@ -40,7 +47,7 @@ describe("HPA planning", () => {
   ])("clamps %d replicas to %d, and reports the result of the rescale", (now, then, reason) => {
     const made = plan(autoscaler(), target(now), NOW);
     expect(made.rescale).toEqual({ replicas: then, reason });
-    const done = planAfterRescale(autoscaler(), made, undefined, NOW);
+    const done = planAfterRescale(autoscaler(), made, undefined, NOW, DEFAULT_RELEASE.features);
     expect(done.events).toEqual([
       { type: "Normal", reason: "SuccessfulRescale", message: `New size: ${then}; reason: ${reason}` },
     ]);
@@ -58,7 +65,7 @@ describe("HPA planning", () => {
         },
       ],
     });
-    const refused = planAfterRescale(autoscaler(), made, "no", NOW);
+    const refused = planAfterRescale(autoscaler(), made, "no", NOW, DEFAULT_RELEASE.features);
     expect([brief(refused.status.conditions), refused.status.desiredReplicas, refused.events[0]?.message]).toEqual([
       ["AbleToScale=False FailedUpdateScale"],
       0,
@@ -205,7 +212,14 @@ describe("HPA metric errors", () => {
       "unable to get external metric ns/q/&LabelSelector{MatchLabels:map[string]string{a: 1,b: 2,},MatchExpressions:[]LabelSelectorRequirement{},}: unable to fetch metrics from external metrics API: the server could not find the requested resource (get q.external.metrics.k8s.io)",
     ],
   ])("reports %s", (_title, spec, reason, message) => {
-    const known = { ...UNSERVED, namespace: "ns", replicas: 1, tolerances: { up: 0.1, down: 0.1 }, now: NOW };
+    const known = {
+      features: DEFAULT_RELEASE.features,
+      ...UNSERVED,
+      namespace: "ns",
+      replicas: 1,
+      tolerances: { up: 0.1, down: 0.1 },
+      now: NOW,
+    };
     expect(proposeForMetric(spec as MetricSpec, known)).toMatchObject({ reason, message });
   });
 
@@ -214,5 +228,34 @@ describe("HPA metric errors", () => {
     expect(formatLabelSelectorAsGo({ matchExpressions: [{ key: "k", operator: "In", values: ["a", "b"] }] })).toBe(
       "&LabelSelector{MatchLabels:map[string]string{},MatchExpressions:[]LabelSelectorRequirement{LabelSelectorRequirement{Key:k,Operator:In,Values:[a b],},},}",
     );
+  });
+});
+
+describe("scaling to zero", () => {
+  const { features } = getRelease("1.37");
+  const queue: MetricSpec = {
+    type: "External",
+    external: { metric: { name: "jobs" }, target: { type: "Value", value: "10" } },
+  };
+  const spec = { minReplicas: 0, metrics: [queue] };
+  const planAtZero = (hpa: Autoscaler, jobs: number) =>
+    plan(hpa, target(0, { features, answers: new Map([[queue, [{ name: "", value: jobs * 1000 }]]]) }), NOW);
+  const scaleDown = { status: autoscaler().status!, events: [], rescale: { replicas: 0, reason: "" } };
+  const { status } = planAfterRescale(autoscaler(spec), scaleDown, undefined, NOW, features);
+
+  it("scales up again when the metric rises", () => {
+    expect(brief(status.conditions)).toContain("ScaledToZero=True ScaledToZero");
+    expect(planAtZero(autoscaler(spec, status), 0).rescale).toBeUndefined();
+    expect(planAtZero(autoscaler(spec, status), 25).rescale?.replicas).toBe(3);
+  });
+
+  it("scales up to a raised minReplicas", () => {
+    expect(planAtZero(autoscaler({ ...spec, minReplicas: 2 }, status), 0).rescale?.replicas).toBe(2);
+  });
+
+  it("leaves a target at zero if a user has scaled it down", () => {
+    const planned = planAtZero(autoscaler(spec), 25);
+    expect(planned.rescale).toBeUndefined();
+    expect(brief(planned.status.conditions)).toContain("ScalingActive=False ScalingDisabled");
   });
 });

@@ -1,6 +1,7 @@
 /** Builds the scheduler's view of a cluster from a short description, and schedules a pod in it. */
 
 import { selectorFromSet } from "../../../api/kinds/labels.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
@@ -62,6 +63,7 @@ function facts(world: World): SchedulingContext {
     named<StorageClass>(world.classes),
   ];
   return {
+    features: DEFAULT_RELEASE.features,
     cluster,
     nominations,
     budgets: () => (world.budgets ?? []) as PodDisruptionBudget[],

@@ -1,10 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, getRelease } from "../../../api/kinds/releases/index.js";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../client/api.js";
 import { newPod, type Revision } from "../../../controllers/statefulset/identity.js";
 import { plan, type StatefulSetPlan } from "../../../controllers/statefulset/plan.js";
 import { claimTemplate, statefulSet } from "../support/objects.js";
-import { getRelease } from "../../../api/kinds/releases/index.js";
 
 const NOW = Date.UTC(2024, 0, 1, 1);
 const READY_SINCE = "2024-01-01T00:00:00Z";
@@ -504,7 +503,12 @@ describe("StatefulSet blockers", () => {
 
 describe("a rolling update with maxUnavailable", () => {
   /** Plans a set whose pods have the given states, by ordinal. Returns the ordinals that it deletes for the update. */
-  function deletions(states: string, rollingUpdate: object, spec: object = parallel, { features } = getRelease("1.37")) {
+  function deletions(
+    states: string,
+    rollingUpdate: object,
+    spec: object = parallel,
+    { features } = getRelease("1.37"),
+  ) {
     const pods = states.split(" ").map((state, ordinal) => `${ordinal}:${state.replace(/^old$/, "ready@old")}`);
     const set = { replicas: pods.length, updateStrategy: { type: "RollingUpdate", rollingUpdate }, ...spec };
     const planned = formatPlan(run({ spec: set, pods: pods.filter((pod) => !pod.endsWith("missing")) }, { features }));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { translateToCsi } from "../../../../client/helpers/attachable-volumes.js";
 import { attacherFinalizer } from "../../../../controllers/volume/attachdetach/attacher.js";
 import {
@@ -37,6 +38,7 @@ const node = (inUse: boolean, ready = "True", taints: Part[] = []): Part => ({
 });
 const plan = (facts: Partial<AttachPlanInput>): AttachPlan =>
   planAttachments({
+    features: DEFAULT_RELEASE.features,
     volume: volume("ReadWriteOnce"),
     attachable,
     pods: [],

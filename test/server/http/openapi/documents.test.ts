@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ALL_VERBS, type Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { createOpenApiDocuments, type OpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import type { OpenApiDocument } from "../../../../server/http/openapi/model.js";
 
@@ -209,7 +211,8 @@ describe("OpenAPI compatibility with kube-apiserver", () => {
 
 describe("openapi: descriptions", () => {
   it("adds available descriptions to definitions, fields and parameters", () => {
-    const text = { groupVersions,
+    const text = {
+      groupVersions,
       definition: (name: string) => (name.endsWith("StatefulSetSpec") ? "A spec." : undefined),
       field: (name: string, field: string) =>
         name.endsWith("StatefulSetSpec") && field === "replicas" ? "How many." : undefined,

@@ -1,10 +1,10 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { parseKubernetesVersion } from "../../api/kinds/releases/index.js";
-import { startCluster } from "../../cluster/index.js";
-import { scratch } from "../storage/helpers.js";
-import { type Wired, wire } from "../support/cluster.js";
-import type { Doc } from "../support/http.js";
+import { parseKubernetesVersion } from "../../../api/kinds/releases/index.js";
+import { startCluster } from "../../../cluster/index.js";
+import { scratch } from "../../storage/helpers.js";
+import { type Wired, wire } from "../../support/cluster.js";
+import type { Doc } from "../../support/http.js";
 
 const VERSIONS = ["1.33", "1.34", "1.35", "1.36"];
 const IN_DEFAULT = "namespaces/default";

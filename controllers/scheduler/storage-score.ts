@@ -1,0 +1,37 @@
+/** Scores nodes by the storage that a pod's claims leave free. Pure. Source: plugins/volumebinding Score. */
+import { amount } from "../volume/amount.js";
+import { claimClass, type PersistentVolumeClaim } from "../volume/api.js";
+import { findCapacity, reportsCapacity } from "./capacity.js";
+import type { NodeInfo } from "./node-info.js";
+import type { VolumeChoice, VolumeListers } from "./volumes.js";
+
+interface StorageUsage {
+  requested: number;
+  capacity: number;
+}
+
+/** Sums the requests by storage class. If existing volumes match any claim, the claims to provision do not count. */
+function sumUsage({ bindings, provisions }: VolumeChoice, node: NodeInfo, listers: VolumeListers): StorageUsage[] {
+  const byClass = new Map<string, StorageUsage>();
+  const addRequest = (claim: PersistentVolumeClaim): StorageUsage => {
+    const usage = byClass.get(claimClass(claim)) ?? { requested: 0, capacity: 0 };
+    usage.requested += amount(claim.spec.resources?.requests?.storage);
+    byClass.set(claimClass(claim), usage);
+    return usage;
+  };
+  for (const { claim, volume } of bindings) addRequest(claim).capacity += amount(volume.spec.capacity?.storage);
+  for (const claim of bindings.length === 0 ? provisions : []) {
+    const storageClass = listers.storageClass(claimClass(claim));
+    if (!storageClass || !reportsCapacity(storageClass, listers)) continue;
+    addRequest(claim).capacity = amount(findCapacity(claim, storageClass, node.labels, listers)?.capacity);
+  }
+  return [...byClass.values()];
+}
+
+/** Returns the percentage of storage that stays free, averaged over the storage classes. */
+export function scoreStorage(choice: VolumeChoice, node: NodeInfo, listers: VolumeListers): number {
+  const scores = sumUsage(choice, node, listers).map(({ requested, capacity }) =>
+    requested >= capacity ? 0 : 100 - Math.floor((requested * 100) / capacity),
+  );
+  return scores.length === 0 ? 0 : Math.round(scores.reduce((sum, score) => sum + score) / scores.length);
+}
