@@ -4,7 +4,7 @@ import type { Node } from "../client/api.js";
 import { type ClusterApi, connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { UserError } from "../client/user-error.js";
 import type { NodePool } from "../cluster/index.js";
-import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
+import { buildNode, type NodeMachine, POOL, ZONES } from "../kubelet/node/pools.js";
 import { integerParser } from "./flags.js";
 import { print } from "./print.js";
 import { resolveKubeconfig, type TargetFlags } from "./target.js";
@@ -119,7 +119,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   let next = 0;
   for (let i = 0; i < count; i++) {
     while (taken.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
-    const node = nodeOf(`${pool ?? "node"}-${next++}`, emptiestZone(zones, poolNodes), nodeSpec);
+    const node = buildNode(`${pool ?? "node"}-${next++}`, emptiestZone(zones, poolNodes), nodeSpec);
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);
     print(`node/${node.metadata.name} added`);

@@ -17,7 +17,7 @@ import { IndexedInformer } from "./indexed-informer.js";
  */
 export function createInformers(services: Services, initialSync?: DeferredInitialSync): Informers {
   const informers = new Map<string, StoreInformer>();
-  const unsubscribe = services.kinds.follow(({ added, removed }) => {
+  const unsubscribe = services.kinds.subscribe(({ added, removed }) => {
     for (const kind of removed) {
       const id = gvrKey(kind);
       const next = added.find((candidate) => gvrKey(candidate) === id);

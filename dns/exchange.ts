@@ -2,10 +2,10 @@ import type { Blocks, DnsRoute } from "./blocks.js";
 import type { ExchangeSeries, Metrics } from "./metrics.js";
 import { type DnsRequest, isBareError } from "./plugin.js";
 import { shuffled } from "./plugins/loadbalance/serve.js";
-import { finish, type QueryMessage, receive, type Transport } from "./wire/message.js";
+import { encodeResponse, parseQuery, type QueryMessage, type Transport } from "./wire/message.js";
 import { prepare, type ReusableAnswer, reuseAnswer } from "./wire/prepared.js";
 import { wantsSignatures } from "./wire/read.js";
-import { type Aging, type DnsAnswer, emptyAnswer, nameOf, RCODE } from "./wire/records.js";
+import { type Aging, type DnsAnswer, emptyAnswer, joinLabels, RCODE } from "./wire/records.js";
 
 export interface DnsPeer {
   readonly address: string;
@@ -92,14 +92,14 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       cached.series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
       return reply;
     }
-    const incoming = receive(bytes, transport, blocks().anyClass);
+    const incoming = parseQuery(bytes, transport, blocks().anyClass);
     if (!incoming?.query) return incoming?.reply;
     const { query } = incoming;
     const request = toDnsRequest(query, bytes, transport, peer);
     const route = blocks().route(request.name, query.question.type);
     const queryGeneration = cachedGeneration;
     const send = (answer: DnsAnswer): Buffer => {
-      const reply = finish(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
+      const reply = encodeResponse(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
       series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
       if (
@@ -137,7 +137,7 @@ function toDnsRequest(
   transport: Transport,
   peer: DnsPeer,
 ): DnsRequest {
-  const name = nameOf(question.labels).toLowerCase();
+  const name = joinLabels(question.labels).toLowerCase();
   return { question, name, id: header.id, flags: header.flags, edns, transport, peer, size: bytes.length, depth: 0 };
 }
 

@@ -1,6 +1,6 @@
 import type { DnsExchange } from "./exchange.js";
-import { finish, receive } from "./wire/message.js";
-import { emptyAnswer, nameOf, RCODE } from "./wire/records.js";
+import { encodeResponse, parseQuery } from "./wire/message.js";
+import { emptyAnswer, joinLabels, RCODE } from "./wire/records.js";
 
 /** The responses that a fault can inject. "silent" drops the query. */
 export const NAME_FAULTS = ["SERVFAIL", "NXDOMAIN", "REFUSED", "silent"] as const;
@@ -17,9 +17,9 @@ export interface NameFaults {
 export function withFaults(exchange: DnsExchange, faults: NameFaults): DnsExchange {
   return (bytes, transport, peer) => {
     if (faults.isEmpty) return exchange(bytes, transport, peer);
-    const query = receive(bytes, transport, true)?.query;
-    const fault = query && faults.choose(nameOf(query.question.labels).toLowerCase());
+    const query = parseQuery(bytes, transport, true)?.query;
+    const fault = query && faults.choose(joinLabels(query.question.labels).toLowerCase());
     if (!fault) return exchange(bytes, transport, peer);
-    return fault === "silent" ? undefined : finish(query, emptyAnswer(RCODE[fault]));
+    return fault === "silent" ? undefined : encodeResponse(query, emptyAnswer(RCODE[fault]));
   };
 }

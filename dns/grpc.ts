@@ -3,7 +3,7 @@ import { type GrpcTls, listenGrpc, status } from "../api/grpc/server.js";
 import { type GrpcHandler, implement } from "../api/grpc/service.js";
 import type { DnsExchange, DnsPeer } from "./exchange.js";
 import type { Listening } from "./responder.js";
-import { receive } from "./wire/message.js";
+import { parseQuery } from "./wire/message.js";
 import { RCODE } from "./wire/records.js";
 import { MAX_MESSAGE } from "./wire/write.js";
 
@@ -15,7 +15,7 @@ function parsePeer(text: string): DnsPeer {
 
 /** Whether a message is refused before its question is read. Source: CoreDNS plugin/pkg/dnsutil UnpackRequest. */
 function isRejected(bytes: Buffer): boolean {
-  const incoming = receive(bytes, "tcp");
+  const incoming = parseQuery(bytes, "tcp");
   if (!incoming) return true;
   if (!("reply" in incoming) || !incoming.reply) return false;
   const rcode = incoming.reply[3] & 15;

@@ -4,7 +4,7 @@ import type { Metrics } from "./metrics.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
 import type { ClusterZone } from "./plugins/kubernetes/zone.js";
 import type { Edns, Transport } from "./wire/message.js";
-import { CLASS_IN, type DnsAnswer, type DnsQuestion, labelsOf, RCODE } from "./wire/records.js";
+import { CLASS_IN, type DnsAnswer, type DnsQuestion, RCODE, splitLabels } from "./wire/records.js";
 
 /** A question that passes through the plugins. */
 export interface DnsRequest {
@@ -96,7 +96,7 @@ export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fi
 export const nestedRequest = (request: DnsRequest, target: string): DnsRequest => ({
   ...request,
   name: target.toLowerCase(),
-  question: { ...request.question, labels: labelsOf(target), class: CLASS_IN },
+  question: { ...request.question, labels: splitLabels(target), class: CLASS_IN },
   depth: request.depth + 1,
 });
 

@@ -17,7 +17,7 @@ export const hasDefaultConfig = ({ env = [], envFrom = [], volumeMounts = [], li
   volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
 
 /** The port of the probe; undefined if it has none, asks another host, or uses an unknown port name. */
-export function portOf({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
+export function resolveProbePort({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
   const action = httpGet ?? tcpSocket;
   if (!action || action.host) return undefined;
   return typeof action.port === "string" ? ports.find((port) => port.name === action.port)?.containerPort : action.port;
@@ -42,7 +42,7 @@ export function isRefused(
 ): boolean {
   if (!listeningPorts || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar))
     return false;
-  const port = probe.grpc?.port ?? portOf(container, probe);
+  const port = probe.grpc?.port ?? resolveProbePort(container, probe);
   return port !== undefined && !listeningPorts.includes(port);
 }
 
@@ -50,7 +50,7 @@ export function isRefused(
 export function connectionRefusedMessage(container: ContainerSpec, probe: Probe, ip = ""): string {
   if (probe.grpc)
     return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
-  const address = `${ip}:${portOf(container, probe) ?? 0}`;
+  const address = `${ip}:${resolveProbePort(container, probe) ?? 0}`;
   const dial = `dial tcp ${address}: connect: connection refused`;
   const { scheme = "HTTP", path = "/" } = probe.httpGet ?? {};
   return probe.httpGet

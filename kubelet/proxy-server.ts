@@ -16,10 +16,10 @@ interface ProxyResponse {
 }
 
 /** Answers a request for a path. */
-export type ProxyAnswerer = (path: string) => ProxyResponse;
+export type ProxyHandler = (path: string) => ProxyResponse;
 
 /** Finds the kube-proxy server, if any, at a node's address and port. `from` is the client's address. */
-export type ProxyPorts = (address: string, port: number, from: string) => ProxyAnswerer | undefined;
+export type ProxyPorts = (address: string, port: number, from: string) => ProxyHandler | undefined;
 
 interface ProxyServerOptions {
   readonly informers: Informers;

@@ -7,7 +7,7 @@ import { ZONE } from "../api/kinds/core/node/labels.js";
 import type { ServicePort } from "../api/kinds/schema/api/core.v1.js";
 import type { Informers } from "../client/client.js";
 import type { Place, Protocol, Route } from "../containers/container.js";
-import { type Addresses, internalAddress, isWithin } from "./addresses.js";
+import { type Addresses, internalAddress, isInCIDR } from "./addresses.js";
 import { createAffinity } from "./affinity.js";
 import { isProxied, type StoredService, serviceInformer, slicesByService } from "./endpoints.js";
 import { createHostPorts } from "./host-ports.js";
@@ -118,7 +118,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
         return route(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
-      if (isBalancer && ranges.length > 0 && !ranges.some((range) => isWithin(range, from))) return "lost";
+      if (isBalancer && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
       // All endpoints are eligible. In-cluster clients are routed as for the cluster IP, and a load balancer sends
       // external clients only to nodes that have endpoints.
       const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";

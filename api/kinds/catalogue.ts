@@ -93,7 +93,7 @@ export class KindCatalogue {
   }
 
   /** Whether the server has built-in kinds in the group. */
-  hasOwn(group: string): boolean {
+  isBuiltInGroup(group: string): boolean {
     return this.#servedGroups.builtIn.has(group);
   }
 
@@ -102,12 +102,12 @@ export class KindCatalogue {
   }
 
   /** Whether the resource is served in several versions. */
-  hasForms(kind: Kind): boolean {
+  hasMultipleVersions(kind: Kind): boolean {
     return this.#derived.multiVersion.has(storedKind(kind));
   }
 
   /** Returns the same resource's kind in the given `apiVersion`, or undefined if there is none. */
-  formOf(kind: Kind, apiVersion: string): Kind | undefined {
+  findVersion(kind: Kind, apiVersion: string): Kind | undefined {
     const slash = apiVersion.indexOf("/");
     const found = this.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind.kind);
     return found && storedKind(found) === storedKind(kind) ? found : undefined;
@@ -133,7 +133,7 @@ export class KindCatalogue {
   }
 
   /** Calls `listener` after each change. Returns a function that unsubscribes. */
-  follow(listener: (change: KindChange) => void): () => void {
+  subscribe(listener: (change: KindChange) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }

@@ -11,7 +11,7 @@ import { createLog, LEVELS } from "../log.js";
 import { dim, print, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";
-import { taintFlag } from "./taint.js";
+import { parseTaintFlag } from "./taint.js";
 import { confirmRealNodes, connectTo, removeNodes } from "./target.js";
 
 /** Node counts are printed once they have been stable for this long. */
@@ -60,7 +60,7 @@ export const nodesCommand = (): Command =>
       new Option(
         "--taint <key=value:effect>",
         "taint for the nodes, or '' for none; can be repeated (default: mockube.dev/node=simulated:NoSchedule)",
-      ).argParser(taintFlag),
+      ).argParser(parseTaintFlag),
     )
     .option(
       "--address <address>",

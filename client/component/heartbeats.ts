@@ -15,7 +15,7 @@ export class Heartbeats {
   private watchers = 0;
 
   /** Registers the source. Returns a function that unregisters it. */
-  from(source: HeartbeatSource): () => void {
+  registerSource(source: HeartbeatSource): () => void {
     this.source = source;
     return () => {
       if (this.source === source) this.source = undefined;

@@ -9,7 +9,7 @@ import { explain } from "../../controllers/why/explain.js";
 import {
   type DecisionChain,
   explainStoppedClock,
-  type PhraseTeller,
+  type PhraseTranslator,
   paragraph,
   sentence,
   subject,
@@ -92,7 +92,7 @@ const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {
 
 const formatTime = (ms: number): string => new Date(ms).toISOString();
 
-function toReason(link: DecisionChain, now: number, translate: PhraseTeller): Reason {
+function toReason(link: DecisionChain, now: number, translate: PhraseTranslator): Reason {
   const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = link;
   return {
     by,
@@ -149,7 +149,7 @@ function describeIdleObject(about: NamedObject, object: ConventionalObject): Phr
 }
 
 /** Translations are loaded when a client asks for them. */
-const loadTranslator = async (language: string | undefined): Promise<PhraseTeller> =>
+const loadTranslator = async (language: string | undefined): Promise<PhraseTranslator> =>
   language === "ko" ? (await import("../../controllers/why/korean.js")).inKorean : inEnglish;
 
 interface WhyDeps {

@@ -3,7 +3,7 @@ import type { ConventionalObject } from "../../api/kinds/conventions.js";
 import type { KindHook } from "../../api/kinds/kind.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { Informers } from "../../client/index.js";
-import type { PhraseTeller } from "../../controllers/why/sentence.js";
+import type { PhraseTranslator } from "../../controllers/why/sentence.js";
 import type { Skip } from "../../kubelet/logs/skipped.js";
 import type { RawFinding } from "./finding.js";
 import type { SkipHistory } from "./skip-history.js";
@@ -21,6 +21,6 @@ export interface CheckContext {
 
 /** Inspects one object, without effects. */
 export type Rule<T = ConventionalObject> = KindHook<
-  [context: CheckContext, subject: Subject<T>, tell: PhraseTeller],
+  [context: CheckContext, subject: Subject<T>, tell: PhraseTranslator],
   RawFinding[]
 >;

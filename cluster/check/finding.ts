@@ -1,7 +1,7 @@
 import { oneLine } from "../../api/kinds/text.js";
 import type { NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say } from "../../client/component/phrase.js";
-import type { PhraseTeller } from "../../controllers/why/sentence.js";
+import type { PhraseTranslator } from "../../controllers/why/sentence.js";
 
 /** A problem, or something that was not really run, as reported by `mockube check` and `cluster.why`. */
 export interface Finding {
@@ -35,7 +35,7 @@ export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
 
 export const translateFinding = (
   { severity, code, object, field, message, fix }: RawFinding,
-  tell: PhraseTeller,
+  tell: PhraseTranslator,
 ): Finding => ({
   severity,
   code,
@@ -55,7 +55,7 @@ const SEVERITIES: Readonly<Record<Finding["severity"], Phrase>> = {
 
 export function formatFinding(
   { severity, object, field, message, fix, log = [] }: Finding,
-  tell: PhraseTeller,
+  tell: PhraseTranslator,
 ): string[] {
   const namespace = object.namespace && object.namespace !== "default" ? ` -n ${object.namespace}` : "";
   return [

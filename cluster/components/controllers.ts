@@ -16,7 +16,7 @@ import { endpointSliceController, endpointSliceMirroringController } from "../..
 import { createBalancerController, createExternalAddresses, hasBalancers } from "../../controllers/external/index.js";
 import { flowControlController } from "../../controllers/flowcontrol/index.js";
 import { createGarbageCollector } from "../../controllers/gc/index.js";
-import type { AskServer } from "../../controllers/horizontalpodautoscaler/adapters.js";
+import type { AggregatedApiFetcher } from "../../controllers/horizontalpodautoscaler/adapters.js";
 import { horizontalPodAutoscalerController } from "../../controllers/horizontalpodautoscaler/index.js";
 import { ipAddressRepairController } from "../../controllers/ipaddress/index.js";
 import { jobController } from "../../controllers/job/index.js";
@@ -56,7 +56,7 @@ export interface ControllerDeps {
   /** Deletes a namespace's objects on aggregated API servers. */
   readonly others?: NamespaceOptions["others"];
   /** Asks metrics adapters for the metrics of autoscalers. */
-  readonly askServer: AskServer;
+  readonly askServer: AggregatedApiFetcher;
   /** The minimum time that a finished Job with a TTL is kept. */
   readonly shortestStayMs?: number;
   /** Adds injected faults to volume drivers. */
@@ -98,7 +98,7 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
         listener();
       };
       // CRDs often arrive in batches, so notifications are coalesced
-      const unsubscribe = kinds.follow(() => {
+      const unsubscribe = kinds.subscribe(() => {
         if (!isScheduled) queueMicrotask(notify);
         isScheduled = true;
       });

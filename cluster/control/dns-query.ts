@@ -3,10 +3,10 @@ import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
-import { candidates, type PodDns, type ResolverConfig, stubOf } from "../../dns/explain/search.js";
+import { candidates, type PodDns, podResolverConfig, type ResolverConfig } from "../../dns/explain/search.js";
 import type { DnsResponder } from "../../dns/index.js";
 import { rcodeName } from "../../dns/wire/rcodes.js";
-import { CLASS_IN, type DnsAnswer, labelsOf, nameOf } from "../../dns/wire/records.js";
+import { CLASS_IN, type DnsAnswer, joinLabels, splitLabels } from "../../dns/wire/records.js";
 import { recordText } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
 import { badRequest } from "../../server/errors.js";
@@ -88,11 +88,11 @@ export async function dnsQuery(
   const type = typeNumber(query.get("type") ?? "A");
   if (name === "") throw badRequest("parameter name is required");
   if (type === undefined) throw badRequest(`unknown record type ${query.get("type")}`);
-  if (labelsOf(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
+  if (splitLabels(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
     throw badRequest(`${name} is not a valid DNS name`);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
-  const stub = stubOf(namespace, domain, spec);
+  const stub = podResolverConfig(namespace, domain, spec);
   const tried: DnsQueryResult["tried"][number][] = [];
   let last: { readonly name: string; readonly answer: DnsAnswer } | undefined;
   for (const candidate of stub.cluster ? candidates(name, stub) : []) {
@@ -136,11 +136,11 @@ export async function dnsQuery(
 }
 
 async function lookUp(dns: DnsResponder, name: string, type: number): Promise<DnsAnswer> {
-  const labels = labelsOf(name);
+  const labels = splitLabels(name);
   const question = { labels, type, class: CLASS_IN };
   return dns.ask({
     question,
-    name: nameOf(labels).toLowerCase(),
+    name: joinLabels(labels).toLowerCase(),
     id: 0,
     flags: 0x0100,
     edns: undefined,

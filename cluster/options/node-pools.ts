@@ -7,7 +7,7 @@ import { LinesError } from "../../api/kinds/text.js";
 import { validateLabels } from "../../api/kinds/validation/metadata.js";
 import { byteLength, isDNS1123Label } from "../../api/machinery/names.js";
 import { compareQuantity, isQuantity } from "../../api/machinery/quantity.js";
-import { type NodePool, nodeOf } from "../../kubelet/node/pools.js";
+import { buildNode, type NodePool } from "../../kubelet/node/pools.js";
 import { readYamlFile } from "../copies/import-export/documents.js";
 import { formatOptionValue, isNonEmptyString, isNonNegativeInteger, isObject, type OptionRule } from "./rules.js";
 
@@ -83,7 +83,7 @@ export function* validateCapacity(capacity: PoolFields, prefix: string): Iterabl
 
 /** Validates a Node built from the pool, and maps the errors to the pool's field paths. */
 function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
-  const node = nodeOf("node", "zone", pool);
+  const node = buildNode("node", "zone", pool);
   const poolFields = { "metadata.taints": "taints", "status.capacity": "capacity" };
   const errors = [...validateLabels(pool.labels, "labels"), ...validateNode(node)];
   for (const { field, message } of errors) {

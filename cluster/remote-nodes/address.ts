@@ -1,5 +1,5 @@
 import type { NetworkInterfaceInfo } from "node:os";
-import { isWithin } from "../../kubelet/addresses.js";
+import { isInCIDR } from "../../kubelet/addresses.js";
 
 /**
  * Picks a local address that the API server can reach. `servers` are the API server's advertised addresses, and `local`
@@ -12,6 +12,6 @@ export function reachableAddress(
   local: string,
 ): string {
   if (servers.some((server) => interfaces.some(({ address }) => address === server))) return local;
-  const sameSubnet = interfaces.find(({ cidr }) => cidr !== null && servers.some((server) => isWithin(cidr, server)));
+  const sameSubnet = interfaces.find(({ cidr }) => cidr !== null && servers.some((server) => isInCIDR(cidr, server)));
   return sameSubnet?.address ?? local;
 }

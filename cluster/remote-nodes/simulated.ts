@@ -2,7 +2,7 @@
 
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
-import { type NodePool, nodesOf } from "../../kubelet/node/pools.js";
+import { expandPools, type NodePool } from "../../kubelet/node/pools.js";
 
 /** A label of the nodes, and the taint that keeps other pods away. */
 const SIMULATED = { key: "mockube.dev/node", value: "simulated" } as const;
@@ -20,7 +20,7 @@ export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
 
 /** Creates the Node objects of these pools. */
 export const simulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
-  nodesOf(
+  expandPools(
     pools.map((pool) => ({
       ...pool,
       labels: { ...pool.labels, [SIMULATED.key]: SIMULATED.value },

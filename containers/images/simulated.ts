@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
-import { NULL } from "../kernel/descriptor.js";
+import { DEV_NULL } from "../kernel/descriptor.js";
 import { markPlaceholder } from "../kernel/network.js";
 import { notSimulatedMessage, skipSupervised, UNSIMULATED_CODE } from "../kernel/unsimulated.js";
 import type { NetworkStack, Process, Program } from "../program.js";
@@ -88,7 +88,7 @@ export const createPlaceholder =
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
     if (ends) return 0;
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
-    return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);
+    return process.descriptors.get(0) === DEV_NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);
   };
 
 /** Replaces an image's unsimulated program. */

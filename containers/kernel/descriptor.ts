@@ -66,10 +66,13 @@ export const readableDescriptor = (source: ByteSource, close: () => void = noop)
   source,
   ...refCounted(close),
 });
-export const writing = (sink: ByteSink, close: () => void = noop): Descriptor => ({ sink, ...refCounted(close) });
+export const writableDescriptor = (sink: ByteSink, close: () => void = noop): Descriptor => ({
+  sink,
+  ...refCounted(close),
+});
 
 /** A descriptor that is always at EOF and discards writes. */
-export const NULL: Descriptor = {
+export const DEV_NULL: Descriptor = {
   source: {
     take(done) {
       done(undefined);

@@ -1,5 +1,5 @@
 import type { Opening } from "../files/files.js";
-import { type Descriptor, readableDescriptor, writing } from "./descriptor.js";
+import { type Descriptor, readableDescriptor, writableDescriptor } from "./descriptor.js";
 import { Pipe } from "./pipe.js";
 
 /**
@@ -20,7 +20,7 @@ class Fifo {
     if (write || this.isIdle) this.pipe.reopen();
     if (write) {
       this.writers++;
-      return writing(this.pipe, () => {
+      return writableDescriptor(this.pipe, () => {
         if (--this.writers === 0) this.pipe.closeWriting();
       });
     }

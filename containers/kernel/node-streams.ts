@@ -38,7 +38,7 @@ export function toByteSource(stream: Readable): ByteSource {
   };
 }
 
-export function sinkOf(stream: Writable): ByteSink {
+export function toByteSink(stream: Writable): ByteSink {
   return {
     put(bytes, done) {
       if (stream.destroyed || stream.writableEnded) {

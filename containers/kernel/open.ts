@@ -2,7 +2,7 @@
 import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
-import { type ByteSink, type ByteSource, type Descriptor, NULL, refCounted } from "./descriptor.js";
+import { type ByteSink, type ByteSource, DEV_NULL, type Descriptor, refCounted } from "./descriptor.js";
 import { isFifoIdle, openFifo } from "./fifo.js";
 import type { OpenedFile } from "./locks.js";
 
@@ -50,7 +50,7 @@ function fileStream(handle: Handle): Descriptor {
 
 /** Creates an endless stream, such as `/dev/zero` or `/dev/urandom`. */
 const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
-  ...NULL,
+  ...DEV_NULL,
   source: {
     take(done) {
       done(fill(new Uint8Array(CHUNK_BYTES)));
@@ -61,7 +61,7 @@ const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => (
 });
 
 const DEVICES: Readonly<Record<string, () => Descriptor>> = {
-  "/dev/null": () => NULL,
+  "/dev/null": () => DEV_NULL,
   "/dev/zero": () => endlessStream((bytes) => bytes),
   "/dev/urandom": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
   "/dev/random": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),

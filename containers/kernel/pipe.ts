@@ -1,4 +1,10 @@
-import { type ByteSink, type ByteSource, type Descriptor, readableDescriptor, writing } from "./descriptor.js";
+import {
+  type ByteSink,
+  type ByteSource,
+  type Descriptor,
+  readableDescriptor,
+  writableDescriptor,
+} from "./descriptor.js";
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
 const PIPE_CAPACITY = 65_536;
@@ -78,5 +84,8 @@ export class Pipe implements ByteSource, ByteSink {
 /** Creates an anonymous pipe. */
 export function pipe(): { readonly reader: Descriptor; readonly writer: Descriptor } {
   const buffer = new Pipe();
-  return { reader: readableDescriptor(buffer, buffer.closeReading), writer: writing(buffer, buffer.closeWriting) };
+  return {
+    reader: readableDescriptor(buffer, buffer.closeReading),
+    writer: writableDescriptor(buffer, buffer.closeWriting),
+  };
 }

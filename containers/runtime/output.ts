@@ -1,7 +1,7 @@
 import type { Writable } from "node:stream";
 import type { ByteSink } from "../kernel/descriptor.js";
 import type { Time } from "../kernel/kernel.js";
-import { sinkOf } from "../kernel/node-streams.js";
+import { toByteSink } from "../kernel/node-streams.js";
 
 /**
  * How long a container waits for an attached client that does not read, in milliseconds. Then the client is cut off.
@@ -61,7 +61,7 @@ export class ContainerOutput implements ByteSink {
   private writeTo(reader: Writable, bytes: Uint8Array, done: () => void): () => void {
     let timer: unknown;
     let isWritten = false;
-    const stop = sinkOf(reader).put(bytes, (isRead) => {
+    const stop = toByteSink(reader).put(bytes, (isRead) => {
       isWritten = true;
       this.time.clearTimeout(timer);
       if (!isRead) this.readers.delete(reader);

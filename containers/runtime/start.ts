@@ -3,7 +3,7 @@ import { computeCapabilities } from "../files/capabilities.js";
 import { FileQuota } from "../files/quota.js";
 import type { Image } from "../images/image.js";
 import { makeFolders } from "../images/write.js";
-import { NULL, writing } from "../kernel/descriptor.js";
+import { DEV_NULL, writableDescriptor } from "../kernel/descriptor.js";
 import { PATH } from "../kernel/find.js";
 import { Kernel, type KernelOptions } from "../kernel/kernel.js";
 import type { PidNamespaces } from "../kernel/pids.js";
@@ -71,10 +71,10 @@ export function startContainer(
   // `stdinOnce` has no effect with a terminal. Source: containerd, internal/cri/io/container_io.go Attach
   const isOnce = config.stdinOnce === true && !config.tty;
   const input = hasStdin ? new ContainerInput(isOnce) : undefined;
-  const stdin = input?.reader ?? NULL;
+  const stdin = input?.reader ?? DEV_NULL;
   const stdio = config.tty
     ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
-    : createStdio(stdin, writing(stdout), writing(stderr));
+    : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
   const skip = (name?: string): boolean => {
     config.skipped?.(name);
     return !isStrict;

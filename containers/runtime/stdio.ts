@@ -3,13 +3,13 @@ import type { ProcessStreams, WindowSize } from "../container.js";
 import {
   type ByteSink,
   type ByteSource,
+  DEV_NULL,
   type Descriptor,
-  NULL,
   readableDescriptor,
-  writing,
+  writableDescriptor,
 } from "../kernel/descriptor.js";
 import type { Kernel } from "../kernel/kernel.js";
-import { sinkOf, toByteSource } from "../kernel/node-streams.js";
+import { toByteSink, toByteSource } from "../kernel/node-streams.js";
 import { createTerminal, type OpenTerminal } from "../kernel/terminal.js";
 
 interface Stdio {
@@ -19,7 +19,7 @@ interface Stdio {
 
 /** An input that never produces data. */
 const IDLE_INPUT: ByteSource = { take: () => () => {}, untake: () => {} };
-const NULL_SINK = NULL.sink as ByteSink;
+const NULL_SINK = DEV_NULL.sink as ByteSink;
 
 export const createStdio = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Stdio => ({
   descriptors: new Map([stdin, stdout, stderr].entries()),
@@ -42,12 +42,12 @@ export function commandStdio(
   { stdin, stdout, stderr }: ProcessStreams,
   size: WindowSize | undefined,
 ): Stdio {
-  const [source, sink] = [stdin && toByteSource(stdin), stdout && sinkOf(stdout)];
+  const [source, sink] = [stdin && toByteSource(stdin), stdout && toByteSink(stdout)];
   if (size) return terminalStdio(kernel, size, source, sink);
   return createStdio(
-    source ? readableDescriptor(source) : NULL,
-    sink ? writing(sink) : NULL,
-    stderr ? writing(sinkOf(stderr)) : NULL,
+    source ? readableDescriptor(source) : DEV_NULL,
+    sink ? writableDescriptor(sink) : DEV_NULL,
+    stderr ? writableDescriptor(toByteSink(stderr)) : DEV_NULL,
   );
 }
 

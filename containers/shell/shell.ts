@@ -1,6 +1,6 @@
 /** `sh`, also called `ash`, `dash` and `bash`. */
 import { SystemError } from "../errors.js";
-import { NULL } from "../kernel/descriptor.js";
+import { DEV_NULL } from "../kernel/descriptor.js";
 import type { Program } from "../program.js";
 import { logicalWorkingDir } from "./language/builtins/folders.js";
 import { setOptions } from "./language/builtins/settings.js";
@@ -47,7 +47,7 @@ export const createShellProgram =
         // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
         // exec`.
         const supervisor = process.trace?.supervisor;
-        if (input !== NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
+        if (input !== DEV_NULL && input === supervisor?.options.streams.get(0)) supervisor?.release();
         if (input && terminal && (errors?.terminal || found.includes("i"))) {
           return runInteractive(
             shell,

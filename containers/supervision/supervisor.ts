@@ -5,7 +5,7 @@
  * A gap is a point where the command needed something that mockube lacks. After a gap, a failure counts only if it
  * would also occur on a real node. A command that cannot continue without the missing result is abandoned.
  */
-import { type Descriptor, NULL } from "../kernel/descriptor.js";
+import { DEV_NULL, type Descriptor } from "../kernel/descriptor.js";
 import type { Process } from "../program.js";
 import type { ContainerKnowledge } from "./knowledge.js";
 
@@ -80,7 +80,7 @@ export class Supervisor {
   /** Whether the process writes to a pipe or a file, where something else can read it. */
   isCaptured({ descriptors }: Process): boolean {
     const { streams } = this.options;
-    return ![NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
+    return ![DEV_NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
   }
 
   /** Records a gap. `isNeeded` means that the script uses the missing result, for example by reading its output. */

@@ -51,7 +51,7 @@ export function dataText(revision: ControllerRevision): string {
 }
 
 /** The template in a revision; undefined when its data have none. */
-export function templateIn(revision: ControllerRevision): PodTemplateSpec | undefined {
+export function extractTemplate(revision: ControllerRevision): PodTemplateSpec | undefined {
   const data = revision.data instanceof RawText ? JSON.parse(revision.data.text) : revision.data;
   const template = (data as { spec?: { template?: PodTemplateSpec & { $patch?: string } } } | undefined)?.spec
     ?.template;

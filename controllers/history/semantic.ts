@@ -9,7 +9,7 @@ import type { TypeRef } from "../../api/kinds/schema/types.js";
 import { canonicalQuantity } from "../../api/machinery/quantity.js";
 import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { templateIn, templatePatch } from "./patch.js";
+import { extractTemplate, templatePatch } from "./patch.js";
 
 const TEMPLATE: TypeRef = { k: "struct", name: "io.k8s.api.core.v1.PodTemplateSpec" };
 
@@ -59,7 +59,7 @@ const matches = new WeakMap<ControllerRevision, PodTemplateSpec>();
 /** Whether restoring the revision would give this template. */
 export function restoresTemplate(revision: ControllerRevision, template: PodTemplateSpec): boolean {
   if (matches.get(revision) === template) return true;
-  const text = semanticText(templateIn(revision));
+  const text = semanticText(extractTemplate(revision));
   if (text === undefined || text !== semanticText(template)) return false;
   matches.set(revision, template);
   return true;

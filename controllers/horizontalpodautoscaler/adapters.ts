@@ -27,7 +27,7 @@ const EXTERNAL_VERSION = "v1beta1";
 const WINDOW_SECONDS = 60;
 
 /** Resolves to the JSON response, or rejects with client-go's message. */
-export type AskServer = (request: AggregatedApiRequest) => Promise<string>;
+export type AggregatedApiFetcher = (request: AggregatedApiRequest) => Promise<string>;
 
 interface MetricValue {
   readonly describedObject?: { readonly name?: string };
@@ -73,7 +73,7 @@ function parseMetricList(text: string, requiresKind: boolean): readonly MetricRe
 interface AdaptersOptions {
   readonly client: Client;
   readonly served: ServedResources;
-  readonly fetchAggregatedApi: AskServer;
+  readonly fetchAggregatedApi: AggregatedApiFetcher;
 }
 
 /** Fetches the current values of an autoscaler's metrics, given the selector of its pods. */

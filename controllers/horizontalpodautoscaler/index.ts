@@ -4,7 +4,7 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import { type AskServer, createAdapters } from "./adapters.js";
+import { type AggregatedApiFetcher, createAdapters } from "./adapters.js";
 import { explainAutoscaler } from "./explanations.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
@@ -12,7 +12,7 @@ import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
 /** Scales the targets of HorizontalPodAutoscalers. */
 export const horizontalPodAutoscalerController = (
   served: ServedResources,
-  fetchAggregatedApi: AskServer,
+  fetchAggregatedApi: AggregatedApiFetcher,
 ): Controller => ({
   name: "horizontal-pod-autoscaler",
   start(ctx) {

@@ -5,13 +5,13 @@
 
 import type { ControllerRevision, PodTemplateSpec, StatefulSet } from "../../client/api.js";
 import { equalRevisions, newRevision, nextRevision, type RevisionHistory, sortRevisions } from "../history/history.js";
-import { dataText, patchText, templateIn } from "../history/patch.js";
+import { dataText, extractTemplate, patchText } from "../history/patch.js";
 import { restoresTemplate } from "../history/semantic.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
 /** Returns a revision's pod template, falling back to the StatefulSet's template. */
 const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
-  templateIn(revision) ?? set.spec.template;
+  extractTemplate(revision) ?? set.spec.template;
 
 export interface StatefulSetRevisions {
   readonly current: Revision;

@@ -8,7 +8,7 @@ export interface DecisionChain extends ControllerDecision {
 }
 
 /** Translates a phrase. */
-export type PhraseTeller = (phrase: Phrase) => string;
+export type PhraseTranslator = (phrase: Phrase) => string;
 
 const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
   PersistentVolumeClaim: "claim",
@@ -35,7 +35,7 @@ function next({ next }: ControllerDecision, now: number): Phrase | "" {
   return next.at > now ? say`, ${next.what} in ${span(next.at - now)}` : say`, ${next.what} now`;
 }
 
-function clause(link: DecisionChain, now: number, first: boolean, translate: PhraseTeller): Phrase {
+function clause(link: DecisionChain, now: number, first: boolean, translate: PhraseTranslator): Phrase {
   const { about, state, because, rule } = link;
   // messages of the API server may end with a full stop
   const reason = translate(because).replace(/\.$/, "");
@@ -51,7 +51,7 @@ export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.be
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
  * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
  */
-export const sentence = (link: DecisionChain, now: number, translate: PhraseTeller): string =>
+export const sentence = (link: DecisionChain, now: number, translate: PhraseTranslator): string =>
   chain(link)
     .map((decision, i) => translate(clause(decision, now, i === 0, translate)))
     .join(". ");
@@ -60,7 +60,7 @@ export const sentence = (link: DecisionChain, now: number, translate: PhraseTell
  * The sentence, followed by what would unblock each part, the component that reported it, and its age. Duplicates are
  * omitted.
  */
-export function paragraph(link: DecisionChain, now: number, translate: PhraseTeller): string[] {
+export function paragraph(link: DecisionChain, now: number, translate: PhraseTranslator): string[] {
   const remedies = chain(link).flatMap(({ unblocks, by, since }) =>
     unblocks
       ? [

@@ -1,6 +1,6 @@
 import { endsWith } from "../plugins/kubernetes/answer.js";
 import type { ZoneView } from "../plugins/kubernetes/zone.js";
-import { type DnsAnswer, labelsOf, RCODE, TYPE } from "../wire/records.js";
+import { type DnsAnswer, RCODE, splitLabels, TYPE } from "../wire/records.js";
 
 /** The service that a name belongs to. */
 export interface ServiceTarget {
@@ -21,7 +21,7 @@ const withoutTarget = (rule: string): DnsExplanation => ({ rule, place: undefine
 
 /** The labels before the cluster's domain; undefined for names outside of it. */
 function relativeLabels(name: string, domain: string): readonly string[] | undefined {
-  const [labels, zone] = [labelsOf(name.toLowerCase()), labelsOf(domain)];
+  const [labels, zone] = [splitLabels(name.toLowerCase()), splitLabels(domain)];
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 

@@ -28,7 +28,7 @@ const NDOTS = { machine: 1, cluster: 5 } as const;
  * Computes a pod's resolver settings. If no pod is given, uses the default DNS policy. Source: kubelet
  * pkg/kubelet/network/dns GetPodDNS.
  */
-export function stubOf(
+export function podResolverConfig(
   namespace: string,
   domain: string,
   { dnsPolicy = "ClusterFirst", hostNetwork = false, dnsConfig = {} }: PodDns = {},

@@ -58,7 +58,7 @@ type Incoming = undefined | { readonly reply: Buffer; readonly query?: undefined
  * IN, unless `anyClass` is set. Source: CoreDNS core/dnsserver/server.go ServeDNS, request/request.go SizeAndDo and
  * Scrub.
  */
-export function receive(bytes: Buffer, transport: Transport, anyClass = false): Incoming {
+export function parseQuery(bytes: Buffer, transport: Transport, anyClass = false): Incoming {
   const header = readHeader(bytes);
   if (!header || header.flags & FLAG.qr) return undefined;
   const opcode = opcodeOf(header);
@@ -80,7 +80,10 @@ export function receive(bytes: Buffer, transport: Transport, anyClass = false): 
 }
 
 /** The bytes of an answer, truncated to the limit of the transport and the client's EDNS size. */
-export function finish({ header, question, edns, limit, compressAbove }: QueryMessage, answer: DnsAnswer): Buffer {
+export function encodeResponse(
+  { header, question, edns, limit, compressAbove }: QueryMessage,
+  answer: DnsAnswer,
+): Buffer {
   const { answers, authorities, additionals, rcode, options } = answer;
   const message = buildReply(header, { question, edns, malformed: false }, rcode & 15, {
     answers,

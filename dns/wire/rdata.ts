@@ -1,5 +1,5 @@
 import { type DnsReader, MalformedMessage } from "./reader.js";
-import { FIELDS, nameOf, OPAQUE, type RecordData, TYPE } from "./records.js";
+import { FIELDS, joinLabels, OPAQUE, type RecordData, TYPE } from "./records.js";
 import { layoutOf } from "./types.js";
 import type { DnsWriter } from "./write.js";
 
@@ -43,7 +43,7 @@ export function readData(reader: DnsReader, type: number, end: number): RecordDa
   }
   if (!FIELDS[type]) return { type: OPAQUE, of: type, bytes: readOpaque(reader, type, end) };
   const data: Record<string, string | number> = { type };
-  for (const [field, kind] of FIELDS[type]) data[field] = kind === "name" ? nameOf(reader.name()) : reader[kind]();
+  for (const [field, kind] of FIELDS[type]) data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
   return data as unknown as RecordData;
 }
 

@@ -2,7 +2,7 @@ import { skipData } from "./layouts.js";
 import { isOption } from "./options.js";
 import { readData } from "./rdata.js";
 import { DnsReader, HEADER_SIZE, MalformedMessage } from "./reader.js";
-import { CLASS_IN, type DnsQuestion, nameOf, type ResourceRecord, TYPE } from "./records.js";
+import { CLASS_IN, type DnsQuestion, joinLabels, type ResourceRecord, TYPE } from "./records.js";
 
 // Reads messages (RFC 1035, section 4). dns2's own parser is not used: it loses the details that decide between
 // FORMERR, REFUSED and no answer, such as half a question or a missing record. It also compresses SRV targets against
@@ -127,7 +127,7 @@ export interface DnsReply {
 function readRecords(reader: DnsReader, count: number, onEdns: (edns: Edns) => void): ResourceRecord[] {
   const records: ResourceRecord[] = [];
   for (let i = 0; i < count && !reader.ended; i++) {
-    const name = nameOf(reader.name());
+    const name = joinLabels(reader.name());
     const type = reader.word();
     if (type === TYPE.OPT) {
       onEdns(readEdns(reader));

@@ -164,14 +164,14 @@ export const emptyAnswer = (rcode: number, more: Partial<DnsAnswer> = {}): DnsAn
 const SPECIAL = /[.\\]/;
 
 /** Joins labels to a written name. */
-export function nameOf(labels: readonly string[]): string {
+export function joinLabels(labels: readonly string[]): string {
   return labels.some((l) => SPECIAL.test(l))
     ? labels.map((l) => l.replace(/[.\\]/g, "\\$&")).join(".")
     : labels.join(".");
 }
 
 /** Splits a written name into labels, with or without its trailing dot. */
-export const labelsOf = (name: string): string[] =>
+export const splitLabels = (name: string): string[] =>
   (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 
 /** Removes a name's trailing dot, unless the dot is escaped. */

@@ -1,7 +1,7 @@
 import { writeData } from "./rdata.js";
 import type { Edns } from "./read.js";
 import { HEADER_SIZE } from "./reader.js";
-import { CLASS_IN, type DnsQuestion, FLAG, nameOf, type ResourceRecord, TYPE, typeOf } from "./records.js";
+import { CLASS_IN, type DnsQuestion, FLAG, joinLabels, type ResourceRecord, TYPE, typeOf } from "./records.js";
 
 /** The size of the largest message in bytes, whose length must fit into two bytes over TCP. */
 export const MAX_MESSAGE = 65_535;
@@ -145,7 +145,7 @@ function write(
   const sections = [message.answers ?? [], message.authorities ?? [], message.additionals ?? []];
   writer.offset = HEADER_SIZE;
   if (message.question) {
-    writer.name(nameOf(message.question.labels));
+    writer.name(joinLabels(message.question.labels));
     writer.word(message.question.type);
     writer.word(message.question.class);
   }

@@ -88,7 +88,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       });
     return renewing;
   };
-  const stopBeating = ctx.heartbeats.from({ isBeating: (name) => running.has(name), renew: renewOnce });
+  const stopBeating = ctx.heartbeats.registerSource({ isBeating: (name) => running.has(name), renew: renewOnce });
   let timer: Timer;
   const tick = (): void => {
     if (ctx.heartbeats.isWatched) void renewOnce();

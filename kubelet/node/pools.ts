@@ -44,7 +44,7 @@ export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
 const regionOf = (zone: string): string => /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone)?.slice(1).find(Boolean) ?? "local";
 
 /** One Node object, as a kubelet registers it. */
-export function nodeOf(
+export function buildNode(
   name: string,
   zone: string,
   { machineType = "mockube.large", capacity, labels, taints }: NodeMachine = {},
@@ -99,18 +99,18 @@ function forNewCluster(nodes: readonly Node[], services?: string): Node[] {
 /** Node objects `node-0` and so on in three zones, for a new cluster. */
 export const defaultNodes = (count: number, services?: string): Node[] =>
   forNewCluster(
-    Array.from({ length: count }, (_, i) => nodeOf(`node-${i}`, ZONES[i % ZONES.length])),
+    Array.from({ length: count }, (_, i) => buildNode(`node-${i}`, ZONES[i % ZONES.length])),
     services,
   );
 
 /** The nodes of all pools. */
-export const nodesOf = (pools: readonly NodePool[]): Node[] =>
+export const expandPools = (pools: readonly NodePool[]): Node[] =>
   pools.flatMap(({ name, count = 1, zones = ZONES, ...machine }) =>
     Array.from({ length: count }, (_, i) =>
-      nodeOf(`${name}-${i}`, zones[i % zones.length], { ...machine, labels: { [POOL]: name, ...machine.labels } }),
+      buildNode(`${name}-${i}`, zones[i % zones.length], { ...machine, labels: { [POOL]: name, ...machine.labels } }),
     ),
   );
 
 /** The nodes of all pools, for a new cluster. */
 export const poolNodes = (pools: readonly NodePool[], services?: string): Node[] =>
-  forNewCluster(nodesOf(pools), services);
+  forNewCluster(expandPools(pools), services);

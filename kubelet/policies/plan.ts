@@ -5,7 +5,7 @@
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";
 import type * as networking from "../../api/kinds/schema/api/networking.v1.js";
-import { isWithin } from "../addresses.js";
+import { isInCIDR } from "../addresses.js";
 
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
 type PodLabels = Readonly<Record<string, string>>;
@@ -53,7 +53,7 @@ const appliesTo = ({ policyTypes, egress }: networking.NetworkPolicySpec, direct
   (policyTypes ?? ["Ingress", ...(egress?.length ? ["Egress"] : [])]).includes(direction);
 
 const matchesIpBlock = ({ cidr, except = [] }: networking.IPBlock, address: string): boolean =>
-  isWithin(cidr, address) && !except.some((part) => isWithin(part, address));
+  isInCIDR(cidr, address) && !except.some((part) => isInCIDR(part, address));
 
 function matchesPeer(
   { ipBlock, podSelector, namespaceSelector }: networking.NetworkPolicyPeer,

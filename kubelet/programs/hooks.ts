@@ -4,7 +4,7 @@ import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped } from "../../containers/container.js";
 import { httpFallbackEvent, type PodEvent } from "../events.js";
-import { portOf } from "../ports.js";
+import { resolveProbePort } from "../ports.js";
 import type { ContainerRuntime } from "../runtime-manager/runtime.js";
 import { run } from "./exec.js";
 import { gatewayOf, get, NotTlsError, type ProbeRequest } from "./http.js";
@@ -36,7 +36,7 @@ async function runHttpHook(
   const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
   if (named && isLoopback(named) && !usesHostNetwork) return false;
   const host = !named || isLoopback(named) ? ip : named;
-  const port = portOf(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
+  const port = resolveProbePort(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   // Source: resolvePort. The hook names a port that the container does not declare.
   if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";

@@ -3,7 +3,7 @@
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { execID } from "../identity.js";
-import { connectionRefusedMessage, portOf } from "../ports.js";
+import { connectionRefusedMessage, resolveProbePort } from "../ports.js";
 import { execErrorMessage } from "../prediction.js";
 import type { Probe, ContainerSpec as Spec } from "../runtime-manager/runtime.js";
 import { run } from "./exec.js";
@@ -86,7 +86,7 @@ async function httpProbe(
 
 /** Runs a network probe. Error messages match Go's net package. */
 async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number): Promise<ProbeResult> {
-  const port = probe.grpc?.port ?? portOf(probed.spec, probe);
+  const port = probe.grpc?.port ?? resolveProbePort(probed.spec, probe);
   if (port === undefined) return PASSED;
   const timeout = new AbortController();
   const timer = probed.clock.setTimeout(() => timeout.abort(), seconds * 1000, "periodic");

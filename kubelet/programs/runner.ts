@@ -7,7 +7,7 @@ import { readContainerMode } from "../annotations.js";
 import type { PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
 import { affectsCommand, type Skip } from "../logs/skipped.js";
-import { portOf } from "../ports.js";
+import { resolveProbePort } from "../ports.js";
 import { FOREVER, KILLED, predictPlaceholder, startErrorMessage } from "../prediction.js";
 import {
   allContainers,
@@ -139,7 +139,7 @@ function canProbe(
   // Do not probe a container that is stopping for a restart. Containers of a deleted pod still get readiness probes.
   if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
   if (probe.exec) return true;
-  const hasPort = probe.grpc !== undefined || portOf(spec, probe) !== undefined;
+  const hasPort = probe.grpc !== undefined || resolveProbePort(spec, probe) !== undefined;
   // a program that mockube lacks might listen on the port
   const isKnown =
     program.standIn !== undefined ||

@@ -44,7 +44,7 @@ export function registerCustomKinds(
     if (group === apiService.group || builtInPriority(group, version, kinds.release)) return;
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
-  const unsubscribe = kinds.follow(({ added, removed }) => {
+  const unsubscribe = kinds.subscribe(({ added, removed }) => {
     for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`)))
       enqueueSync(...splitOnce(groupVersion, "/"));
   });

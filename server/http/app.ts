@@ -313,10 +313,10 @@ async function routeRequest(
       throw resourceError(parsed.path, resource);
     return plainNotFound(reply);
   }
-  if (!kinds.hasOwn(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
+  if (!kinds.isBuiltInGroup(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
   // upstream routes HEAD and OPTIONS only for the proxy subresource
   const methods = parsed.path.subresource === "proxy" ? METHODS : RESOURCE_METHODS;
-  if (served && kinds.hasOwn(group) && !methods.includes(request.method)) throw methodNotSupported();
+  if (served && kinds.isBuiltInGroup(group) && !methods.includes(request.method)) throw methodNotSupported();
   const { faults, replicas } = options;
   const apiRequest: ResourceRequest = { user, path: parsed.path, query, request, reply };
   const run = (dispatchServices: DispatchServices): Promise<void> => {

@@ -192,7 +192,7 @@ async function serveDiscovery(
   if (!group) return plainNotFound(reply);
   if (version === undefined) return sendValue(reply, apiGroup(group), negotiate(accept, { transforms: false, routed }));
   if (!group.versions.includes(version)) {
-    if (!kinds.hasOwn(group.name)) return plainNotFound(reply);
+    if (!kinds.isBuiltInGroup(group.name)) return plainNotFound(reply);
     throw unknownResource();
   }
   if (request.method !== "GET") throw methodNotSupported();

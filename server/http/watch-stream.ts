@@ -94,7 +94,7 @@ export function streamWatch(
   // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
   const unsubscribe = kind.schema.builtIn
     ? undefined
-    : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
+    : services.kinds.subscribe(({ removed }) => removed.includes(kind) && stop());
   function stop(reason?: ApiError): void {
     if (!isOpen) return;
     isOpen = false;

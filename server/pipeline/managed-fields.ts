@@ -39,12 +39,12 @@ export function createVersionConverter(
   const { kinds } = services;
   // a version that is no longer served is assumed to have the current version's fields
   const isForm = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
-  if (!kind.versions && !kinds.hasForms(kind)) return { isForm };
+  if (!kind.versions && !kinds.hasMultipleVersions(kind)) return { isForm };
   return {
     isForm,
     convert(object, apiVersion) {
       const version =
-        (kind.versions ? kind.versions.find(apiVersion) : kinds.formOf(kind, apiVersion)) ??
+        (kind.versions ? kind.versions.find(apiVersion) : kinds.findVersion(kind, apiVersion)) ??
         (isForm(apiVersion) ? kind : undefined);
       // upstream's converter of custom objects does not report a removed version as missing, so that an apply fails
       // until the managers of that version are removed

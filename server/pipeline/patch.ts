@@ -80,7 +80,7 @@ export function patch(
       if (!current) throw notFound(resourceName(kind), target.name);
       const { kinds } = services;
       const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
-        decodeInVersion(kind, kinds.formOf(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
+        decodeInVersion(kind, kinds.findVersion(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
       );
       // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
       const error = kind.conversionFault?.(next);

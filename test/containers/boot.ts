@@ -5,7 +5,7 @@ import { executable, type FolderEntry, folder, mergeFolders } from "../../contai
 import { memoryVolume } from "../../containers/files/memory.js";
 import { FileTree, type TreeMount } from "../../containers/files/tree.js";
 import { FileTreeView } from "../../containers/files/view.js";
-import { type Descriptor, readableDescriptor, writing } from "../../containers/kernel/descriptor.js";
+import { type Descriptor, readableDescriptor, writableDescriptor } from "../../containers/kernel/descriptor.js";
 import { Kernel } from "../../containers/kernel/kernel.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "../../containers/kernel/network.js";
 import { ProgramTurns } from "../../containers/kernel/turns.js";
@@ -24,7 +24,7 @@ export function collector(): Descriptor & { readonly text: string; readonly byte
       return () => {};
     },
   };
-  return Object.defineProperties(writing(sink), {
+  return Object.defineProperties(writableDescriptor(sink), {
     text: { get: () => Buffer.concat(chunks).toString() },
     bytes: { get: () => Buffer.concat(chunks) },
   }) as Descriptor & { readonly text: string; readonly bytes: Buffer };

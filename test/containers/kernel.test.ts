@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { executable, folder } from "../../containers/files/layer.js";
-import { NULL } from "../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../containers/kernel/descriptor.js";
 import { pipe } from "../../containers/kernel/pipe.js";
 import type { Program } from "../../containers/program.js";
 import { boot, collector } from "./boot.js";
@@ -25,7 +25,7 @@ describe("container kernel", () => {
   });
   it("treats a process that sleeps on the cluster clock as idle", async () => {
     const { start, clock, kernel, isAtWork } = boot({ programs: { sleeper } });
-    const child = start(["sleeper"], NULL, NULL, NULL);
+    const child = start(["sleeper"], DEV_NULL, DEV_NULL, DEV_NULL);
     expect(isAtWork()).toBe(true);
     await kernel.whenIdle();
     expect(isAtWork()).toBe(false);
@@ -36,16 +36,16 @@ describe("container kernel", () => {
     const { start, kernel } = boot({
       programs: { first: async (process) => (await process.stdin.read())?.[0] ?? 1, yes, idle: sleeper },
     });
-    start(["idle"], NULL, NULL, NULL);
+    start(["idle"], DEV_NULL, DEV_NULL, DEV_NULL);
     const { reader, writer } = pipe();
-    const [writes, reads] = [start(["yes"], NULL, writer, NULL), start(["first"], reader, NULL, NULL)];
+    const [writes, reads] = [start(["yes"], DEV_NULL, writer, DEV_NULL), start(["first"], reader, DEV_NULL, DEV_NULL)];
     expect(await Promise.all([writes.exited, reads.exited])).toEqual([141, "y".charCodeAt(0)]);
     expect(kernel.processes().map((p) => p.args)).toEqual([["idle"]]);
   });
   it("keeps a CPU-bound process interruptible", async () => {
     const { start, kernel } = boot({ programs: { idle: sleeper, busy } });
-    start(["idle"], NULL, NULL, NULL);
-    const child = start(["busy"], NULL, NULL, NULL);
+    start(["idle"], DEV_NULL, DEV_NULL, DEV_NULL);
+    const child = start(["busy"], DEV_NULL, DEV_NULL, DEV_NULL);
     await new Promise(setImmediate);
     child.signal("TERM");
     expect(await child.exited).toBe(143);
@@ -61,7 +61,10 @@ describe("container kernel", () => {
         },
       },
     });
-    const [first, other] = [start(["server"], NULL, NULL, NULL), start(["idle"], NULL, NULL, NULL)];
+    const [first, other] = [
+      start(["server"], DEV_NULL, DEV_NULL, DEV_NULL),
+      start(["idle"], DEV_NULL, DEV_NULL, DEV_NULL),
+    ];
     await kernel.whenIdle();
     first.signal("INT");
     expect(kernel.processes()).toHaveLength(2);
@@ -78,7 +81,7 @@ describe("container kernel", () => {
     const { run, start } = boot({ layer });
     expect((await run(["/run.sh"])).out).toBe("     1\t#!/bin/cat -n\n     2\thello\n");
     expect((await run(["/opt/own"])).code).toBe(4);
-    const fails = (name: string) => () => start([name], NULL, collector(), NULL);
+    const fails = (name: string) => () => start([name], DEV_NULL, collector(), DEV_NULL);
     expect(fails("own")).toThrow("No such file or directory");
     expect(fails("/plain")).toThrow("Permission denied");
     expect(fails("/data")).toThrow("Exec format error");

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { NULL } from "../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../containers/kernel/descriptor.js";
 import type { Process } from "../../containers/program.js";
 import { boot, collector } from "./boot.js";
 
@@ -21,7 +21,7 @@ async function startIdle() {
   };
   const container = boot({ programs: { idle } });
   const stderr = collector();
-  const { exited } = container.start(["idle"], NULL, NULL, stderr);
+  const { exited } = container.start(["idle"], DEV_NULL, DEV_NULL, stderr);
   await container.kernel.whenIdle();
   return { ...container, own, exited, stderr };
 }

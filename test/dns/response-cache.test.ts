@@ -3,7 +3,7 @@ import { createMetrics } from "../../dns/metrics.js";
 import type { DnsPlugin } from "../../dns/plugin.js";
 import { ClusterZone } from "../../dns/plugins/kubernetes/zone.js";
 import { readMessage } from "../../dns/wire/read.js";
-import { labelsOf, TYPE } from "../../dns/wire/records.js";
+import { splitLabels, TYPE } from "../../dns/wire/records.js";
 import { encode } from "../../dns/wire/write.js";
 import { pluginsOf } from "./corefile/support.js";
 import { exchangeOf, namespace, PEER, put, service, slice } from "./support.js";
@@ -47,7 +47,7 @@ async function responder(lines: string) {
     const asked = {
       id: ++id,
       flags: 0x0100,
-      question: { labels: labelsOf(name), type, class: 1 },
+      question: { labels: splitLabels(name), type, class: 1 },
       edns: { size: 1232, ttl: 0 },
     };
     const reading = readMessage(exchange(encode(asked, 65_535), "udp4", PEER) as Buffer);

@@ -3,7 +3,7 @@
  * valid sequence.
  */
 import { isNotFound } from "../../client/index.js";
-import { nodeOf, ZONES } from "../../kubelet/node/pools.js";
+import { buildNode, ZONES } from "../../kubelet/node/pools.js";
 import { STOPPED } from "../../kubelet/node/status.js";
 import type { Doc } from "../support/http.js";
 import {
@@ -215,7 +215,7 @@ export const removeNode = ({ cluster }: Instance, node: string): Promise<void> =
 export async function repairNode(instance: Instance, name: string): Promise<void> {
   const { cluster } = instance;
   const exists = (await listAll(cluster, "nodes")).some((node) => keyOf(node) === name);
-  if (!exists) await cluster.client.resource(core("nodes")).create("", nodeOf(name, ZONES[NODES.indexOf(name)]));
+  if (!exists) await cluster.client.resource(core("nodes")).create("", buildNode(name, ZONES[NODES.indexOf(name)]));
   await setStopped(instance, name, false);
   await setCordoned(instance, name, false);
 }

@@ -4,8 +4,8 @@
  */
 import { lookup } from "node:dns/promises";
 import { parseAddress } from "../../dns/wire/address.js";
-import { finish, receive } from "../../dns/wire/message.js";
-import { emptyAnswer, nameOf, RCODE, TYPE } from "../../dns/wire/records.js";
+import { encodeResponse, parseQuery } from "../../dns/wire/message.js";
+import { emptyAnswer, joinLabels, RCODE, TYPE } from "../../dns/wire/records.js";
 
 /** The DNS name of the host machine, like Docker's `host.docker.internal`. */
 const MACHINE_NAME = "host.mockube.internal";
@@ -37,9 +37,9 @@ export function createResolver(
   return {
     isExternal: (address) => externalAddresses.has(address),
     async resolve(message) {
-      const query = receive(message, "udp4")?.query;
+      const query = parseQuery(message, "udp4")?.query;
       const clusterResponse = await queryCluster(message);
-      const name = nameOf(query?.question.labels ?? []).toLowerCase();
+      const name = joinLabels(query?.question.labels ?? []).toLowerCase();
       const isUnknown = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
       if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`)))
@@ -50,7 +50,7 @@ export function createResolver(
         query.question.type === TYPE.A
           ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } }))
           : [];
-      return finish(query, emptyAnswer(RCODE.NOERROR, { ra: true, answers }));
+      return encodeResponse(query, emptyAnswer(RCODE.NOERROR, { ra: true, answers }));
     },
   };
 }

@@ -20,7 +20,7 @@ export class MatchConditions {
   }
 
   /** Returns whether all conditions are true, or an error message. A false condition takes precedence over errors. */
-  judge(scope: ExpressionScope): boolean | string {
+  evaluate(scope: ExpressionScope): boolean | string {
     const errors: string[] = [];
     const round = this.expressions.startRound(scope, BUDGET);
     try {

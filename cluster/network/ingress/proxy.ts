@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { escapePath } from "../../../api/machinery/url.js";
-import { pageOf } from "../../../containers/images/nginx/messages.js";
+import { defaultStatusPage } from "../../../containers/images/nginx/messages.js";
 import { getUpgradeConnection, type UpgradeConnection } from "../../../server/http/upgrade.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";
@@ -45,7 +45,7 @@ function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressReq
 }
 
 function sendErrorPage(response: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
-  const page = pageOf(status, "nginx");
+  const page = defaultStatusPage(status, "nginx");
   response.writeHead(status, { "Content-Type": "text/html", "Content-Length": Buffer.byteLength(page), ...headers });
   response.end(page);
 }
@@ -58,7 +58,7 @@ const LINGERING_MS = 30_000;
  * response.
  */
 function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {
-  const page = pageOf(413, "nginx");
+  const page = defaultStatusPage(413, "nginx");
   response.writeHead(413, {
     "Content-Type": "text/html",
     "Content-Length": Buffer.byteLength(page),

@@ -25,7 +25,7 @@ const TITLES: Readonly<Record<number, string>> = {
 const REASONS: Readonly<Record<number, string>> = { 497: "The plain HTTP request was sent to HTTPS port" };
 
 /** Returns nginx's built-in page for a status, or an empty string if it has none. */
-export function pageOf(status: number, server: string): string {
+export function defaultStatusPage(status: number, server: string): string {
   const reason = REASONS[status];
   const clientStatus = reason ? 400 : status;
   const title = TITLES[clientStatus];

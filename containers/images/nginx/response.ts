@@ -3,7 +3,7 @@ import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
 import { contentTypeFor } from "../web/types.js";
 import type { NginxDirective } from "./config.js";
-import { pageOf } from "./messages.js";
+import { defaultStatusPage } from "./messages.js";
 import { effectiveDirectives, type NginxLocation, type NginxSite, selectLocation } from "./sites.js";
 
 export interface NginxRequest {
@@ -228,6 +228,6 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
     ...response,
     status: status === HTTP_TO_HTTPS ? 400 : status,
     headers,
-    body: response.body ?? pageOf(status, server),
+    body: response.body ?? defaultStatusPage(status, server),
   };
 }

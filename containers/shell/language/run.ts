@@ -1,5 +1,5 @@
 /** Runs commands: lists, pipelines and compound commands. */
-import { NULL } from "../../kernel/descriptor.js";
+import { DEV_NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
@@ -62,7 +62,8 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   // a background job must not consume the shell's input
   gated?.gate.setState("background");
   const stdin =
-    gated?.descriptors ?? (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, NULL] as const]));
+    gated?.descriptors ??
+    (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, DEV_NULL] as const]));
   const { first, rest } = chain;
   const isPlain = rest.length === 0 && !first.isNegated;
   const children = isPlain

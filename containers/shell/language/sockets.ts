@@ -1,7 +1,7 @@
 /** `/dev/tcp/HOST/PORT` and `/dev/udp/HOST/PORT`, which bash opens as connections. */
 import { SystemError } from "../../errors.js";
 import { type Descriptor, refCounted } from "../../kernel/descriptor.js";
-import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
+import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import { dialHost, NameError, Unreachable } from "../system/connection.js";
 import { connectUdp } from "../system/datagrams.js";
 import { resolveAddresses } from "../system/dns/resolver.js";
@@ -25,7 +25,7 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
       stream.end();
       stream.resume();
     };
-    return { source: toByteSource(stream), sink: sinkOf(stream), ...refCounted(close) };
+    return { source: toByteSource(stream), sink: toByteSink(stream), ...refCounted(close) };
   } catch (error) {
     if (error instanceof NameError) {
       await shell.printError(`${host}: Name or service not known`);

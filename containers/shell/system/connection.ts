@@ -1,7 +1,7 @@
 /** Connections from programs to ports of pods. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
+import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
 import { toProgramInput, toProgramOutput } from "../streams.js";
 import { resolveAddresses } from "./dns/resolver.js";
@@ -45,7 +45,7 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
     address,
     stream,
     input: toProgramInput(process, toByteSource(stream)),
-    output: toProgramOutput(process, sinkOf(stream), "ECONNRESET"),
+    output: toProgramOutput(process, toByteSink(stream), "ECONNRESET"),
     end: () => void stream.end(),
   };
 }

@@ -1,8 +1,8 @@
 /** Busybox's `nc` and `telnet`. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { readableDescriptor, writing } from "../../kernel/descriptor.js";
-import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
+import { readableDescriptor, writableDescriptor } from "../../kernel/descriptor.js";
+import { toByteSink, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
@@ -86,7 +86,7 @@ async function serve(process: Process, connection: ClientConnection, args: reado
   const descriptors = new Map([
     ...process.descriptors,
     [0, readableDescriptor(toByteSource(connection.stream))],
-    [1, writing(sinkOf(connection.stream))],
+    [1, writableDescriptor(toByteSink(connection.stream))],
   ]);
   await process.until(process.run({ args, descriptors, supervisor: null }).exited);
   connection.end();

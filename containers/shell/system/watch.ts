@@ -1,6 +1,6 @@
 /** `watch`: runs a command repeatedly, and shows its latest output. */
 import type { WindowSize } from "../../container.js";
-import { type ByteSource, NULL } from "../../kernel/descriptor.js";
+import { type ByteSource, DEV_NULL } from "../../kernel/descriptor.js";
 import { pipe } from "../../kernel/pipe.js";
 import type { Child, Process, Program } from "../../program.js";
 import { parseTimeZone, strftime } from "../dates.js";
@@ -75,7 +75,7 @@ async function captureOutput(process: Process, line: string, onStart: (child: Ch
   const child = process.run({
     args: ["sh", "-c", line],
     leads: true,
-    descriptors: new Map([NULL, writer, writer].entries()),
+    descriptors: new Map([DEV_NULL, writer, writer].entries()),
   });
   onStart(child);
   try {

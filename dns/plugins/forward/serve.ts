@@ -1,7 +1,7 @@
 import { isInZone } from "../../corefile/zones.js";
 import type { DnsHandler, DnsPlugin, DnsRequest } from "../../plugin.js";
 import type { DnsReply } from "../../wire/read.js";
-import { type DnsAnswer, emptyAnswer, FLAG, nameOf, RCODE } from "../../wire/records.js";
+import { type DnsAnswer, emptyAnswer, FLAG, joinLabels, RCODE } from "../../wire/records.js";
 import { encode } from "../../wire/write.js";
 import type { UpstreamHealth } from "./health.js";
 import type { ForwardOptions } from "./options.js";
@@ -66,7 +66,7 @@ function matches({ header, question }: DnsReply, request: DnsRequest): boolean {
   if (!(header.flags & FLAG.qr) || header.counts[0] !== 1 || !question) return false;
   const asked = request.question;
   return (
-    nameOf(question.labels).toLowerCase() === request.name &&
+    joinLabels(question.labels).toLowerCase() === request.name &&
     question.type === asked.type &&
     question.class === asked.class
   );

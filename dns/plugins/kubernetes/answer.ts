@@ -3,7 +3,7 @@ import {
   type DnsAnswer,
   type DnsQuestion,
   emptyAnswer,
-  nameOf,
+  joinLabels,
   RCODE,
   type RecordData,
   type ResourceRecord,
@@ -89,9 +89,9 @@ function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery
   if (size < 0) return undefined;
   const cut = labels.length - size;
   return {
-    name: nameOf(labels),
+    name: joinLabels(labels),
     base: low.slice(0, cut),
-    zone: nameOf(labels.slice(cut)),
+    zone: joinLabels(labels.slice(cut)),
     reverse: low.length > 2 && /^(?:in-addr|ip6)\.arpa$/.test(low.slice(-2).join(".")) ? low : undefined,
   };
 }

@@ -1,6 +1,6 @@
 import { isDomainName } from "../../corefile/zones.js";
 import { type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
-import { emptyAnswer, labelsOf, RCODE, undotted } from "../../wire/records.js";
+import { emptyAnswer, RCODE, splitLabels, undotted } from "../../wire/records.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
 /** Rewrites the query, then applies the response rules to the answer. Source: CoreDNS plugin/rewrite. */
@@ -25,7 +25,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
     // an unchanged name keeps its upper and lower case
     const question = {
       ...request.question,
-      labels: renamed ? labelsOf(name) : request.question.labels,
+      labels: renamed ? splitLabels(name) : request.question.labels,
       type: current.type,
     };
     const nextRequest: DnsRequest = { ...request, name: name.toLowerCase(), question };

@@ -4,7 +4,7 @@ import { constants } from "node:fs";
 import { access, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
-import { labelsOf, TYPE } from "../../../dns/wire/records.js";
+import { splitLabels, TYPE } from "../../../dns/wire/records.js";
 import { encode } from "../../../dns/wire/write.js";
 import { freePort, pause, terminate } from "../server.js";
 
@@ -22,7 +22,7 @@ export async function assertExecutable(program: string): Promise<void> {
 export function queryDns(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
   const socket = createSocket("udp4");
   const query = encode(
-    { id, flags: 0x0100, question: { labels: labelsOf(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } },
+    { id, flags: 0x0100, question: { labels: splitLabels(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } },
     65_535,
   );
   return new Promise((resolve) => {

@@ -46,7 +46,7 @@ describe("the catalogue of kinds", () => {
   it("adds and removes kinds, and notifies listeners", () => {
     const kinds = new KindCatalogue();
     const told: KindChange[] = [];
-    const stop = kinds.follow((change) => told.push(change));
+    const stop = kinds.subscribe((change) => told.push(change));
     const [first, other] = [bus("v1"), bus("v1")];
     const before = kinds.all;
     kinds.change({ added: [first] });
@@ -73,13 +73,17 @@ describe("the catalogue of kinds", () => {
     const stored = bus("v1beta1");
     const [v1, v2] = [bus("v1", stored), bus("v2", stored)];
     kinds.change({ added: [stored] });
-    expect([kinds.hasForms(stored), kinds.stored]).toEqual([false, [stored]]);
+    expect([kinds.hasMultipleVersions(stored), kinds.stored]).toEqual([false, [stored]]);
     kinds.change({ added: [v1, v2] });
-    expect([kinds.hasForms(stored), kinds.hasForms(v1), kinds.stored]).toEqual([true, true, [stored]]);
-    expect(kinds.formOf(v1, "traffic.example.com/v2")).toBe(v2);
-    expect(kinds.formOf(v1, "traffic.example.com/v3")).toBeUndefined();
+    expect([kinds.hasMultipleVersions(stored), kinds.hasMultipleVersions(v1), kinds.stored]).toEqual([
+      true,
+      true,
+      [stored],
+    ]);
+    expect(kinds.findVersion(v1, "traffic.example.com/v2")).toBe(v2);
+    expect(kinds.findVersion(v1, "traffic.example.com/v3")).toBeUndefined();
     // the storage version need not be served
     kinds.change({ removed: [stored] });
-    expect([kinds.hasForms(v1), kinds.stored]).toEqual([true, [v2]]);
+    expect([kinds.hasMultipleVersions(v1), kinds.stored]).toEqual([true, [v2]]);
   });
 });

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import { describe, expect, it } from "vitest";
-import { taintFlag } from "../../../cli/nodes/taint.js";
+import { parseTaintFlag } from "../../../cli/nodes/taint.js";
 import type { Node } from "../../../client/api.js";
 import { reachableAddress } from "../../../cluster/remote-nodes/address.js";
 import { allocateMissingPodCIDRs } from "../../../cluster/remote-nodes/register.js";
@@ -71,11 +71,11 @@ describe("a simulated node", () => {
     ],
     ["an empty flag as no taints", [""], []],
   ])("parses %s", (_name, texts, taints) => {
-    let found: ReturnType<typeof taintFlag> = [];
-    for (const text of texts) found = taintFlag(text, found);
+    let found: ReturnType<typeof parseTaintFlag> = [];
+    for (const text of texts) found = parseTaintFlag(text, found);
     expect(found).toEqual(taints);
   });
   it.each(["a=b", ":NoSchedule", "a:Never"])("rejects the taint '%s'", (text) => {
-    expect(() => taintFlag(text)).toThrow(InvalidArgumentError);
+    expect(() => parseTaintFlag(text)).toThrow(InvalidArgumentError);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../containers/files/layer.js";
-import { NULL } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
 import { bindNslookup } from "../../../containers/shell/system/dig.js";
 import { decodeAnswer, encodeQuestion, ipv6Text, reverseName } from "../../../containers/shell/system/dns/message.js";
 import { nslookup128 } from "../../../containers/shell/system/nslookup.js";
@@ -109,7 +109,7 @@ describe("DNS tools", () => {
   it("times out after five seconds without a response", async () => {
     const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), ask: async () => undefined });
     const out = collector();
-    const child = start(["nslookup", "-type=a", "a.b"], NULL, out, out);
+    const child = start(["nslookup", "-type=a", "a.b"], DEV_NULL, out, out);
     await kernel.whenIdle();
     clock.advance(4999);
     await kernel.whenIdle();

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import { describe, expect, it } from "vitest";
 import { file, folder } from "../../../containers/files/layer.js";
-import { NULL } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
 import { boot } from "../boot.js";
 import { RESOLV, server } from "./names.js";
 import { type Step, steps } from "./steps.js";
@@ -68,7 +68,7 @@ describe("network tools", () => {
   it("curl -m times out by the cluster clock", async () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
     wires.at("10.244.1.3", server()).listen(80, () => {});
-    const child = start(["curl", "-s", "-m", "5", "http://nginx/"], NULL, NULL, NULL);
+    const child = start(["curl", "-s", "-m", "5", "http://nginx/"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();
     clock.advance(5000);
     expect(await child.exited).toBe(28);
@@ -106,7 +106,7 @@ describe("network tools", () => {
   });
   it("nc listens and transfers data both ways", async () => {
     const { start, run, kernel } = boot();
-    start(["sleep", "100"], NULL, NULL, NULL);
+    start(["sleep", "100"], DEV_NULL, DEV_NULL, DEV_NULL);
     const listener = run(["nc", "-l", "-p", "8080"], "from the server");
     await kernel.whenIdle();
     expect((await run(["nc", "localhost", "8080"], "from the client")).out).toBe("from the server");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { executable, folder } from "../../../containers/files/layer.js";
 import { memoryVolume } from "../../../containers/files/memory.js";
-import { NULL } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
 import { COMMANDS } from "../../../containers/shell/commands.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
@@ -84,7 +84,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
   });
   it("timeout terminates a command by the cluster clock", async () => {
     const { start, clock, kernel } = boot();
-    const child = start(["timeout", "5", "sleep", "100"], NULL, NULL, NULL);
+    const child = start(["timeout", "5", "sleep", "100"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();
     expect(kernel.processes().map(({ args }) => args[0])).toEqual(["timeout", "sleep", "timeout"]);
     clock.advance(5000);
@@ -93,8 +93,11 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
   });
   it("kill, killall and pidof find and signal other processes", async () => {
     const { start, run, kernel } = boot();
-    start(["sleep", "1000"], NULL, NULL, NULL);
-    const [first, other] = [start(["sleep", "1"], NULL, NULL, NULL), start(["nc", "-l", "-p", "80"], NULL, NULL, NULL)];
+    start(["sleep", "1000"], DEV_NULL, DEV_NULL, DEV_NULL);
+    const [first, other] = [
+      start(["sleep", "1"], DEV_NULL, DEV_NULL, DEV_NULL),
+      start(["nc", "-l", "-p", "80"], DEV_NULL, DEV_NULL, DEV_NULL),
+    ];
     await kernel.whenIdle();
     expect((await run(["pidof", "sleep"])).out).toBe("2 1\n");
     expect((await run(["kill", "-0", "2"])).code).toBe(0);

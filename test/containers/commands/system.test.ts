@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { file, folder, mergeFolders } from "../../../containers/files/layer.js";
-import { NULL } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
 
@@ -78,7 +78,7 @@ describe("system commands", () => {
   });
   it("sleep waits on the cluster's clock", async () => {
     const { start, clock, kernel, run } = boot();
-    const child = start(["sleep", "1.5m"], NULL, NULL, NULL);
+    const child = start(["sleep", "1.5m"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();
     clock.advance(89_999);
     expect((await run(["ps"])).out).toBe(
@@ -90,7 +90,7 @@ describe("system commands", () => {
   });
   it("env replaces itself with its command", async () => {
     const { start, kernel } = boot();
-    start(["env", "A=1", "sleep", "5"], NULL, NULL, NULL);
+    start(["env", "A=1", "sleep", "5"], DEV_NULL, DEV_NULL, DEV_NULL);
     await kernel.whenIdle();
     expect(kernel.processes()).toMatchObject([{ pid: 1, args: ["sleep", "5"] }]);
     kernel.kill();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NULL } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL } from "../../../containers/kernel/descriptor.js";
 import { Regex } from "../../../containers/shell/text/regex.js";
 import { boot, given } from "../boot.js";
 import { answers } from "./text.cases.js";
@@ -132,8 +132,8 @@ describe("sed", () => {
   });
   it("yields during an endless loop and can be terminated", async () => {
     const { start } = boot();
-    start(["tail", "-f", "/dev/null"], NULL, NULL, NULL);
-    const child = start(["sed", ":a;ba"], given("x\n"), NULL, NULL);
+    start(["tail", "-f", "/dev/null"], DEV_NULL, DEV_NULL, DEV_NULL);
+    const child = start(["sed", ":a;ba"], given("x\n"), DEV_NULL, DEV_NULL);
     await new Promise(setImmediate);
     child.signal("TERM");
     expect(await child.exited).toBe(143);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { candidates, type PodDns, stubOf } from "../../../dns/explain/search.js";
+import { candidates, type PodDns, podResolverConfig } from "../../../dns/explain/search.js";
 
 const CLUSTER = ["default.svc.cluster.local", "svc.cluster.local", "cluster.local"];
 
@@ -44,7 +44,7 @@ describe("a pod's resolver configuration", () => {
       2,
     ],
   ])("%s", (_, pod, cluster, search, ndots) => {
-    expect(stubOf("default", "cluster.local", pod)).toEqual({ cluster, search, ndots });
+    expect(podResolverConfig("default", "cluster.local", pod)).toEqual({ cluster, search, ndots });
   });
 
   it.each([

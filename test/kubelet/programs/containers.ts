@@ -7,10 +7,10 @@ import { executable, file, folder } from "../../../containers/files/layer.js";
 import { memoryVolume } from "../../../containers/files/memory.js";
 import { FileTree } from "../../../containers/files/tree.js";
 import { FileTreeView } from "../../../containers/files/view.js";
-import { type Descriptor, NULL, writing } from "../../../containers/kernel/descriptor.js";
+import { DEV_NULL, type Descriptor, writableDescriptor } from "../../../containers/kernel/descriptor.js";
 import { Kernel, type KernelOptions } from "../../../containers/kernel/kernel.js";
 import { VirtualNetwork } from "../../../containers/kernel/network.js";
-import { sinkOf } from "../../../containers/kernel/node-streams.js";
+import { toByteSink } from "../../../containers/kernel/node-streams.js";
 import { ProgramTurns } from "../../../containers/kernel/turns.js";
 import type { Program } from "../../../containers/program.js";
 
@@ -56,7 +56,7 @@ export function fakeContainers({
     const kernel = new Kernel({ hostname: config.hostname, network, time, turns, work });
     const run = (args: readonly string[], stdout: Descriptor, stderr: Descriptor) => {
       const descriptors = new Map([
-        [0, NULL],
+        [0, DEV_NULL],
         [1, stdout],
         [2, stderr],
       ]);
@@ -64,8 +64,8 @@ export function fakeContainers({
     };
     const task = run(
       [...(config.command ?? ["serve"]), ...(config.args ?? [])],
-      writing(config.stdout),
-      writing(config.stderr),
+      writableDescriptor(config.stdout),
+      writableDescriptor(config.stderr),
     );
     return {
       exited: task.exited,
@@ -75,7 +75,8 @@ export function fakeContainers({
       signal: (signal) => task.signal(signal),
       kill: () => kernel.kill(),
       exec(command, { stdout, stderr }) {
-        const into = (stream: Writable | undefined): Descriptor => (stream ? writing(sinkOf(stream)) : NULL);
+        const into = (stream: Writable | undefined): Descriptor =>
+          stream ? writableDescriptor(toByteSink(stream)) : DEV_NULL;
         const child = run(command, into(stdout), into(stderr));
         return { exited: child.exited, resize() {}, end() {}, kill: () => void kernel.signal(child.pid, "KILL") };
       },

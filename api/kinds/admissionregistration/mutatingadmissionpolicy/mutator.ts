@@ -69,8 +69,8 @@ export class Mutator {
   }
 
   /** Returns whether the match conditions are true, or an error message. */
-  judge(scope: ExpressionScope): boolean | string {
-    return this.#conditions?.judge(scope) ?? true;
+  evaluateConditions(scope: ExpressionScope): boolean | string {
+    return this.#conditions?.evaluate(scope) ?? true;
   }
 
   /** Evaluates the mutation at `index` and returns its patch. Throws MutationError. */

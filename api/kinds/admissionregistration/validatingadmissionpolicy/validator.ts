@@ -36,14 +36,14 @@ export interface PolicyViolation {
 }
 
 export interface PolicyResult {
-  readonly refusals: readonly PolicyViolation[];
+  readonly violations: readonly PolicyViolation[];
   /** Values for the audit log, by key. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
   /** Errors from audit annotations. They reject the request regardless of the binding's actions. */
-  readonly faults: readonly string[];
+  readonly annotationErrors: readonly string[];
 }
 
-const EMPTY_RESULT: PolicyResult = { refusals: [], annotations: [], faults: [] };
+const EMPTY_RESULT: PolicyResult = { violations: [], annotations: [], annotationErrors: [] };
 
 interface PolicyValidation {
   readonly validation: Validation;
@@ -96,15 +96,15 @@ export class PolicyValidator {
    * Evaluates the policy for a request. Match conditions use `conditionScope`, which has fewer variables. Message and
    * annotation expressions cannot use the authorizer.
    */
-  judge(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
-    const matches = this.#conditions?.judge(conditionScope) ?? true;
+  evaluate(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
+    const matches = this.#conditions?.evaluate(conditionScope) ?? true;
     if (matches === false) return EMPTY_RESULT;
-    if (matches !== true) return { ...EMPTY_RESULT, refusals: this.#violationsForError(matches) };
+    if (matches !== true) return { ...EMPTY_RESULT, violations: this.#violationsForError(matches) };
     try {
       const violations = this.#validate(scope);
-      return { ...this.#annotate(scope), refusals: violations };
+      return { ...this.#annotate(scope), violations: violations };
     } catch (error) {
-      if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, refusals: this.#violationsForError(error.message) };
+      if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, violations: this.#violationsForError(error.message) };
       throw error;
     }
   }
@@ -152,12 +152,14 @@ export class PolicyValidator {
     const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#annotations.map(([key, expression]) => [key, round.evaluate(expression)] as const);
     return {
-      refusals: [],
+      violations: [],
       annotations: results.flatMap(([key, result]) => {
         const value = "value" in result && typeof result.value === "string" ? result.value.trim() : "";
         return value === "" ? [] : [[key, value] as const];
       }),
-      faults: this.#failsClosed ? results.flatMap(([, result]) => ("error" in result ? [result.error] : [])) : [],
+      annotationErrors: this.#failsClosed
+        ? results.flatMap(([, result]) => ("error" in result ? [result.error] : []))
+        : [],
     };
   }
 }

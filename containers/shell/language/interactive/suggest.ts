@@ -1,6 +1,6 @@
 /** Completion candidates: commands, files, variables, or a program's own suggestions. */
 
-import { NULL } from "../../../kernel/descriptor.js";
+import { DEV_NULL } from "../../../kernel/descriptor.js";
 import { findExecutableOrStub } from "../../../kernel/find.js";
 import { pipe } from "../../../kernel/pipe.js";
 import { tryCall } from "../../complain.js";
@@ -54,7 +54,7 @@ async function runCompleter(
 ): Promise<string> {
   const env = new Map([...shell.variables.environment(), ...Object.entries(extraEnv)]);
   const { reader, writer } = pipe();
-  const descriptors = new Map([NULL, writer, NULL].entries());
+  const descriptors = new Map([DEV_NULL, writer, DEV_NULL].entries());
   const child = tryCall(() =>
     shell.process.run({ ...findExecutableOrStub(shell.process.files, env, args), env, descriptors, leads: true }),
   );

@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import { NULL } from "../../../kernel/descriptor.js";
+import { DEV_NULL } from "../../../kernel/descriptor.js";
 import type { Process, Program } from "../../../program.js";
 import { printError } from "../../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../../options.js";
@@ -36,7 +36,7 @@ class Xargs {
     if (options.has("t") || options.has("p"))
       await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
     if (options.has("p") && !(await this.confirm())) return;
-    const descriptors = new Map(process.descriptors).set(0, NULL);
+    const descriptors = new Map(process.descriptors).set(0, DEV_NULL);
     let exited: Promise<number>;
     try {
       exited = process.run({ args, descriptors }).exited;

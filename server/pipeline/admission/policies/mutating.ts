@@ -128,7 +128,7 @@ class PolicyDispatch {
     for (const invocation of invocations) {
       const { policy, binding, param } = invocation;
       const { spec, name, evaluator } = policy.definition;
-      const matches = evaluator.judge(
+      const matches = evaluator.evaluateConditions(
         createMatchConditionScope(this.#requestValues(invocation), attributes.kind, param),
       );
       if (typeof matches === "string") this.#addError(policy, binding, matches, "Invalid");

@@ -119,7 +119,7 @@ class ValidatingPolicyDispatch {
 
   #evaluate(validator: PolicyValidator, matchedKind: Kind, param: ApiObject | undefined): PolicyResult {
     const values = this.#valuesFor(webhookObjectType(this.request.attributes, matchedKind));
-    return validator.judge(
+    return validator.evaluate(
       createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
       createMatchConditionScope(values, this.request.attributes.kind, param),
     );
@@ -148,7 +148,11 @@ class ValidatingPolicyDispatch {
   }
 
   /** Applies the binding's validationActions to each violation. */
-  #applyActions(policy: string, binding: PolicyBinding, { refusals, faults }: PolicyResult): void {
+  #applyActions(
+    policy: string,
+    binding: PolicyBinding,
+    { violations: refusals, annotationErrors: faults }: PolicyResult,
+  ): void {
     for (const violation of refusals)
       for (const action of binding.validationActions) {
         const { message, index } = violation;

@@ -16,7 +16,7 @@ export function matchesConditions(
 ): boolean {
   const { kind } = request.attributes;
   const result =
-    conditions?.judge(createMatchConditionScope(new RequestValues(request, ctx, services, versioned), kind)) ?? true;
+    conditions?.evaluate(createMatchConditionScope(new RequestValues(request, ctx, services, versioned), kind)) ?? true;
   if (typeof result === "boolean") return result;
   if (isOptional) return false;
   throw forbidden(resourceName(kind), request.name, result);

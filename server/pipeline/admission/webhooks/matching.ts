@@ -63,7 +63,7 @@ function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds
   // including versions that are not served
   const versions = kind.versions
     ? kind.versions.all
-    : kinds.hasForms(kind)
+    : kinds.hasMultipleVersions(kind)
       ? kinds.all.filter((other) => storedKind(other) === storedKind(kind))
       : [];
   return versions.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
