@@ -2,6 +2,7 @@
 import { type FieldError, forbidden, invalid, required } from "../../machinery/field.js";
 import { internalMetadata } from "../core/pod/internal.js";
 import type { ApiObject } from "../object.js";
+import type { Features, Release } from "../releases/types.js";
 import type {
   LocalSubjectAccessReview,
   NonResourceAttributes,
@@ -12,19 +13,22 @@ import type {
 } from "../schema/api/authorization.v1.js";
 import { validateLabelSelectorRequirement } from "../validation/metadata.js";
 
-export const validateSubjectAccessReview = (review: SubjectAccessReview): FieldError[] => [
-  ...validateSpec(review.spec ?? {}, true),
+export const validateSubjectAccessReview = (review: SubjectAccessReview, { features }: Release): FieldError[] => [
+  ...validateSpec(review.spec ?? {}, true, features),
   ...emptyMetadata(review),
 ];
 
-export const validateSelfSubjectAccessReview = (review: SelfSubjectAccessReview): FieldError[] => [
-  ...validateSpec(review.spec ?? {}, false),
-  ...emptyMetadata(review),
-];
+export const validateSelfSubjectAccessReview = (
+  review: SelfSubjectAccessReview,
+  { features }: Release,
+): FieldError[] => [...validateSpec(review.spec ?? {}, false, features), ...emptyMetadata(review)];
 
-export function validateLocalSubjectAccessReview(review: LocalSubjectAccessReview): FieldError[] {
+export function validateLocalSubjectAccessReview(
+  review: LocalSubjectAccessReview,
+  { features }: Release,
+): FieldError[] {
   const spec = review.spec ?? {};
-  const out = [...validateSpec(spec, true), ...emptyMetadata(review, "namespace")];
+  const out = [...validateSpec(spec, true, features), ...emptyMetadata(review, "namespace")];
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
   if (spec.resourceAttributes && namespace !== (review.metadata.namespace ?? ""))
     out.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
@@ -45,24 +49,19 @@ const toInternal = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path:
 function validateSpec(
   { resourceAttributes, nonResourceAttributes, user, groups }: SubjectAccessReviewSpec,
   needsSubject: boolean,
+  features: Features,
 ): FieldError[] {
   const out: FieldError[] = [];
-  if (resourceAttributes && nonResourceAttributes)
-    out.push(
-      invalid(
-        "spec.nonResourceAttributes",
-        toInternal(nonResourceAttributes),
-        "cannot be specified in combination with resourceAttributes",
-      ),
-    );
-  if (!resourceAttributes && !nonResourceAttributes)
-    out.push(
-      invalid(
-        "spec.resourceAttributes",
-        null,
-        "exactly one of nonResourceAttributes or resourceAttributes must be specified",
-      ),
-    );
+  const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+  if (!resourceAttributes === !nonResourceAttributes) {
+    const value = nonResourceAttributes && toInternal(nonResourceAttributes);
+    if (features.CorrectedValidationErrors) out.push(invalid("spec", value, exactlyOne));
+    else if (value)
+      out.push(
+        invalid("spec.nonResourceAttributes", value, "cannot be specified in combination with resourceAttributes"),
+      );
+    else out.push(invalid("spec.resourceAttributes", null, exactlyOne));
+  }
   if (needsSubject && !user && !groups?.length)
     out.push(invalid("spec.user", "", "at least one of user or group must be specified"));
   return [...out, ...validateSelectors(resourceAttributes)];

@@ -6,8 +6,10 @@ import { type FieldError, invalid, notSupportedText, required } from "../../mach
 import type { Printer } from "../kind.js";
 import { emptyStruct } from "../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
+import { revisedBy } from "../releases/revised-errors.js";
 import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
 import { validateDNS1123Subdomain, validateRequired } from "../validation/core.js";
+import { FIELD_IS_IMMUTABLE } from "../validation/metadata.js";
 import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 
 /** Defaults the API group of users, groups and roles to the RBAC group. Service accounts use the core group. */
@@ -54,7 +56,11 @@ export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding):
   const roleRef = toInternal(object.roleRef ?? {});
   return JSON.stringify(roleRef) === JSON.stringify(toInternal(old.roleRef ?? {}))
     ? []
-    : [invalid("roleRef", roleRef, "cannot change roleRef")];
+    : [
+        revisedBy("CorrectedValidationErrors", invalid("roleRef", roleRef, "cannot change roleRef"), () =>
+          invalid("roleRef", roleRef, FIELD_IS_IMMUTABLE),
+        ),
+      ];
 }
 
 /** Creates the `kubectl get` printer for bindings. `kind` appears in the column descriptions. */

@@ -4,6 +4,22 @@ export const UNGATED_FEATURES = {
 
   /** Each immutable field of a StatefulSet gets its own error, instead of one error for the spec. */
   StatefulSetImmutableFieldErrors: "1.37",
+  /** Several errors report a corrected field, value or text. The same requests are rejected. */
+  CorrectedValidationErrors: "1.37",
+  /** The internal types of pods and volumes, which some errors print, have the layout of v1. */
+  InternalTypesMatchV1: "1.37",
+  /** Image volumes need a reference in pod templates too. */
+  TemplateImageVolumeReference: "1.37",
+  /** Job updates do not repeat the validation of creates. */
+  JobUpdateSkipsCreateValidation: "1.37",
+  /** A pod's status accepts 32-bit user IDs, and the health of extended resources that a ResourceClaim provides. */
+  RelaxedPodStatusValidation: "1.37",
+  /** A pod status update that omits the statuses of resource claims keeps them. */
+  PodStatusKeepsClaims: "1.37",
+  /** Containers with resource claims can be resized. */
+  ResizeKeepsClaims: "1.37",
+  /** The QoS class compares each container's requests and limits, instead of their sums. */
+  PerContainerQOS: "1.37",
 
   // API server
 

@@ -13,6 +13,7 @@ import type { Container } from "../schema/api/core.v1.js";
 import type { IngressSpec } from "../schema/api/networking.v1.js";
 import { findPodSpec, stepsText } from "./fields.js";
 import type { Release } from "./index.js";
+import { applyRevisions } from "./revised-errors.js";
 
 interface ValidatedWrite {
   readonly release: Release;
@@ -105,10 +106,11 @@ const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
 export function errorsIn(
   release: Release,
   kind: Kind,
-  found: FieldError[],
+  errors: FieldError[],
   object: ApiObject,
   old?: ApiObject,
 ): FieldError[] {
+  const found = applyRevisions(release.features, errors);
   if (!kind.schema.builtIn) return found;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);

@@ -3,6 +3,7 @@
  * pkg/api/validation/objectmeta.go, pkg/apis/meta/v1/validation.
  */
 import {
+  duplicate,
   type FieldError,
   forbidden,
   invalid,
@@ -24,6 +25,7 @@ import {
   regexError,
 } from "../../machinery/names.js";
 import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
+import { revisedBy } from "../releases/revised-errors.js";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
 import { timeOrNull } from "../time.js";
@@ -91,17 +93,31 @@ function splitOwner(ref: OwnerReference): { group: string; version: string; kind
     : { group: "", version: parts[0], kind: ref.kind ?? "" };
 }
 
+function validateOwnerReference(ref: OwnerReference, path: string, index: number): FieldError[] {
+  const out: FieldError[] = [];
+  const itemPath = `${path}[${index}]`;
+  const reject = (field: keyof OwnerReference, detail: string): FieldError =>
+    revisedBy("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
+      ref[field]
+        ? invalid(`${itemPath}.${field}`, ref[field], "must be <group>/<version> or <version>")
+        : required(`${itemPath}.${field}`, "must not be empty"),
+    );
+  const gvk = splitOwner(ref);
+  if (gvk.version === "") out.push(reject("apiVersion", "version must not be empty"));
+  for (const field of ["kind", "name", "uid"] as const) if (!ref[field]) out.push(reject(field, "must not be empty"));
+  if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
+    const banned = (field: string): FieldError =>
+      invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
+    out.push(revisedBy("CorrectedValidationErrors", banned(path), () => banned(itemPath)));
+  }
+  return out;
+}
+
 function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
   const out: FieldError[] = [];
   let controller = "";
-  for (const ref of refs ?? []) {
-    const gvk = splitOwner(ref);
-    if (gvk.version === "") out.push(invalid(`${path}.apiVersion`, ref.apiVersion ?? "", "version must not be empty"));
-    if (gvk.kind === "") out.push(invalid(`${path}.kind`, "", "must not be empty"));
-    if (!ref.name) out.push(invalid(`${path}.name`, "", "must not be empty"));
-    if (!ref.uid) out.push(invalid(`${path}.uid`, "", "must not be empty"));
-    if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event")
-      out.push(invalid(path, printReference(ref), "/v1, Kind=Event is disallowed from being an owner"));
+  for (const [index, ref] of (refs ?? []).entries()) {
+    out.push(...validateOwnerReference(ref, path, index));
     if (ref.controller !== true) continue;
     const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
     if (controller === "") controller = name;
@@ -150,12 +166,21 @@ export function validateFieldManager(manager: string, path: string): FieldError[
   return out;
 }
 
-function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
+export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
   return (entries ?? []).flatMap((entry, i) => {
     const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     if (entry.operation !== "Apply" && entry.operation !== "Update")
-      out.push(invalid(`${itemPath}.operation`, typed(entry.operation), "must be `Apply` or `Update`"));
+      out.push(
+        revisedBy(
+          "CorrectedValidationErrors",
+          invalid(`${itemPath}.operation`, typed(entry.operation), "must be `Apply` or `Update`"),
+          () =>
+            entry.operation
+              ? notSupported(`${itemPath}.operation`, entry.operation, ["Apply", "Update"])
+              : required(`${itemPath}.operation`, "must not be empty"),
+        ),
+      );
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
       out.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
     out.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
@@ -391,11 +416,20 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
     const out: FieldError[] = [];
     const type = c.type ?? "";
     if (seen.has(type))
-      out.push({ type: "FieldValueDuplicate", field: `${itemPath}.type`, message: `Duplicate value: ${quote(type)}` });
+      out.push(
+        revisedBy("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () => duplicate(itemPath, type)),
+      );
     seen.add(type);
-    out.push(...validateLabelName(type, `${itemPath}.type`));
-    if (!["True", "False", "Unknown"].includes(c.status ?? ""))
-      out.push(notSupported(`${itemPath}.status`, c.status ?? "", ["False", "True", "Unknown"]));
+    for (const [n, error] of validateLabelName(type, `${itemPath}.type`).entries())
+      out.push(
+        type
+          ? error
+          : revisedBy("CorrectedValidationErrors", error, () => (n === 0 ? required(error.field, "is required") : [])),
+      );
+    if (!["True", "False", "Unknown"].includes(c.status ?? "")) {
+      const error = notSupported(`${itemPath}.status`, c.status ?? "", ["False", "True", "Unknown"]);
+      out.push(c.status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field)));
+    }
     if ((c.observedGeneration ?? 0) < 0)
       out.push(
         invalid(`${itemPath}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"),

@@ -12,6 +12,7 @@ import {
   validateLongRunningTemplate,
   validateTemplateLabels,
 } from "../../core/podtemplate/workload.js";
+import type { Release } from "../../releases/types.js";
 import type { DaemonSet, DaemonSetSpec, DaemonSetUpdateStrategy } from "../../schema/api/apps.v1.js";
 import {
   selectorHasInvalidLabelValue,
@@ -69,10 +70,11 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
   return out;
 }
 
-export const validateDaemonSet = (object: DaemonSet): FieldError[] => validateSpec(object.spec, templateOptions());
+export const validateDaemonSet = (object: DaemonSet, release: Release): FieldError[] =>
+  validateSpec(object.spec, templateOptions(release));
 
-export function validateDaemonSetUpdate(object: DaemonSet, old: DaemonSet): FieldError[] {
-  const options = templateOptions(old.spec?.template);
+export function validateDaemonSetUpdate(object: DaemonSet, old: DaemonSet, release: Release): FieldError[] {
+  const options = templateOptions(release, old.spec?.template);
   const allowInvalidLabelValueInSelector =
     options.allowInvalidLabelValueInSelector || selectorHasInvalidLabelValue(old.spec?.selector);
   return [

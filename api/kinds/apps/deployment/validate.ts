@@ -12,6 +12,7 @@ import {
   validateReplicaCounters,
   validateReplicaTemplate,
 } from "../../core/podtemplate/workload.js";
+import type { Release } from "../../releases/types.js";
 import type { Deployment, DeploymentStrategy } from "../../schema/api/apps.v1.js";
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { validateKubeObjectMetaUpdate, validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
@@ -90,11 +91,12 @@ function validateSpec(object: Deployment, options: PodValidationOptions): FieldE
   return out;
 }
 
-export const validateDeployment = (object: Deployment): FieldError[] => validateSpec(object, templateOptions());
+export const validateDeployment = (object: Deployment, release: Release): FieldError[] =>
+  validateSpec(object, templateOptions(release));
 
-export const validateDeploymentUpdate = (object: Deployment, old: Deployment): FieldError[] => [
+export const validateDeploymentUpdate = (object: Deployment, old: Deployment, release: Release): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object, templateOptions(old.spec?.template)),
+  ...validateSpec(object, templateOptions(release, old.spec?.template)),
   ...validateImmutableSelector(object, old),
 ];
 

@@ -17,6 +17,7 @@ import {
   workloadWarnings,
 } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
+import type { Release } from "../../releases/types.js";
 import type { ReplicaSet } from "../../schema/api/apps.v1.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
@@ -32,7 +33,7 @@ function defaults(object: ReplicaSet): void {
   defaultPodTemplate(object.spec.template);
 }
 
-function validate(object: ReplicaSet, old?: ReplicaSet): FieldError[] {
+function validate(object: ReplicaSet, release: Release, old?: ReplicaSet): FieldError[] {
   const { spec } = object;
   const [selectorErrors, selector] = validateReplicaSelector(spec.selector, "spec.selector");
   return [
@@ -40,7 +41,12 @@ function validate(object: ReplicaSet, old?: ReplicaSet): FieldError[] {
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...selectorErrors,
     ...(selector
-      ? validateReplicaTemplate(spec.template ?? {}, selector, "spec.template", templateOptions(old?.spec?.template))
+      ? validateReplicaTemplate(
+          spec.template ?? {},
+          selector,
+          "spec.template",
+          templateOptions(release, old?.spec?.template),
+        )
       : []),
   ];
 }
@@ -53,10 +59,10 @@ export const replicaSet: Kind<ReplicaSet> = {
   defaults,
   ...workloadStrategy({ replicas: 0 }),
   generation: specChanged("ReplicaSetSpec"),
-  validate: (object) => validate(object),
-  validateUpdate: (object, old) => [
+  validate: (object, release) => validate(object, release),
+  validateUpdate: (object, old, release) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validate(object, old),
+    ...validate(object, release, old),
     ...validateImmutableSelector(object, old),
   ],
   warnings: (object, old) =>

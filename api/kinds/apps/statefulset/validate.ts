@@ -14,10 +14,12 @@ import {
   validateReplicaCounters,
   validateTemplateLabels,
 } from "../../core/podtemplate/workload.js";
+import type { Release } from "../../releases/types.js";
 import type { RollingUpdateStatefulSetStrategy, StatefulSet, StatefulSetSpec } from "../../schema/api/apps.v1.js";
 import type { PodTemplateSpec, Volume } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import {
+  FIELD_IS_IMMUTABLE,
   validateAnnotations,
   validateKubeObjectMetaUpdate,
   validateLabelSelector,
@@ -146,36 +148,43 @@ function validateSpec(
   return [...out, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];
 }
 
-export const validateStatefulSet = (object: StatefulSet): FieldError[] =>
-  validateSpec(object.spec, "spec", templateOptions(), {});
+export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>
+  validateSpec(object.spec, "spec", templateOptions(release), {});
 
-const MUTABLE_FIELDS = [
-  "replicas",
-  "ordinals",
-  "template",
-  "updateStrategy",
-  "revisionHistoryLimit",
-  "persistentVolumeClaimRetentionPolicy",
-  "minReadySeconds",
-];
 const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
-const immutablePart = (spec: StatefulSetSpec): object =>
-  Object.fromEntries(Object.entries(spec).filter(([field]) => !MUTABLE_FIELDS.includes(field)));
+/** The immutable fields with their type codes, in the order of upstream's errors. */
+const IMMUTABLE_FIELDS = [
+  ["selector", "j"],
+  ["volumeClaimTemplates", "[]PersistentVolumeClaim"],
+  ["serviceName", "s"],
+  ["podManagementPolicy", "s"],
+] as const;
 
-export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet): FieldError[] {
-  const options = templateOptions(old.spec?.template);
+function validateImmutableFields(spec: StatefulSetSpec, old: StatefulSetSpec, release: Release): FieldError[] {
+  const changed = IMMUTABLE_FIELDS.filter(([field, type]) => !internalEqual(type, spec[field], old[field]));
+  if (!release.features.StatefulSetImmutableFieldErrors)
+    return changed.length > 0 ? [forbidden("spec", IMMUTABLE)] : [];
+  return changed.map(([field, type]) =>
+    invalid(
+      `spec.${field}`,
+      field === "serviceName" ? (spec[field] ?? "") : showInternal(type, spec[field], release),
+      FIELD_IS_IMMUTABLE,
+    ),
+  );
+}
+
+export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet, release: Release): FieldError[] {
+  const options = templateOptions(release, old.spec?.template);
   const relaxed = { allowInvalidServiceName: true, skipClaimTemplates: true };
   // When the stored template is not valid by today's rules, updates do not validate the template.
   const skipPodTemplate = validateSpec(old.spec, "", options, relaxed).length > 0;
-  const out = [
+  return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateSpec(object.spec, "spec", options, { ...relaxed, skipPodTemplate }),
+    ...validateImmutableFields(object.spec, old.spec, release),
   ];
-  if (!internalEqual("StatefulSetSpec", immutablePart(object.spec), immutablePart(old.spec)))
-    out.push(forbidden("spec", IMMUTABLE));
-  return out;
 }
 
 export function validateStatefulSetStatusUpdate(object: StatefulSet, old: StatefulSet): FieldError[] {

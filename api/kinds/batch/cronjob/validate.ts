@@ -6,6 +6,7 @@ import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
 import { showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateOptions } from "../../core/podtemplate/workload.js";
+import type { Release } from "../../releases/types.js";
 import type { CronJob, CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
 import { validateOneOf } from "../../validation/core.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
@@ -71,7 +72,7 @@ function validateJobTemplate(template: JobTemplateSpec, path: string, options: P
   ];
 }
 
-function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined): FieldError[] {
+function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined, release: Release): FieldError[] {
   const nonnegative = (
     field: "startingDeadlineSeconds" | "successfulJobsHistoryLimit" | "failedJobsHistoryLimit",
   ): FieldError[] => (spec[field] === undefined ? [] : validateNonnegative(spec[field], `spec.${field}`));
@@ -84,24 +85,24 @@ function validateSpec(spec: CronJobSpec, old: CronJobSpec | undefined): FieldErr
     ...validateJobTemplate(
       spec.jobTemplate ?? {},
       "spec.jobTemplate",
-      templateOptions(old?.jobTemplate?.spec?.template),
+      templateOptions(release, old?.jobTemplate?.spec?.template),
     ),
     ...nonnegative("successfulJobsHistoryLimit"),
     ...nonnegative("failedJobsHistoryLimit"),
   ];
 }
 
-export function validateCronJob(object: CronJob): FieldError[] {
+export function validateCronJob(object: CronJob, release: Release): FieldError[] {
   const { name = "" } = object.metadata;
   return [
-    ...validateSpec(object.spec, undefined),
+    ...validateSpec(object.spec, undefined, release),
     ...(byteLength(name) > MAX_NAME
       ? [invalid("metadata.name", name, `must be no more than ${MAX_NAME} characters`)]
       : []),
   ];
 }
 
-export const validateCronJobUpdate = (object: CronJob, old: CronJob): FieldError[] => [
+export const validateCronJobUpdate = (object: CronJob, old: CronJob, release: Release): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object.spec, old.spec),
+  ...validateSpec(object.spec, old.spec, release),
 ];

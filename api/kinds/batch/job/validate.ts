@@ -5,6 +5,7 @@ import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js"
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
+import type { Release } from "../../releases/types.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
 import type { Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import {
@@ -26,8 +27,8 @@ interface JobValidationOptions {
   readonly mutableTemplate: boolean;
 }
 
-function optionsFor(old?: Job): JobValidationOptions {
-  const pod = templateOptions(old?.spec?.template);
+function optionsFor(release: Release, old?: Job): JobValidationOptions {
+  const pod = templateOptions(release, old?.spec?.template);
   if (!old) return { pod, requirePrefixedLabels: true, mutableTemplate: false };
   const { status = {} as JobStatus, spec } = old;
   const labels = spec?.template?.metadata?.labels ?? {};
@@ -45,12 +46,15 @@ function optionsFor(old?: Job): JobValidationOptions {
   };
 }
 
-function validate(job: Job, options: JobValidationOptions): FieldError[] {
-  const spec = job.spec;
-  const out = [
-    ...validateGeneratedSelector(job, options.requirePrefixedLabels),
-    ...validateJobSpec(spec, "spec", options.pod),
-  ];
+const validate = (job: Job, options: JobValidationOptions): FieldError[] => [
+  ...validateGeneratedSelector(job, options.requirePrefixedLabels),
+  ...validateJobSpec(job.spec, "spec", options.pod),
+  ...validateIndexedHostname(job),
+];
+
+function validateIndexedHostname(job: Job): FieldError[] {
+  const { spec } = job;
+  const out: FieldError[] = [];
   if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
     // The controller appends the index to the hostname of each pod.
     const { name = "" } = job.metadata;
@@ -106,12 +110,12 @@ const withNewResources = (
     ? old?.map((c, i) => (next?.[i]?.name === c.name ? { ...c, resources: next[i].resources } : c))
     : old;
 
-function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): FieldError[] {
+function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, release: Release): FieldError[] {
   if (!mutable) {
     const { template } = spec;
     return templateEqual(template, old.template)
       ? []
-      : [invalid("spec.template", showInternal("PodTemplateSpec", template), FIELD_IS_IMMUTABLE)];
+      : [invalid("spec.template", showInternal("PodTemplateSpec", template, release), FIELD_IS_IMMUTABLE)];
   }
   const pod = spec.template.spec as PodSpec;
   const before = withNewScheduling(old.template, spec.template).spec as PodSpec;
@@ -122,33 +126,36 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean): 
   };
   return internalEqual("PodSpec", pod, allowed)
     ? []
-    : [invalid("spec.template.spec", showInternal("PodSpec", pod), FIELD_IS_IMMUTABLE)];
+    : [invalid("spec.template.spec", showInternal("PodSpec", pod, release), FIELD_IS_IMMUTABLE)];
 }
 
 const immutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
   internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
 
-export const validateJob = (job: Job): FieldError[] => validate(job, optionsFor());
+export const validateJob = (job: Job, release: Release): FieldError[] => validate(job, optionsFor(release));
 
 /**
  * Validates a Job update. As upstream, it runs the create validation first, and then checks the spec against the old
  * spec.
  */
-export function validateJobUpdate(job: Job, oldJob: Job): FieldError[] {
-  const options = optionsFor(oldJob);
+export function validateJobUpdate(job: Job, oldJob: Job, release: Release): FieldError[] {
+  const options = optionsFor(release, oldJob);
+  const skipsCreate = release.features.JobUpdateSkipsCreateValidation;
   const [spec, old] = [job.spec, oldJob.spec];
   return [
-    ...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain),
-    ...validate(job, options),
+    ...(skipsCreate
+      ? []
+      : [...validateKubeObjectMeta(job.metadata, true, nameIsDNSSubdomain), ...validate(job, options)]),
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
     ...validateJobSpec(spec, "spec", options.pod),
     ...validateCompletions(spec, old),
     ...validateImmutableSelector(job, oldJob),
-    ...validateTemplateUpdate(spec, old, options.mutableTemplate),
+    ...validateTemplateUpdate(spec, old, options.mutableTemplate, release),
     ...validateImmutableType(spec.completionMode, old.completionMode, "spec.completionMode"),
     ...immutablePolicy("PodFailurePolicy", spec.podFailurePolicy, old.podFailurePolicy, "spec.podFailurePolicy"),
     ...validateImmutableField(spec.backoffLimitPerIndex, old.backoffLimitPerIndex, "spec.backoffLimitPerIndex"),
     ...validateImmutableType(spec.managedBy, old.managedBy, "spec.managedBy"),
     ...immutablePolicy("SuccessPolicy", spec.successPolicy, old.successPolicy, "spec.successPolicy"),
+    ...(skipsCreate ? validateIndexedHostname(job) : []),
   ];
 }

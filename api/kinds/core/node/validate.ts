@@ -2,6 +2,7 @@
 import { duplicate, type FieldError, forbidden, internal, invalid, quote } from "../../../machinery/field.js";
 import { isIPv6String, isValidCIDRForLegacyField, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { byteLength, isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import { revisedBy } from "../../releases/revised-errors.js";
 import { sortedAmounts } from "../../resource-list.js";
 import type { Node, Taint } from "../../schema/api/core.v1.js";
 import { validateOneOf } from "../../validation/core.js";
@@ -112,7 +113,18 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
   for (let n = 0; n < changes; n++)
     out.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
   if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
-    out.push(forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'));
+    out.push(
+      revisedBy(
+        "CorrectedValidationErrors",
+        forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'),
+        () =>
+          invalid(
+            "spec.providerID",
+            null,
+            `field cannot be ${object.spec?.providerID ? "modified" : "cleared"} once set`,
+          ),
+      ),
+    );
   out.push(...validateTaints(object.spec?.taints ?? []));
   if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? ""))
     out.push(forbidden("spec.externalID", "may not be updated"));

@@ -5,6 +5,7 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import { goJson } from "../../../machinery/go-json.js";
 import { isValidLabelValue, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity, int64Value } from "../../../machinery/quantity.js";
+import type { Release } from "../../releases/types.js";
 import type {
   NodeSelectorTerm,
   PersistentVolume,
@@ -155,8 +156,8 @@ export const validatePersistentVolume = (object: PersistentVolume): FieldError[]
 ];
 
 /** Converts the volume source to upstream's internal PersistentVolumeSource, with all fields in Go's order. */
-function internalSource(spec: PersistentVolume["spec"]): Record<string, unknown> {
-  const all = internal("PersistentVolumeSpec", spec ?? {});
+function internalSource(spec: PersistentVolume["spec"], release: Release): Record<string, unknown> {
+  const all = internal("PersistentVolumeSpec", spec ?? {}, release);
   const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
   return Object.fromEntries(Object.entries(all).filter(([name]) => names.has(name.toLowerCase())));
 }
@@ -180,7 +181,11 @@ function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeA
   return internalEqual("*VolumeNodeAffinity", affinity, renamed);
 }
 
-export function validatePersistentVolumeUpdate(object: PersistentVolume, old: PersistentVolume): FieldError[] {
+export function validatePersistentVolumeUpdate(
+  object: PersistentVolume,
+  old: PersistentVolume,
+  release: Release,
+): FieldError[] {
   const objectErrors = [
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateSpec(object, old),
@@ -191,8 +196,8 @@ export function validatePersistentVolumeUpdate(object: PersistentVolume, old: Pe
   // The secret for expansion may be added later, but not changed.
   if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
   if (!internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) {
-    const before = goJson(internalSource(old.spec), " ");
-    const after = goJson(internalSource(spec), " ");
+    const before = goJson(internalSource(old.spec, release), " ");
+    const after = goJson(internalSource(spec, release), " ");
     out.push(
       forbidden(
         "spec.persistentvolumesource",

@@ -3,7 +3,9 @@
  * for fields with two names (serviceAccount, podIP) and for negative grace periods.
  */
 
+import { compareQuantity } from "../../../machinery/quantity.js";
 import { emptyStruct } from "../../object.js";
+import type { Features, Release } from "../../releases/types.js";
 import type {
   Container,
   EnvVar,
@@ -139,7 +141,7 @@ const INIT_CONTAINER_ANNOTATIONS = ["init-containers", "init-container-statuses"
   `pod.alpha.kubernetes.io/${name}`,
 ]);
 
-function dropInitContainerAnnotations(annotations: Record<string, string> | undefined): void {
+export function dropInitContainerAnnotations(annotations: Record<string, string> | undefined): void {
   for (const key of INIT_CONTAINER_ANNOTATIONS) if (annotations) delete annotations[key];
 }
 
@@ -160,35 +162,48 @@ function requestsFromLimits(c: Container): void {
 
 /**
  * Computes missing pod-level requests and limits from those of the containers. Source: defaultHugePagePodLimits,
- * defaultPodRequests.
+ * defaultPodRequests, DefaultPodLevelResources.
  */
-function defaultPodLevelResources(spec: PodSpec): void {
-  const rr = spec.resources;
-  if (!rr) return;
+export function defaultPodLevelResources(spec: PodSpec, features: Features): void {
+  if (!spec.resources) return;
+  // a resize may share the resources with the stored pod
+  const rr = { ...spec.resources };
+  spec.resources = rr;
   const empty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
   if (empty(rr.limits) && empty(rr.requests)) return;
-  const limits = (rr.limits ?? {}) as MutableAmounts;
+  const limits = { ...rr.limits };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
     if (isHugePageName(name) && rr.requests?.[name] === undefined) limits[name] ??= sum;
   if (!empty(limits)) rr.limits = limits;
-  if (empty(rr.limits)) return;
+  if (empty(rr.limits) && !features.PodLevelResourcesFixDefaulting) return;
   const supported = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
-  const requests = (rr.requests ?? {}) as MutableAmounts;
+  const requests = { ...rr.requests };
   for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests")))
     if (supported(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
   for (const [name, limit] of Object.entries(limits)) if (supported(name)) requests[name] ??= limit;
   if (!empty(requests)) rr.requests = requests;
+  if (!features.PodLevelResourcesFixDefaulting) return;
+  const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
+  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
+    if (
+      supported(name) &&
+      name in requests &&
+      containers.every(({ resources }) => resources?.limits?.[name] !== undefined)
+    )
+      limits[name] ??= compareQuantity(requests[name], sum) > 0 ? requests[name] : sum;
+  if (!empty(limits)) rr.limits = limits;
 }
 
 /**
  * Defaults a Pod in upstream's order. Pod-only defaults run first, because requests depend on the client's original
  * values.
  */
-export function defaultPod(pod: Pod): void {
+export function defaultPod(pod: Pod, { features }: Release): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;
   for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(c);
-  defaultPodLevelResources(spec);
+  // with the gate, the strategy sets these defaults, after admission
+  if (!features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
   spec.enableServiceLinks ??= true;
   if (spec.hostNetwork)
     for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])

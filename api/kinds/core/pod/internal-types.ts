@@ -4,7 +4,8 @@
  * `schema/facts.json`.
  */
 
-import { DEFAULT_RELEASE, fieldsAbsentFromStructs } from "../../releases/index.js";
+import { fieldsAbsentFromStructs } from "../../releases/index.js";
+import type { Release } from "../../releases/types.js";
 import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
 
 export interface InternalField {
@@ -63,14 +64,27 @@ function toTypeCode(ref: TypeRef, pointer = false): string {
   return name === "LabelSelector" ? "j" : `${pointer ? "*" : ""}${name}`;
 }
 
-/** Returns the fields of an internal type, by its Go name. */
-export function internalFields(type: string): readonly InternalField[] {
+/** The types of `INTERNAL_TYPES` that have the layout of v1 with the feature InternalTypesMatchV1. */
+const ALIGNED_TYPES = [
+  "PersistentVolumeSpec",
+  "PodSecurityContext",
+  "PodSpec",
+  "ServiceAccountTokenProjection",
+  "Volume",
+];
+
+/** Returns the fields of an internal type, by its Go name. Without a release, returns the fields of all versions. */
+export function internalFields(type: string, release?: Release): readonly InternalField[] {
   const different = INTERNAL_TYPES[type];
-  if (different === undefined) {
+  if (different === undefined || (ALIGNED_TYPES.includes(type) && (release?.features.InternalTypesMatchV1 ?? true))) {
     const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
-    const absent = fieldsAbsentFromStructs(DEFAULT_RELEASE)[`io.k8s.api.${group}.v1.${type}`];
-    return mustStruct(`io.k8s.api.${group}.v1.${type}`)
-      .fields.filter(({ name }) => !absent?.includes(name))
+    const struct = `io.k8s.api.${group}.v1.${type}`;
+    const { fields, gvk } = mustStruct(struct);
+    const absent = release && fieldsAbsentFromStructs(release)[struct];
+    // the conversion to an internal type clears the type metadata
+    const isTypeMeta = (name: string): boolean => gvk !== undefined && (name === "kind" || name === "apiVersion");
+    return fields
+      .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))
       .map(({ go, name, type: ref, pointer }) =>
         name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: toTypeCode(ref, pointer) },
       );

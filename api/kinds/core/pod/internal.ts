@@ -4,6 +4,8 @@ import { goJson } from "../../../machinery/go-json.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { sameJson } from "../../go-fmt.js";
 import type { SpecAndStatus } from "../../object.js";
+import { DEFAULT_RELEASE } from "../../releases/index.js";
+import type { Release } from "../../releases/types.js";
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { OBJECT_META, fieldsOf as schemaFields } from "../../schema/index.js";
 import { timeOrNull } from "../../time.js";
@@ -19,11 +21,12 @@ const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? v
 const parsed = new Map<string, readonly InternalField[]>();
 
 /** Returns a type's fields. The cache is shared across clusters, because types are constant. */
-function fieldsOf(type: string): readonly InternalField[] {
-  let fields = parsed.get(type);
+function fieldsOf(type: string, release: Release): readonly InternalField[] {
+  const key = `${release.version} ${type}`;
+  let fields = parsed.get(key);
   if (!fields) {
-    fields = internalFields(type);
-    parsed.set(type, fields);
+    fields = internalFields(type, release);
+    parsed.set(key, fields);
   }
   return fields;
 }
@@ -34,21 +37,23 @@ const types = new Map<string, ReadonlyMap<string, string>>();
 function typesOf(type: string): ReadonlyMap<string, string> {
   let found = types.get(type);
   if (!found) {
-    found = new Map(fieldsOf(type).map((field) => (field.go === "~" ? ["~", ""] : [field.json, field.type])));
+    found = new Map(internalFields(type).map((field) => (field.go === "~" ? ["~", ""] : [field.json, field.type])));
     types.set(type, found);
   }
   return found;
 }
 
 /**
- * Moves host namespaces and `hostUsers` into the security context, where upstream's internal type keeps them. Source:
+ * Copies host namespaces and `hostUsers` into the security context, where older internal types keep them. Source:
  * pkg/apis/core/v1/conversion.go.
  */
 function internalPodSpec(spec: InternalValues): InternalValues {
-  const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers, ...rest } = spec;
+  const { hostNetwork, hostPID, hostIPC, shareProcessNamespace, hostUsers } = spec;
+  const serviceAccount = spec.serviceAccountName || spec.serviceAccount;
   return {
-    ...rest,
-    serviceAccountName: spec.serviceAccountName || spec.serviceAccount,
+    ...spec,
+    serviceAccount,
+    serviceAccountName: serviceAccount,
     securityContext: {
       ...structOf(spec.securityContext),
       hostNetwork,
@@ -87,13 +92,17 @@ const sortedMap = (map: Record<string, unknown>, f: (v: unknown) => unknown): Re
       .map((key) => [key, f(map[key])]),
   );
 
-function convert(type: string, value: unknown): unknown {
+function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
   if (type.startsWith("[]"))
-    return value === undefined || value === null ? null : listOf(value).map((item) => convert(type.slice(2), item));
+    return value === undefined || value === null
+      ? null
+      : listOf(value).map((item) => convert(type.slice(2), item, release));
   if (type.startsWith("{}"))
-    return value === undefined || value === null ? null : sortedMap(structOf(value), (v) => convert(type.slice(2), v));
+    return value === undefined || value === null
+      ? null
+      : sortedMap(structOf(value), (v) => convert(type.slice(2), v, release));
   if (type.startsWith("?") || type.startsWith("*"))
-    return value === undefined || value === null ? null : convert(type.slice(1), value);
+    return value === undefined || value === null ? null : convert(type.slice(1), value, release);
   switch (type) {
     case "s":
       return value ?? "";
@@ -111,7 +120,7 @@ function convert(type: string, value: unknown): unknown {
     case "r":
       return value ?? null;
     default:
-      return internal(type, value ?? {});
+      return internal(type, value ?? {}, release);
   }
 }
 
@@ -132,26 +141,26 @@ export function internalMetadata(meta: unknown): Record<string, unknown> {
 }
 
 /** Converts an object to its internal Go struct, with Go's field names and order, and zero values for unset fields. */
-export function internal(type: string, value: unknown): Record<string, unknown> {
+export function internal(type: string, value: unknown, release = DEFAULT_RELEASE): Record<string, unknown> {
   const source = internalStruct(type, value);
   const out: Record<string, unknown> = {};
-  for (const field of fieldsOf(type)) {
+  for (const field of fieldsOf(type, release)) {
     if (field.go === "~") Object.assign(out, internalMetadata(source.metadata));
-    else out[field.go] = convert(field.type, source[field.json]);
+    else out[field.go] = convert(field.type, source[field.json], release);
   }
   return out;
 }
 
-/** Formats a value as its internal Go type, for "Invalid value" errors. */
-export const showInternal = (type: string, value: unknown): PrintedValue =>
-  new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
+/** Formats a value as its internal Go type, for "Invalid value" errors. Pass `release` if the type varies by version. */
+export const showInternal = (type: string, value: unknown, release?: Release): PrintedValue =>
+  new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value, release)));
 
 /**
  * Returns the unified diff of two values' internal JSON, as upstream shows it in Forbidden errors. Source: apimachinery
  * util/diff.
  */
-export const internalDiff = (type: string, old: unknown, value: unknown): string =>
-  unifiedDiff(goJson(convert(type, old), " "), goJson(convert(type, value), " "));
+export const internalDiff = (type: string, old: unknown, value: unknown, release?: Release): string =>
+  unifiedDiff(goJson(convert(type, old, release), " "), goJson(convert(type, value, release), " "));
 
 function equal(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;

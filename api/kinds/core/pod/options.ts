@@ -1,10 +1,11 @@
 /**
  * Validation options that let an update keep stored values that newer rules forbid. Source: pkg/api/pod/util.go
- * GetValidationOptionsFromPodSpecAndMeta, with the default feature gates of 1.36.
+ * GetValidationOptionsFromPodSpecAndMeta.
  */
 
 import { isValidLabelValue } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
+import type { Release } from "../../releases/types.js";
 import type { Affinity, PodAffinityTerm, PodSpec } from "../../schema/api/core.v1.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { isHugePageDivisible, isHugePageName } from "./resources.js";
@@ -64,13 +65,22 @@ function usesIndivisibleHugePages(spec: PodSpec): boolean {
  * Returns the validation options for a pod spec. `old` is the stored spec on updates, and `resourceIsPod` is false for
  * templates.
  */
-export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldMeta?: ObjectMeta) {
+export function podValidationOptions(
+  { features }: Release,
+  resourceIsPod: boolean,
+  old?: PodSpec,
+  oldMeta?: ObjectMeta,
+) {
   const strict = {};
   const terms = affinityTerms(old?.affinity);
   const spread = old?.topologySpreadConstraints ?? [];
   return {
     /** Whether the spec belongs to a pod rather than a template. */
     resourceIsPod,
+    features,
+    allowEmptyImageVolumeReference: features.TemplateImageVolumeReference
+      ? (old?.volumes ?? []).some(({ image }) => image && !image.reference)
+      : !resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: terms.some(
       (t) =>
@@ -99,7 +109,8 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
     allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
       (s) => hostSysctlConflict(s.name ?? "", old as PodSpec) !== undefined,
     ),
-    allowOnlyRecursiveSELinuxChangePolicy: old?.securityContext?.seLinuxChangePolicy === undefined,
+    allowOnlyRecursiveSELinuxChangePolicy:
+      !features.SELinuxMount && old?.securityContext?.seLinuxChangePolicy === undefined,
     allowUserNamespacesHostNetworkSupport: old?.hostUsers === false && old.hostNetwork === true,
     allowUserNamespacesWithVolumeDevices: old !== undefined && usesVolumeDevicesWithUserNamespace(old),
     allowTaintTolerationComparisonOperators: (old?.tolerations ?? []).some(

@@ -19,8 +19,10 @@ import {
   formatQuantity,
   int64Value,
   inUnits,
+  isZeroQuantity,
   parseQuantity,
 } from "../../../machinery/quantity.js";
+import { DEFAULT_RELEASE } from "../../releases/index.js";
 import { addLists, amountOf, sortedAmounts as entries } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
@@ -294,8 +296,30 @@ export function validatePodResources(
   return out;
 }
 
+type QOSClass = "BestEffort" | "Burstable" | "Guaranteed";
+
 /** Returns a pod's quality-of-service class. Source: pkg/apis/core/helper/qos ComputePodQOS. */
-export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed" {
+export function podQOS(spec: PodSpec, features = DEFAULT_RELEASE.features): QOSClass {
+  if (!features.PerContainerQOS) return qosOfSums(spec);
+  const { resources } = spec;
+  const isPodLevel =
+    resources &&
+    (!features.PodLevelResourcesFixKubeletQOSClass ||
+      Object.keys({ ...resources.requests, ...resources.limits }).some(isPodLevelResource));
+  const consumers = isPodLevel ? [spec] : [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
+  const [first = "BestEffort", ...others] = consumers.flatMap((consumer) =>
+    ["cpu", "memory"].map((name) => qosOfResource(consumer.resources, name)),
+  );
+  return others.every((other) => other === first) ? first : "Burstable";
+}
+
+function qosOfResource(resources: ResourceRequirements | undefined, name: string): QOSClass {
+  const request = resources?.requests?.[name] ?? "0";
+  if (compareQuantity(request, resources?.limits?.[name] ?? "0") !== 0) return "Burstable";
+  return isZeroQuantity(request) ? "BestEffort" : "Guaranteed";
+}
+
+function qosOfSums(spec: PodSpec): QOSClass {
   const compute = (list: ResourceAmounts | undefined): Record<string, string> =>
     Object.fromEntries(
       entries(list).filter(([name, quantity]) => ["cpu", "memory"].includes(name) && isPositive(quantity)),

@@ -13,6 +13,7 @@ import {
   typed,
 } from "../../../machinery/field.js";
 import { byteLength, isDNS1123Subdomain, isValidGroupID, isValidUserID } from "../../../machinery/names.js";
+import type { Features } from "../../releases/types.js";
 import type {
   AppArmorProfile,
   PodSpec,
@@ -174,6 +175,11 @@ function validateSysctls(spec: PodSpec, path: string, options: PodValidationOpti
   return out;
 }
 
+export const validateShareProcessNamespace = (spec: PodSpec, path: string): FieldError[] =>
+  spec.hostPID && spec.shareProcessNamespace
+    ? [invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled")]
+    : [];
+
 /** Validates the pod's security context together with the host namespaces, which are in the spec. */
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   const sc = spec.securityContext ?? {};
@@ -185,10 +191,7 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
       validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
     ),
   ];
-  if (spec.hostPID && spec.shareProcessNamespace)
-    out.push(
-      invalid(`${path}.shareProcessNamespace`, true, "ShareProcessNamespace and HostPID cannot both be enabled"),
-    );
+  if (!options.features.InternalTypesMatchV1) out.push(...validateShareProcessNamespace(spec, path));
   out.push(...validateSysctls(spec, `${path}.sysctls`, options));
   const oneOf = (
     field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
@@ -292,7 +295,7 @@ const CONTAINER_FIELDS_NOT_ON_WINDOWS = [
 ] as const;
 
 /** Validates `spec.os`: its name, and the fields that this operating system does not support. */
-export function validateOS(spec: PodSpec, path: string): FieldError[] {
+export function validateOS(spec: PodSpec, path: string, features: Features): FieldError[] {
   if (!spec.os) return [];
   const name = spec.os.name ?? "";
   if (name === "") return [required(`${path}.os.name`)];
@@ -305,7 +308,11 @@ export function validateOS(spec: PodSpec, path: string): FieldError[] {
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
   const out: FieldError[] = [];
-  for (const field of POD_FIELDS_NOT_ON_WINDOWS) {
+  const rank = (field: string): number => Number(!field.startsWith("securityContext."));
+  const fields = features.InternalTypesMatchV1
+    ? POD_FIELDS_NOT_ON_WINDOWS.toSorted((a, b) => rank(a) - rank(b))
+    : POD_FIELDS_NOT_ON_WINDOWS;
+  for (const field of fields) {
     const holder = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<
       string,
       unknown

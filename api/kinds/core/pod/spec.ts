@@ -36,7 +36,13 @@ import {
   validateTolerations,
   validateTopologySpreadConstraints,
 } from "./scheduling.js";
-import { validateHostUsers, validateOS, validatePodSecurityContext, validateWindowsHostProcess } from "./security.js";
+import {
+  validateHostUsers,
+  validateOS,
+  validatePodSecurityContext,
+  validateShareProcessNamespace,
+  validateWindowsHostProcess,
+} from "./security.js";
 import { validateVolumes } from "./volumes.js";
 
 const MAX_INT32 = 2147483647;
@@ -166,6 +172,7 @@ export function validatePodSpec(
     ...validateOneOf(spec.dnsPolicy, DNS_POLICIES, `${path}.dnsPolicy`),
     ...validateLabels(spec.nodeSelector, `${path}.nodeSelector`),
     ...validatePodSecurityContext(spec, `${path}.securityContext`, options),
+    ...(options.features.InternalTypesMatchV1 ? validateShareProcessNamespace(spec, path) : []),
     ...validateAffinity(spec.affinity, options, `${path}.affinity`),
     ...validateDNSConfig(spec.dnsConfig, spec.dnsPolicy, `${path}.dnsConfig`),
     ...(spec.readinessGates ?? []).flatMap((gate, i) =>
@@ -202,7 +209,7 @@ export function validatePodSpec(
       options.allowIndivisibleHugePagesValues,
     ),
   );
-  out.push(...validateOS(spec, path));
+  out.push(...validateOS(spec, path, options.features));
   return [...out, ...validateFileKeyRefVolumes(spec, path)];
 }
 

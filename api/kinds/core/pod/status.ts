@@ -16,11 +16,15 @@ import {
 import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
 import {
   byteLength,
+  inclusiveRange,
   isDNS1123Subdomain,
   isValidGroupID,
-  isValidUserID,
   nameIsDNSSubdomain,
 } from "../../../machinery/names.js";
+import { isZeroQuantity } from "../../../machinery/quantity.js";
+import type { PrepareContext } from "../../kind.js";
+import type { Features, Release } from "../../releases/types.js";
+import { amountOf } from "../../resource-list.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import {
@@ -48,7 +52,7 @@ function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   }
 }
 
-function prepareStatusUpdate(object: Pod, old: Pod): void {
+function prepareStatusUpdate(object: Pod, old: Pod, { release }: PrepareContext): void {
   // Old kubelets return these fields with wrong values, so a status update cannot change them.
   if (old.metadata.deletionTimestamp) object.metadata.deletionTimestamp = old.metadata.deletionTimestamp;
   else delete object.metadata.deletionTimestamp;
@@ -59,6 +63,9 @@ function prepareStatusUpdate(object: Pod, old: Pod): void {
   const before = old.status ?? {};
   if (!status.qosClass && before.qosClass) status.qosClass = before.qosClass;
   keepObservedGeneration(status, before);
+  if (!release.features.PodStatusKeepsClaims) return;
+  if (before.resourceClaimStatuses) status.resourceClaimStatuses ??= before.resourceClaimStatuses;
+  if (before.extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= before.extendedResourceClaimStatus;
 }
 
 /** Whether a policy restarts a container after `exitCode`; undefined for unknown policies. */
@@ -135,14 +142,22 @@ function validateIPs(
   return out;
 }
 
-function validateUsers(statuses: readonly ContainerStatus[] | undefined, path: string, windows: boolean): FieldError[] {
+function validateUsers(
+  statuses: readonly ContainerStatus[] | undefined,
+  path: string,
+  windows: boolean,
+  features: Features,
+): FieldError[] {
+  const maxUID = 2 ** (features.RelaxedPodStatusValidation ? 32 : 31) - 1;
   return (statuses ?? []).flatMap((status, i) => {
     const linux = status.user?.linux;
     if (!linux) return [];
     const fieldPath = `${path}[${i}].user.linux`;
     if (windows) return [forbidden(fieldPath, "cannot be set for a windows pod")];
     return [
-      ...isValidUserID(linux.uid ?? 0).map((text) => invalid(`${fieldPath}.uid`, linux.uid ?? 0, text)),
+      ...(linux.uid < 0 || linux.uid > maxUID
+        ? [invalid(`${fieldPath}.uid`, linux.uid, inclusiveRange(0, maxUID))]
+        : []),
       ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${fieldPath}.gid`, linux.gid ?? 0, text)),
       ...(linux.supplementalGroups ?? []).flatMap((gid, g) =>
         isValidGroupID(gid).map((text) => invalid(`${fieldPath}.supplementalGroups[${g}]`, gid, text)),
@@ -153,12 +168,30 @@ function validateUsers(statuses: readonly ContainerStatus[] | undefined, path: s
 
 const HEALTH = ["Healthy", "Unhealthy", "Unknown"];
 
+/** Whether `name` refers to a request that provides one of the container's extended resources. */
+const isExtendedResourceRequest = (
+  name: string,
+  container: Container,
+  { extendedResourceClaimStatus: claim }: PodStatus,
+): boolean =>
+  (claim?.requestMappings ?? []).some(
+    ({ containerName, requestName, resourceName }) =>
+      containerName === container.name &&
+      name === `claim:${claim?.resourceClaimName}/${requestName}` &&
+      !isZeroQuantity(amountOf(container.resources?.requests, resourceName) ?? "0"),
+  );
+
 function validateAllocated(
   statuses: readonly ContainerStatus[] | undefined,
   path: string,
   containers: readonly Container[] | undefined,
+  podStatus: PodStatus,
+  features: Features,
 ): FieldError[] {
   const out: FieldError[] = [];
+  const claimFormat = features.CorrectedValidationErrors
+    ? "as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty"
+    : "in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
   for (const [i, status] of (statuses ?? []).entries())
     for (const [j, allocated] of (status.allocatedResourcesStatus ?? []).entries()) {
       const itemPath = `${path}[${i}].allocatedResourcesStatus[${j}]`;
@@ -169,10 +202,11 @@ function validateAllocated(
         const known = claim
           ? (container.resources?.claims ?? []).some(
               (c) => name === `claim:${c.name}${c.request ? `/${c.request}` : ""}`,
-            )
+            ) ||
+            (features.RelaxedPodStatusValidation && isExtendedResourceRequest(name, container, podStatus))
           : Object.keys(container.resources?.requests ?? {}).includes(name);
         const text = claim
-          ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
+          ? `must match one of the container's resource claims ${claimFormat}`
           : "must match one of the container's resource requests";
         if (!known) out.push(invalid(`${itemPath}.name`, typed(name), text));
       }
@@ -251,11 +285,12 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   return out;
 }
 
-function validateStatusUpdate(pod: Pod, oldObject: Pod): FieldError[] {
+function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
+  const { features } = release;
   const old = oldObject;
   const status = pod.status ?? {};
   const before = old.status ?? {};
-  const options = podValidationOptions(true, old.spec, oldObject.metadata);
+  const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
   const out = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAnnotationsUpdate(
@@ -301,16 +336,30 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod): FieldError[] {
     ...validateClaimStatuses(pod, status),
     ...validateIPs(status.podIPs, before.podIPs, "status.podIPs", "PodIP"),
   );
+  if (features.InternalTypesMatchV1 && status.podIPs?.length && !status.podIP)
+    out.push(
+      invalid(
+        "status.podIPs",
+        showInternal("[]PodIP", status.podIPs),
+        "podIP and podIPs must either both be set or both be unset",
+      ),
+    );
   const hostIP = status.hostIPs?.[0]?.ip ?? "";
   if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP)
     out.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
   out.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
   const windows = pod.spec.os?.name === "windows";
   for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
-    out.push(...validateUsers(status[field], `status.${field}`, windows));
+    out.push(...validateUsers(status[field], `status.${field}`, windows, features));
   out.push(
-    ...validateAllocated(status.containerStatuses, "status.containerStatuses", pod.spec.containers),
-    ...validateAllocated(status.initContainerStatuses, "status.initContainerStatuses", pod.spec.initContainers),
+    ...validateAllocated(status.containerStatuses, "status.containerStatuses", pod.spec.containers, status, features),
+    ...validateAllocated(
+      status.initContainerStatuses,
+      "status.initContainerStatuses",
+      pod.spec.initContainers,
+      status,
+      features,
+    ),
   );
   for (const [i, c] of (status.ephemeralContainerStatuses ?? []).entries())
     if (c.allocatedResourcesStatus?.length)

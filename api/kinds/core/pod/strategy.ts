@@ -5,6 +5,7 @@ import type { GracefulDeletion, PrepareContext } from "../../kind.js";
 import type { Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
 import { formatTime } from "../../time.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
+import { defaultPodLevelResources } from "./defaults.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
 import { validateAppArmorProfile } from "./security.js";
@@ -52,8 +53,11 @@ function applyAppArmorAnnotations(
 export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | "warn" | "release">): void {
   const { spec } = pod;
   pod.metadata.generation = 1;
-  // a QoS class from the client is kept (qos.GetPodQOS)
-  pod.status = { phase: "Pending", qosClass: pod.status?.qosClass || podQOS(spec) };
+  const { features } = ctx.release;
+  if (features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
+  // older versions keep a QoS class from the client (qos.GetPodQOS)
+  const requestedClass = features.PerContainerQOS ? undefined : pod.status?.qosClass;
+  pod.status = { phase: "Pending", qosClass: requestedClass || podQOS(spec, features) };
   if (spec.schedulingGates?.length)
     pod.status.conditions = [
       {
@@ -71,12 +75,14 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
     for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
       mergeLabelKeys(t, pod.metadata.labels);
   }
-  if (ctx.release.features.MatchLabelKeysInPodTopologySpreadSelectorMerge)
+  if (features.MatchLabelKeysInPodTopologySpreadSelectorMerge)
     for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, pod.metadata.labels);
   applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
 }
 
-export function preparePodForUpdate(object: Pod, old: Pod): void {
+export function preparePodForUpdate(object: Pod, old: Pod, { release }: PrepareContext): void {
+  if (release.features.PodLevelResourcesFixDefaulting && old.spec.resources)
+    object.spec.resources ??= old.spec.resources;
   object.status = old.status;
 }
 

@@ -1,7 +1,9 @@
 /** Validation of creates and updates of pods. Source: pkg/apis/core/validation ValidatePodCreate, ValidatePodUpdate. */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
+import type { Release } from "../../releases/types.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
+import { compiled } from "../../schema/schema.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import {
   validateAppArmorMatch,
@@ -49,9 +51,11 @@ function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError
   return out;
 }
 
-export const validatePod = cacheBySpec((pod): FieldError[] => {
+export const validatePod = (pod: Pod, release: Release): FieldError[] => getCachedChecks(release).create(pod, release);
+
+function validateNewPod(pod: Pod, release: Release): FieldError[] {
   const spec = pod.spec;
-  const out = validatePodContent(pod, podValidationOptions(true));
+  const out = validatePodContent(pod, podValidationOptions(release, true));
   if (spec.ephemeralContainers?.length) out.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
   if (spec.nodeName && spec.schedulingGates?.length)
     out.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
@@ -61,7 +65,7 @@ export const validatePod = cacheBySpec((pod): FieldError[] => {
     ...validateSeccompMatch(annotations, spec, "spec"),
     ...validateAppArmorMatch(annotations, spec, "spec"),
   ];
-});
+}
 
 /** On updates of pods upstream validates metadata twice, so errors in labels and names repeat. */
 export const validatePodAgain = (object: Pod, options: PodValidationOptions): FieldError[] => [
@@ -149,18 +153,20 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   return out;
 }
 
-export function validatePodUpdate(object: Pod, old: Pod): FieldError[] {
-  if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old);
+export function validatePodUpdate(object: Pod, old: Pod, release: Release): FieldError[] {
+  if (object.spec !== old.spec || old.metadata.annotations) return validateChange(object, old, release);
   const found = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
   ];
-  return found.length > 0 ? validateChange(object, old) : validateUnchangedSpec(object, old);
+  return found.length > 0
+    ? validateChange(object, old, release)
+    : getCachedChecks(release).unchangedSpec(object, old, release);
 }
 
-function validateChange(pod: Pod, oldObject: Pod): FieldError[] {
+function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
   const old = oldObject;
-  const options = podValidationOptions(true, old.spec, oldObject.metadata);
+  const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
   const out = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAgain(pod, options),
@@ -207,11 +213,15 @@ function validateChange(pod: Pod, oldObject: Pod): FieldError[] {
     out.push(
       forbidden(
         "spec",
-        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged)}`,
+        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged, release)}`,
       ),
     );
   return out;
 }
 
-/** Cacheable, because the validation options derive from the old spec, which is the same object as the new one. */
-const validateUnchangedSpec = cacheBySpec(validateChange);
+/** Each release has its own caches, because a spec may be valid in only some. */
+const getCachedChecks = compiled((_release: Release) => ({
+  create: cacheBySpec(validateNewPod),
+  // cacheable, because the validation options derive from the old spec, which is the same object as the new one
+  unchangedSpec: cacheBySpec(validateChange),
+}));

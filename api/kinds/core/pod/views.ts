@@ -4,12 +4,14 @@
  * does not pass it on, so a manager owns, and conflicts on, every field that it sends.
  */
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
-import type { ViewSubresource } from "../../kind.js";
+import type { PrepareContext, ViewSubresource } from "../../kind.js";
+import type { Features, Release } from "../../releases/types.js";
 import { amountOf } from "../../resource-list.js";
 import type { Container, Pod, PodSpec, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { resetMetadataForStatus, VIEW_VERBS } from "../../status.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { MIRROR_POD, validatePodAnnotationsUpdate } from "./annotations.js";
+import { defaultPodLevelResources } from "./defaults.js";
 import { internalDiff, internalEqual } from "./internal.js";
 import { podValidationOptions } from "./options.js";
 import { podQOS } from "./resources.js";
@@ -27,9 +29,9 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
     object.status = old.status;
     resetMetadataForStatus(object, old);
   },
-  validateUpdate(pod, oldObject) {
+  validateUpdate(pod, oldObject, release) {
     const old = oldObject;
-    const options = podValidationOptions(true, old.spec, oldObject.metadata);
+    const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
     if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
       return [forbidden(EMPTY_PATH, "static pods do not support ephemeral containers")];
     const out = [
@@ -52,7 +54,7 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
         out.push(
           forbidden(
             "spec.ephemeralContainers",
-            `existing ephemeral containers ${name} may not be changed\n${internalDiff("EphemeralContainer", before, after)}`,
+            `existing ephemeral containers ${name} may not be changed\n${internalDiff("EphemeralContainer", before, after, release)}`,
           ),
         );
     }
@@ -80,7 +82,7 @@ function applyResize(
   });
 }
 
-function prepareResize(object: Pod, old: Pod): void {
+function prepareResize(object: Pod, old: Pod, { release: { features } }: PrepareContext): void {
   const spec = object.spec;
   const stored = old.spec;
   const sameCount =
@@ -97,6 +99,9 @@ function prepareResize(object: Pod, old: Pod): void {
     object.status = old.status;
     resetMetadataForStatus(object, old);
   }
+  if (!features.PodLevelResourcesFixDefaulting) return;
+  if (stored.resources) object.spec.resources ??= stored.resources;
+  defaultPodLevelResources(object.spec, features);
 }
 
 type OptionalAmounts = Readonly<Record<string, string>> | undefined;
@@ -114,7 +119,7 @@ function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Recor
   };
 }
 
-/** Restores the old CPU and memory in limits and requests. As upstream, claims are dropped. */
+/** Restores the old CPU and memory in limits and requests, and drops the claims. */
 const mungedRequirements = (
   next: ResourceRequirements | undefined,
   old: ResourceRequirements | undefined,
@@ -122,6 +127,12 @@ const mungedRequirements = (
   limits: withOldCPUAndMemory(next?.limits, old?.limits),
   requests: withOldCPUAndMemory(next?.requests, old?.requests),
 });
+
+function isOnlyResized(container: Container, old: Container | undefined, features: Features): boolean {
+  const resources = mungedRequirements(container.resources, old?.resources);
+  if (features.ResizeKeepsClaims) resources.claims = container.resources?.claims;
+  return internalEqual("Container", { ...container, resources }, old);
+}
 
 function validateOrder(pod: Pod, old: Pod): FieldError[] {
   return (["containers", "initContainers"] as const).flatMap((field) => {
@@ -150,16 +161,17 @@ function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   return out;
 }
 
-function validateResize(pod: Pod, oldObject: Pod): FieldError[] {
+function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
+  const { features } = release;
   const old = oldObject;
   if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
     return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
   const out = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
-    ...validatePodAgain(pod, podValidationOptions(true, old.spec, oldObject.metadata)),
+    ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, oldObject.metadata)),
   ];
-  if ((old.status?.qosClass || podQOS(old.spec)) !== podQOS(pod.spec))
+  if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
     out.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
   const running = (old.status?.containerStatuses ?? []).find((c) => c.state?.running);
   if (running && !running.resources) out.push(forbidden("spec", "Pod running on node without support for resize"));
@@ -177,13 +189,12 @@ function validateResize(pod: Pod, oldObject: Pod): FieldError[] {
     }
   for (const [i, c] of (pod.spec.containers ?? []).entries()) {
     const before = old.spec.containers[i];
-    if (!internalEqual("Container", { ...c, resources: mungedRequirements(c.resources, before?.resources) }, before))
-      out.push(forbidden("spec", "only cpu and memory resources are mutable"));
+    if (!isOnlyResized(c, before, features)) out.push(forbidden("spec", "only cpu and memory resources are mutable"));
   }
   for (const [i, c] of (pod.spec.initContainers ?? []).entries()) {
     const before = old.spec.initContainers?.[i];
     const itemPath = `spec.initContainers[${i}]`;
-    if (!internalEqual("Container", { ...c, resources: mungedRequirements(c.resources, before?.resources) }, before))
+    if (!isOnlyResized(c, before, features))
       out.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
     if (!isSidecar(c) && !internalEqual("Container", c, before))
       for (const policy of c.resizePolicy ?? [])

@@ -193,7 +193,7 @@ const SOURCES: readonly SourceRule[] = [
   [
     "image",
     (v, at, options) => [
-      ...(options.resourceIsPod && !v.image?.reference ? [required(`${at}.reference`)] : []),
+      ...(!options.allowEmptyImageVolumeReference && !v.image?.reference ? [required(`${at}.reference`)] : []),
       ...validatePullPolicy(v.image?.pullPolicy, `${at}.pullPolicy`),
     ],
   ],

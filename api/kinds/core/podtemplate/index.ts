@@ -3,6 +3,7 @@ import type { FieldError } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { column, containerCells, formatLabels, objectPrinter } from "../../printing.js";
+import type { Release } from "../../releases/types.js";
 import type { PodTemplate } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
@@ -10,8 +11,8 @@ import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import { templateEqual, templateOptions } from "./workload.js";
 
-const validate = (object: PodTemplate, old?: PodTemplate): FieldError[] =>
-  validatePodTemplateSpec(object.template ?? {}, "template", templateOptions(old?.template));
+const validate = (object: PodTemplate, release: Release, old?: PodTemplate): FieldError[] =>
+  validatePodTemplateSpec(object.template ?? {}, "template", templateOptions(release, old?.template));
 
 export const podTemplate: Kind<PodTemplate> = {
   ...builtInKind("v1", "PodTemplate"),
@@ -21,10 +22,10 @@ export const podTemplate: Kind<PodTemplate> = {
     defaultPodTemplate(object.template);
   },
   generation: (object, old) => !templateEqual(object.template, old.template),
-  validate: (object) => validate(object),
-  validateUpdate: (object, old) => [
+  validate: (object, release) => validate(object, release),
+  validateUpdate: (object, old, release) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validate(object, old),
+    ...validate(object, release, old),
   ],
   warnings: (object, old) =>
     old && object.metadata.generation === old.metadata.generation

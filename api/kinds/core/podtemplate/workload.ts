@@ -8,6 +8,7 @@ import type { Kind } from "../../kind.js";
 import { labelSelectorAsSelector, type Selector } from "../../labels.js";
 import type { ApiObject } from "../../object.js";
 import { containerCells } from "../../printing.js";
+import type { Release } from "../../releases/types.js";
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "../../schema/api/apps.v1.js";
 import type { Job } from "../../schema/api/batch.v1.js";
 import type { PodTemplateSpec, ReplicationController } from "../../schema/api/core.v1.js";
@@ -23,8 +24,8 @@ import { validatePodTemplateSpec } from "../pod/spec.js";
  * Returns the validation options for a pod template. `old` is the stored template on updates. Source:
  * GetValidationOptionsFromPodTemplate.
  */
-export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions =>
-  podValidationOptions(false, old?.spec, old?.metadata);
+export const templateOptions = (release: Release, old?: PodTemplateSpec): PodValidationOptions =>
+  podValidationOptions(release, false, old?.spec, old?.metadata);
 
 /** Whether two templates are semantically equal: quantities compare by value, missing lists equal empty ones. */
 export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>

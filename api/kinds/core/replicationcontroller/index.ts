@@ -17,6 +17,7 @@ import {
   IMAGES_COLUMN,
   objectPrinter,
 } from "../../printing.js";
+import type { Release } from "../../releases/types.js";
 import type { ReplicationController } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
@@ -81,7 +82,7 @@ function defaults(object: ReplicationController): void {
   if (spec.template) defaultPodTemplate(spec.template);
 }
 
-function validate(object: ReplicationController, old?: ReplicationController): FieldError[] {
+function validate(object: ReplicationController, release: Release, old?: ReplicationController): FieldError[] {
   const spec = object.spec ?? {};
   const selector = selectorFromSet(spec.selector);
   const out = [
@@ -93,7 +94,7 @@ function validate(object: ReplicationController, old?: ReplicationController): F
   return [
     ...out,
     ...validateTemplateLabels(spec.template, selector, "spec.template"),
-    ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(old?.spec?.template)),
+    ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(release, old?.spec?.template)),
     ...validateLongRunningTemplate(spec.template, "ReplicationController", "spec.template"),
   ];
 }
@@ -128,10 +129,10 @@ export const replicationController: Kind<ReplicationController> = {
   validateName: (name, prefix) => (prefix ? [] : nameIsDNSSubdomain(name, false)),
   ...workloadStrategy({ replicas: 0 }),
   generation: specChanged("ReplicationControllerSpec"),
-  validate: (object) => validate(object),
-  validateUpdate: (object, old) => [
+  validate: (object, release) => validate(object, release),
+  validateUpdate: (object, old, release) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validate(object, old),
+    ...validate(object, release, old),
     ...validateNonConvertible(object, old),
   ],
   // Upstream passes the two templates in the wrong order, so it warns about the old one.

@@ -2,6 +2,7 @@
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { cidrContains, isValidCIDRForLegacyField, parseCIDRSloppy, warningsForCIDR } from "../../../machinery/ip.js";
 import { isValidPortName, isValidPortNum } from "../../../machinery/names.js";
+import { revisedBy } from "../../releases/revised-errors.js";
 import type {
   IPBlock,
   NetworkPolicy,
@@ -40,8 +41,9 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   }
   out.push(...isValidPortNum(number).map((text) => invalid(`${field}.port`, number, text)));
   if (end === undefined) return out;
-  // upstream's error shows the port as the value by mistake
-  if (end < number) out.push(invalid(`${field}.endPort`, number, "must be greater than or equal to `port`"));
+  const tooLow = (value: number): FieldError =>
+    invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
+  if (end < number) out.push(revisedBy("CorrectedValidationErrors", tooLow(number), () => tooLow(end)));
   return [...out, ...isValidPortNum(end).map((text) => invalid(`${field}.endPort`, end, text))];
 }
 

@@ -27,13 +27,13 @@ export const resourceClaimTemplate: Kind<ResourceClaimTemplate> = {
   namespaced: true,
   defaults: (object) => defaultClaimSpec(object.spec?.spec),
   validate,
-  validateUpdate: (object, old) => [
+  validateUpdate: (object, old, release) => [
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...(internalEqual(SPEC, object.spec, old.spec)
       ? []
-      : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+      : [invalid("spec", showInternal(SPEC, object.spec ?? {}, release), FIELD_IS_IMMUTABLE)]),
   ],
   returnDeletedObject: true,
   printer: objectPrinter([AGE_COLUMN], () => []),

@@ -5,6 +5,7 @@ import { byteLength, inclusiveRange, nameIsDNSSubdomain } from "../../../machine
 import { validateInlineVolumeSpec } from "../../core/persistentvolume/validate.js";
 import { internal, internalEqual } from "../../core/pod/internal.js";
 import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
+import { revisedBy } from "../../releases/revised-errors.js";
 import type {
   VolumeAttachment,
   VolumeAttachmentSource,
@@ -34,8 +35,14 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
   if (!error) return [];
   const code = error.errorCode ?? undefined;
   return [
-    // as upstream, the error reports a different limit than is enforced
-    ...(byteLength(error.message ?? "") > MAX_MESSAGE ? [tooLong(`${field}.message`, MAX_METADATA)] : []),
+    // older versions report a different limit than is enforced
+    ...(byteLength(error.message ?? "") > MAX_MESSAGE
+      ? [
+          revisedBy("CorrectedValidationErrors", tooLong(`${field}.message`, MAX_METADATA), () =>
+            tooLong(`${field}.message`, MAX_MESSAGE),
+          ),
+        ]
+      : []),
     ...(code !== undefined && code < 0 ? [invalid(`${field}.errorCode`, code, inclusiveRange(0, MAX_INT32))] : []),
   ];
 }
