@@ -2,6 +2,8 @@
 
 import type * as core from "../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../client/api.js";
+import type { CertificateProjections } from "./certificates/index.js";
+import { projectionId } from "./certificates/sources.js";
 import type { ContainerSpec } from "./runtime-manager/runtime.js";
 import { findFallibleVolumes, ROOT_CA, type VolumeFailure } from "./volume-manager/volumes.js";
 
@@ -65,7 +67,7 @@ export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: 
  * Volumes that cannot be set up, in the pod's order. Sources: pkg/volume/{configmap,secret,downwardapi,projected}
  * SetUpAt, MakePayload, CollectData.
  */
-export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
+export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: CertificateProjections): VolumeFailure[] {
   const validateSource = (
     kind: ConfigKind,
     source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
@@ -87,8 +89,11 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup): VolumeFailure[] {
       ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
     ].filter((error) => error !== undefined);
   return findFallibleVolumes(pod).flatMap((v) => {
+    const sourceErrors = (v.projected?.sources ?? []).flatMap(
+      (source, i) => certificates?.resolve(pod, [projectionId(v.name, i), source])?.error ?? validateProjection(source),
+    );
     // Like utilerrors.NewAggregate, remove duplicate errors and put multiple errors in brackets.
-    const errors = [...new Set([v, ...(v.projected?.sources ?? [])].flatMap(validateProjection))];
+    const errors = [...new Set([...validateProjection(v), ...sourceErrors])];
     return errors.length === 0
       ? []
       : [{ volume: v.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];

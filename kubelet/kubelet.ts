@@ -12,6 +12,7 @@ import { stoppable } from "../client/workqueue/work-queue.js";
 import { createAllocations } from "./allocation/index.js";
 import { createResizing } from "./allocation/resizing.js";
 import type { Behaviour } from "./behaviour.js";
+import { runCertificateProjections } from "./certificates/index.js";
 import type { ConfigKind, ConfigObject, Lookup } from "./config.js";
 import { validateResourceClaims } from "./devices/preparing.js";
 import type { PodEvent } from "./events.js";
@@ -89,7 +90,12 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     inside?.containers.isOwn(image) === true ||
     (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
   const images = createImageManager({ areAllPresent: pace === "instant", isLoaded, lookup });
+  const certificates = runCertificateProjections(ctx, inside?.place.folders, {
+    recordEvents,
+    retryMounts: (namespace) => workers.retry("config", namespace),
+  });
   const runtimes = createRuntimeManager(ctx, {
+    certificates,
     network,
     ...(inside ? { inside } : {}),
     behaviourOn,
@@ -111,6 +117,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     client: (node) => clients.of(node).client,
     recorder: (node) => clients.of(node).recorder,
     lookup,
+    certificates,
     onDisk: (node, path) => inside?.place.folders.onNode(node, path),
     isProvisionedPath: (volume, node) => inside?.place.folders.ofVolume(volume, node) !== undefined,
     isRemote: options.isRemote,
@@ -181,7 +188,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       resizing,
     },
   });
-  return { clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
+  return { certificates, clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
 }
 type KubeletParts = ReturnType<typeof createParts>;
 
@@ -302,7 +309,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     runner: runtimes.runner,
     stop() {
       for (const stop of stops) stop();
-      for (const part of [runtimes, workers, volumes]) part.stop();
+      for (const part of [runtimes, workers, volumes, parts.certificates]) part?.stop();
     },
   };
 }

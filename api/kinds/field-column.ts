@@ -7,6 +7,8 @@ export const fieldColumn = (struct: string, field: string): TableColumn => ({
   name: field[0].toUpperCase() + field.slice(1),
   type: "string",
   get description() {
-    return descriptions(getRelease(NEWEST_VERSION)).field(`io.k8s.api.${struct}`, field);
+    const text = descriptions(getRelease(NEWEST_VERSION)).field(`io.k8s.api.${struct}`, field);
+    // Only OpenAPI appends the values of an enum.
+    return text?.split("\n\nPossible enum values:")[0];
   },
 });

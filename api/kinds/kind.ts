@@ -211,8 +211,11 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   overrides?(features: Features): Partial<Kind<T>> | undefined;
 
-  /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
-  defaults?(object: T, release: Release): void;
+  /**
+   * Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply.
+   * `now` is given for the client's object, but not after admission has changed it.
+   */
+  defaults?(object: T, release: Release, now?: number): void;
   /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
   conversionFault?(object: T): string | undefined;
   /**

@@ -52,6 +52,6 @@ export const statusView = <T extends SpecAndStatus>({
 
 type StatusRules<T extends ApiObject> = Pick<
   ViewSubresource<T>,
-  "validateUpdate" | "warningsOnUpdate" | "resetFields"
+  "validateUpdate" | "warningsOnUpdate" | "resetFields" | "tableless"
 > &
   Partial<Pick<ViewSubresource<T>, "prepareForUpdate">>;

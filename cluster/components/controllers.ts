@@ -4,6 +4,8 @@ import type { Controller } from "../../client/component/types.js";
 import { stoppable } from "../../client/workqueue/work-queue.js";
 import { type AggregatedServers, createAvailabilityController } from "../../controllers/apiservice/index.js";
 import { createCertificatesController, type Sign } from "../../controllers/certificates/index.js";
+import { podCertificateRequestCleaner } from "../../controllers/certificates/pod-request-cleaner.js";
+import { createTrustBundlePublisher } from "../../controllers/certificates/trust-bundle-publisher.js";
 import { clusterRoleAggregationController } from "../../controllers/clusterroleaggregation/index.js";
 import { cronJobController } from "../../controllers/cronjob/index.js";
 import { customResourceDefinitionController } from "../../controllers/customresourcedefinition/index.js";
@@ -32,6 +34,7 @@ import { createRootCAPublisher, serviceAccountController } from "../../controlle
 import { createTokenController, type TokenControllerOptions } from "../../controllers/serviceaccount/tokens.js";
 import { createDefaultServiceCIDRController, serviceCIDRController } from "../../controllers/servicecidr/index.js";
 import { statefulSetController } from "../../controllers/statefulset/index.js";
+import { createStorageVersionMigrator } from "../../controllers/storageversionmigrator/index.js";
 import { tokenCleanerController } from "../../controllers/token-cleaner/index.js";
 import { ttlController } from "../../controllers/ttl/index.js";
 import { createTtlAfterFinishedController } from "../../controllers/ttlafterfinished/index.js";
@@ -133,6 +136,7 @@ export function createControllers({
   shortestStayMs,
   injectFaults = (drivers) => drivers,
 }: ControllerDeps): Controller[] {
+  const { features } = kinds.release;
   const served = servedResources(kinds);
   const drivers = injectFaults(driversOf({ volumesDir, environment }));
   return [
@@ -170,6 +174,9 @@ export function createControllers({
     resourceClaimController,
     createPolicyStatusController(kinds),
     createCertificatesController({ sign }),
+    ...(features.ClusterTrustBundle ? [createTrustBundlePublisher(caCert)] : []),
+    ...(features.PodCertificateRequest ? [podCertificateRequestCleaner] : []),
+    ...(features.StorageVersionMigrator ? [createStorageVersionMigrator(kinds)] : []),
     createResourceQuotaController(served),
     createNamespaceController(served, { others }),
     createGarbageCollector(served),

@@ -18,6 +18,7 @@ import { portForwardTester, tcpReset } from "./agnhost/forwarding.js";
 import { guestbook } from "./agnhost/guestbook.js";
 import { grpcHealthChecking } from "./agnhost/health.js";
 import { mounttest } from "./agnhost/mounttest.js";
+import { mtlsClient, mtlsServer } from "./agnhost/mtls.js";
 import { netexec } from "./agnhost/netexec.js";
 import { nettest } from "./agnhost/nettest.js";
 import {
@@ -56,6 +57,8 @@ const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {
   liveness,
   "logs-generator": logsGenerator,
   mounttest,
+  mtlsclient: mtlsClient,
+  mtlsserver: mtlsServer,
   netexec,
   nettest,
   nonewprivs,

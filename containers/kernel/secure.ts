@@ -81,6 +81,8 @@ export interface TlsIdentity {
   readonly key: string | Uint8Array;
   /** Selects the identity for an SNI name. It must return the same object for the same name. */
   readonly named?: (name: string) => TlsIdentity | undefined;
+  /** Asks clients for a certificate, which the program must verify itself. */
+  readonly requestsClientCertificate?: boolean;
 }
 
 /** Loads a certificate and key. Throws TlsError if either is invalid, or if they do not match. */
@@ -129,6 +131,7 @@ export function createTlsAcceptor(
     const socket = new TLSSocket(connection as Socket, {
       isServer: true,
       secureContext,
+      requestCert: identity.requestsClientCertificate,
       ALPNProtocols: ["http/1.1"],
       ...(identity.named ? { SNICallback: (name, done) => done(null, contextFor(name)) } : {}),
     });
@@ -151,4 +154,14 @@ export function createTlsAcceptor(
       plain(connection);
       connection.resume();
     });
+}
+
+/** Returns the unverified certificates that the peer has sent, in DER, with the leaf first. */
+export function peerCertificatesOf(connection: Duplex): Buffer[] {
+  const chain = new Set<Buffer>();
+  let certificate = connection instanceof TLSSocket ? connection.getPeerCertificate(true) : undefined;
+  // A self-signed certificate is its own issuer.
+  for (; certificate?.raw && !chain.has(certificate.raw); certificate = certificate.issuerCertificate)
+    chain.add(certificate.raw);
+  return [...chain];
 }

@@ -11,6 +11,7 @@ import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
 import { claimDeadline, isEvicting, type PoolLookup, podDeadline } from "./plan.js";
+import { trackTaintRules } from "./rules.js";
 
 const NAME = "device-taint-eviction-controller";
 const BY_POOL = "devicetainteviction/pool";
@@ -42,6 +43,9 @@ export const deviceTaintEvictionController: Controller = {
         message,
       );
 
+    const rules = ctx.release.features.DRADeviceTaintRules
+      ? trackTaintRules(ctx, NAME, slicesOf, () => claims.list().forEach(enqueuePodsOf))
+      : undefined;
     const queue = createWorkQueue(ctx, {
       name: NAME,
       workers: 8,
@@ -50,14 +54,19 @@ export const deviceTaintEvictionController: Controller = {
         const pod = pods.get(namespace, name);
         if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
         const { uid = "" } = pod.metadata;
-        const [now, due] = [ctx.clock.now(), podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf)];
+        const [now, due] = [
+          ctx.clock.now(),
+          podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list()),
+        ];
         if (due === Number.POSITIVE_INFINITY) {
           if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;
         }
         pendingEvictions.add(uid);
+        rules?.refreshStatus();
         if (due > now) return { requeueAfterMs: due - now };
         recordEvent(pod, "Marking for deletion");
+        const causes = rules?.evicting(pod) ?? [];
         await addConditionAndDeletePod(
           client,
           pod,
@@ -65,11 +74,12 @@ export const deviceTaintEvictionController: Controller = {
           "Device Taint manager: deleting due to NoExecute taint",
           timestamp(now),
         );
+        rules?.countEviction(causes);
         return undefined;
       },
     });
     const enqueuePodsOf = (claim: ResourceClaim): void => {
-      const isTainted = claimDeadline(claim, slicesOf) !== Number.POSITIVE_INFINITY;
+      const isTainted = claimDeadline(claim, slicesOf, rules?.list()) !== Number.POSITIVE_INFINITY;
       for (const { name, uid } of claim.status?.reservedFor ?? [])
         if (isTainted || pendingEvictions.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
     };
@@ -86,8 +96,11 @@ export const deviceTaintEvictionController: Controller = {
           // Claims are reserved before the pod is bound, so check again once it has a node.
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
-        delete: ({ metadata }) => void pendingEvictions.delete(metadata.uid ?? ""),
+        delete: ({ metadata }) => {
+          if (pendingEvictions.delete(metadata.uid ?? "")) rules?.refreshStatus();
+        },
       }),
+      () => rules?.stop(),
       queue.stop,
     );
   },

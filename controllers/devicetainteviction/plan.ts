@@ -5,6 +5,7 @@
 import type {
   Device,
   DeviceRequestAllocationResult,
+  DeviceTaintRule,
   DeviceToleration,
 } from "../../api/kinds/schema/api/resource.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -16,6 +17,7 @@ import {
   resolvePodClaim,
 } from "../../client/helpers/resource-claims.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { ruleTaintsOf } from "../runtime/device-taint-rules.js";
 
 /** The slices of a pool. */
 export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlice[];
@@ -41,9 +43,13 @@ function toleratedSeconds(tolerations: readonly DeviceToleration[]): number {
 }
 
 /** The eviction time for the pods of a claim, in milliseconds since the epoch; Infinity for never. */
-export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): number {
+export function claimDeadline(
+  { status }: ResourceClaim,
+  slicesOf: PoolLookup,
+  rules: readonly DeviceTaintRule[] = [],
+): number {
   const times = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
-    (findDevice(result, slicesOf)?.taints ?? [])
+    [...(findDevice(result, slicesOf)?.taints ?? []), ...ruleTaintsOf(rules, result)]
       .filter(({ effect }) => effect === "NoExecute")
       .map((taint) => {
         const tolerations = (result.tolerations ?? []).filter(
@@ -60,6 +66,7 @@ export function podDeadline(
   pod: Pod,
   claimOf: (name: string) => ResourceClaim | undefined,
   slicesOf: PoolLookup,
+  rules: readonly DeviceTaintRule[] = [],
 ): number {
   const claims = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
     const reference = resolvePodClaim(pod, entry);
@@ -67,5 +74,5 @@ export function podDeadline(
     if (!claim || (typeof reference === "object" && reference.own && !isClaimForPod(pod, claim))) return [];
     return claim.status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ? [claim] : [];
   });
-  return Math.min(...claims.map((claim) => claimDeadline(claim, slicesOf)));
+  return Math.min(...claims.map((claim) => claimDeadline(claim, slicesOf, rules)));
 }

@@ -3,8 +3,10 @@
  * dynamicresources/dra_manager.go.
  */
 import { randomUUID } from "node:crypto";
+import type { Features } from "../../api/kinds/releases/index.js";
 import { SelectorPrograms } from "../../api/kinds/resource/matching.js";
-import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import { DEVICE_TAINT_RULES } from "../../api/kinds/resources.js";
+import type { AllocationResult, DeviceTaintRule } from "../../api/kinds/schema/api/resource.v1.js";
 import type { Informer, Informers } from "../../client/client.js";
 import {
   DEVICE_CLASSES,
@@ -14,6 +16,7 @@ import {
   type ResourceClaim,
   type ResourceSlice,
 } from "../../client/helpers/resource-claims.js";
+import { withRuleTaints } from "../runtime/device-taint-rules.js";
 import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceListers } from "./devices.js";
@@ -34,13 +37,18 @@ export class DeviceInventory implements DeviceListers {
   readonly slices: SliceLister;
   private readonly deviceClasses: Informer<DeviceClass>;
   private readonly allSlices: Informer<ResourceSlice>;
+  private readonly taintRules: Informer<DeviceTaintRule> | undefined;
+  /** Slices with the taints of the current rules. */
+  private taintedSlices = new WeakMap<ResourceSlice, ResourceSlice>();
   /** Allocations that the scheduler is writing, by the UID of their claim. */
   private readonly pending = new Map<string, AllocationResult>();
 
   constructor(
     informers: Informers,
     readonly now: () => number,
+    features: Features,
   ) {
+    this.taintRules = features.DRADeviceTaintRules ? informers.informer(DEVICE_TAINT_RULES) : undefined;
     this.claims = informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     this.deviceClasses = informers.informer<DeviceClass>(DEVICE_CLASSES);
     this.deviceClasses.addIndex(BY_RESOURCE, resourcesOfClass);
@@ -54,9 +62,19 @@ export class DeviceInventory implements DeviceListers {
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
     this.allSlices = slices;
     this.slices = {
-      forNode: (node) => [...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, "")],
-      forPool: (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`),
+      forNode: (node) => this.applyTaintRules([...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, "")]),
+      forPool: (driver, pool) => this.applyTaintRules(slices.byIndex(BY_POOL, `${driver}/${pool}`)),
     };
+  }
+
+  private applyTaintRules(slices: readonly ResourceSlice[]): readonly ResourceSlice[] {
+    const { taintRules } = this;
+    if (!taintRules) return slices;
+    return slices.map((slice) => {
+      const tainted = this.taintedSlices.get(slice) ?? withRuleTaints(slice, taintRules.list());
+      this.taintedSlices.set(slice, tainted);
+      return tainted;
+    });
   }
 
   claim(namespace: string, name: string): ResourceClaim | undefined {
@@ -82,7 +100,14 @@ export class DeviceInventory implements DeviceListers {
       this.allocated.set(uidOf(current), current.status?.allocation ?? this.pending.get(uidOf(current)));
       changed("ResourceClaim", current, old);
     };
+    // A rule changes the slices as the allocator sees them.
+    const onRule = (rule: DeviceTaintRule, old?: DeviceTaintRule): void => {
+      if (rule.metadata.generation === old?.metadata.generation) return;
+      this.taintedSlices = new WeakMap();
+      changed("ResourceSlice", rule, old);
+    };
     return [
+      ...(this.taintRules ? [this.taintRules.handle({ add: onRule, update: onRule, delete: onRule })] : []),
       this.claims.handle({
         add: (claim) => onClaim(claim),
         update: onClaim,

@@ -67,7 +67,7 @@ export class SchedulerCache {
     this.claims = informers.informer(CLAIMS);
     this.volumes = informers.informer(VOLUMES);
     this.classes = informers.informer<StorageClass>(CLASSES);
-    this.devices = new DeviceInventory(informers, now);
+    this.devices = new DeviceInventory(informers, now, features);
     const budgets = informers.informer(POD_DISRUPTION_BUDGETS);
     const namespaces = informers.informer(NAMESPACES);
     const servicesOf = indexServices(informers.informer(SERVICES));

@@ -148,6 +148,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0}, and {1} for pulling it {2} not exist": "{0}. 이미지를 가져올 때 쓰는 {1}이(가) 없습니다",
   "{0} {1}, and {2}": "{0}이(가) 있고, {2}",
   "the missing object is created": "없는 것을 만들면",
+  "a controller for the signer {0} issues its PodCertificateRequest":
+    "서명자 {0}의 컨트롤러가 PodCertificateRequest에 인증서를 발급하면",
   "the pod spec is fixed": "파드를 고치면",
   "its containers have been told to stop": "컨테이너가 종료 신호를 받고 멈추는 중입니다",
   "they have stopped": "모두 멈추면",

@@ -4,6 +4,7 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
+import { NOT_ISSUED } from "../certificates/index.js";
 import { isStopped } from "../node/status.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
@@ -55,11 +56,19 @@ type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "ne
 
 /** What the user can do about a fault. */
 const suggestRemedy = (message: string): Phrase =>
-  /not found|non-existent|couldn't find/.test(message)
+  /not found|non-existent|couldn't find|matched zero/.test(message)
     ? say`the missing object is created`
     : /^(Mount|Map)Volume\./.test(message)
       ? say`the cause is fixed; it is retried with backoff`
       : say`the pod spec is fixed`;
+
+function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase {
+  if (message.includes("PodCertificateRequest was permanently")) return say`the pod is deleted and created again`;
+  if (!message.includes(NOT_ISSUED)) return suggestRemedy(message);
+  const sources = spec.volumes?.find(({ name }) => name === volume)?.projected?.sources ?? [];
+  const signers = new Set(sources.flatMap(({ podCertificate }) => podCertificate?.signerName ?? []));
+  return say`a controller for the signer ${[...signers].join(", ")} issues its PodCertificateRequest`;
+}
 
 /** Why a container is not ready; undefined when it is. */
 function explainContainer(
@@ -247,7 +256,7 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
         state,
         since,
         because: say`its volume ${volume} cannot be mounted: ${message}`,
-        unblocks: suggestRemedy(message),
+        unblocks: volumeRemedy(pod, { volume, message }),
         ...(next ? { next } : {}),
       };
     });

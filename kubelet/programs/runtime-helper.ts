@@ -68,7 +68,12 @@ const EMPTY_ENVIRONMENT: KubeletEnvironment = {
 
 export function createRuntimeHelper(
   ctx: ControllerContext,
-  { network, lookup, history }: Pick<RuntimeManagerOptions, "network" | "lookup" | "history">,
+  {
+    network,
+    lookup,
+    history,
+    certificates,
+  }: Pick<RuntimeManagerOptions, "network" | "lookup" | "history" | "certificates">,
   place = EMPTY_ENVIRONMENT,
 ): RuntimeHelper {
   const nodes = ctx.informers.informer<Node>(NODES);
@@ -114,6 +119,7 @@ export function createRuntimeHelper(
 
     readonly dns = place.dns;
     readonly folders = place.folders;
+    readonly certificates = certificates;
 
     constructor(
       private readonly identity: Pick<PodRuntime, "namespace" | "name" | "uid" | "node">,
@@ -172,7 +178,7 @@ export function createRuntimeHelper(
     mountPointErrorMessage: (pod, c, place, why) => mountPointErrorMessage(pod, c.spec, podEnv(pod), place, why),
     takeSnapshot(pod, c) {
       const snapshot = takeStartSnapshot(pod, c.spec, podEnv(pod));
-      if (snapshot.objects || snapshot.fileValues || snapshot.metadata) return snapshot;
+      if (snapshot.objects || snapshot.fileValues || snapshot.metadata || snapshot.pems) return snapshot;
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },

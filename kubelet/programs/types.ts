@@ -3,6 +3,7 @@
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, Pod } from "../../client/api.js";
 import type { ContainerConfig, Containers, RunningContainer, Sink, StandIn } from "../../containers/container.js";
+import type { CertificateProjections } from "../certificates/index.js";
 import type { Lookup } from "../config.js";
 import type { ClaimLookup } from "../devices/claimed.js";
 import type { StoredService } from "../endpoints.js";
@@ -34,6 +35,8 @@ export interface PodEnvironment {
   readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
   /** A service account token for the pod, the same until it must be renewed; undefined if none can be issued. */
   token?(audience: string | undefined, seconds: number): string | undefined;
+  /** Resolves clusterTrustBundle and podCertificate sources. Undefined if the cluster does not have them. */
+  readonly certificates?: Pick<CertificateProjections, "resolve"> | undefined;
 }
 
 /** What the cluster provides for the pods' programs. */

@@ -5,6 +5,7 @@
 import type { Pod } from "../../client/api.js";
 import type { ControllerContext, RunningController } from "../../client/component/types.js";
 import type { Behaviour } from "../behaviour.js";
+import type { CertificateProjections } from "../certificates/index.js";
 import { type Lookup, validateEnvironment } from "../config.js";
 import type { PodEvent } from "../events.js";
 import type { AddressAllocator } from "../network.js";
@@ -28,6 +29,7 @@ export interface RuntimeManagerOptions {
   lookup(namespace: string): Lookup;
   /** The history used to delay ConfigMap and Secret updates in volumes. If undefined, volumes update immediately. */
   readonly history?: ConfigHistory | undefined;
+  readonly certificates?: CertificateProjections | undefined;
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
   recovered(pod: Pod, runtime: PodRuntime): void;
   /** Called when a program changes something that requires a sync of the pod. */

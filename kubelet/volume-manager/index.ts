@@ -19,6 +19,7 @@ import {
 import type { Client } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
+import type { CertificateProjections } from "../certificates/index.js";
 import { findVolumeFailures, type Lookup } from "../config.js";
 import { mountFailedEvent, type PodEvent } from "../events.js";
 import type { Pace } from "../pace.js";
@@ -37,6 +38,7 @@ interface VolumeManagerOptions {
   recorder(node: string): EventRecorder;
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
+  readonly certificates?: CertificateProjections | undefined;
   /** Finds what containers have created at a path of a node's disk. */
   onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
   /** Creates a path on a node's disk, if that is possible. */
@@ -107,7 +109,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     disk: disks.of(nodeName),
   });
   const findConfigFailures = (pod: Pod): VolumeFailure[] =>
-    findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""));
+    findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""), options.certificates);
   const unprocessedOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
   /** The other pods on the pod's node that use the claim. */
   const neighboursOf = ({ metadata, spec }: Pod, claim: string): Pod[] =>

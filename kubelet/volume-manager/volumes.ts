@@ -38,7 +38,9 @@ const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection
 
 const isFallible = (v: core.Volume): boolean =>
   hasReferences(v) ||
-  !!v.projected?.sources?.some(hasReferences) ||
+  !!v.projected?.sources?.some(
+    (source) => hasReferences(source) || source.clusterTrustBundle || source.podCertificate,
+  ) ||
   !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
 
 /**

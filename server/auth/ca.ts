@@ -7,11 +7,12 @@ import {
   randomBytes,
 } from "node:crypto";
 import { TAG } from "../../api/kinds/certificates/der.js";
+import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { subjectOf, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { element, sequence, TRUE } from "../../api/kinds/certificates/write.js";
 import { parseIPSloppy } from "../../api/machinery/ip.js";
 import { type Issuer, parseIssuer, writeCertificate } from "./certificate.js";
-import { BASIC_CONSTRAINTS, certificatePem, issueCertificate, usagesExtensions } from "./sign.js";
+import { BASIC_CONSTRAINTS, issueCertificate, usagesExtensions } from "./sign.js";
 
 /** A private key and its certificate, both as PEM. */
 export interface KeyAndCert {

@@ -1,5 +1,6 @@
 import { type KeyObject, randomBytes } from "node:crypto";
 import { ALTERNATIVE_NAMES, type AlternativeNames, writeNames } from "../../api/kinds/certificates/names.js";
+import { certificatePem } from "../../api/kinds/certificates/pem.js";
 import { checkSignature, parseCertificateRequest } from "../../api/kinds/certificates/request.js";
 import { type CertificateSubject, writeSubject } from "../../api/kinds/certificates/subject.js";
 import { bitString, context, oid, sequence } from "../../api/kinds/certificates/write.js";
@@ -77,11 +78,6 @@ export function usagesExtensions(usages: readonly string[]): CertificateExtensio
     ...(bits ? [{ type: KEY_USAGE, critical: true, value: keyUsage(bits) }] : []),
     ...(extended.length ? [{ type: EXTENDED_KEY_USAGE, value: sequence(extended) }] : []),
   ];
-}
-
-export function certificatePem(certificate: Buffer): string {
-  const lines = certificate.toString("base64").match(/.{1,64}/g) ?? [];
-  return `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`;
 }
 
 /** The owner of a certificate. */

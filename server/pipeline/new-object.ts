@@ -27,7 +27,7 @@ export function initializeNewObject(
   const { kind } = target;
   const object = wipeSystemFields(input, target);
   setTypeMeta(object, kind);
-  kind.defaults?.(object, services.kinds.release);
+  kind.defaults?.(object, services.kinds.release, services.now());
   dedupOwnerReferences(object, ctx, false);
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);
 }

@@ -87,7 +87,7 @@ export function patch(
       if (error !== undefined) throw bareError(error);
       ensureNamespace(next, kind, target.namespace);
       checkName(next, target);
-      kind.defaults?.(next, services.kinds.release);
+      kind.defaults?.(next, services.kinds.release, services.now());
       return trackUpdate(services, ctx, target, current, next);
     },
   });
@@ -226,7 +226,7 @@ function applyServerSide(
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
   // an unchanged object is not defaulted, although one converted from another version may lack defaults
-  if (merged || !current) kind.defaults?.(decoded, services.kinds.release);
+  if (merged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
   return decoded;
 }
 

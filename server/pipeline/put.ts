@@ -23,7 +23,7 @@ export function put<T extends ApiObject>(
     uid: object.metadata.uid,
     transform(current, attempt) {
       const next = copyToEdit(object);
-      kind.defaults?.(next, services.kinds.release);
+      kind.defaults?.(next, services.kinds.release, services.now());
       return trackUpdate(attempt, ctx, target, current, next);
     },
   });
@@ -59,7 +59,7 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
       if (!next || next === current) return current as ApiObject;
       // copy first, because `next` may share parts with `current` and later steps edit in place
       const object = copyToEdit(next);
-      kind.defaults?.(object, services.kinds.release);
+      kind.defaults?.(object, services.kinds.release, services.now());
       // a status update writes nothing else: unchanged fields are taken from `current` again, so that the comparison
       // can skip them
       if (subresource === "status")

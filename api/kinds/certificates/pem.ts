@@ -78,3 +78,12 @@ function blockAt(
   const bytes = end > body ? decodeBase64(text.slice(body, end)) : Buffer.alloc(0);
   return bytes && { block: { type, hasHeaders, bytes }, next: last.next };
 }
+
+export function certificatePem(certificate: Buffer): string {
+  const lines = certificate.toString("base64").match(/.{1,64}/g) ?? [];
+  return `-----BEGIN CERTIFICATE-----\n${lines.join("\n")}\n-----END CERTIFICATE-----\n`;
+}
+
+/** Re-encodes each block as a certificate, without headers and without the text between blocks. */
+export const normalizeCertificates = (text: string): string[] =>
+  parsePem(text).map(({ bytes }) => certificatePem(bytes));

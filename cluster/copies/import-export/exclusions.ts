@@ -5,6 +5,7 @@ import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
+import { isServingTrustBundle } from "../../../controllers/certificates/trust-bundle-publisher.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
@@ -21,6 +22,7 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "/Event",
   "apps/ControllerRevision",
   "certificates.k8s.io/CertificateSigningRequest",
+  "certificates.k8s.io/PodCertificateRequest",
   "coordination.k8s.io/Lease",
   "coordination.k8s.io/LeaseCandidate",
   "events.k8s.io/Event",
@@ -30,6 +32,7 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "storage.k8s.io/CSINode",
   "storage.k8s.io/CSIStorageCapacity",
   "storage.k8s.io/VolumeAttachment",
+  "storagemigration.k8s.io/StorageVersionMigration",
 ]);
 
 /** Objects that every cluster has, by kind. */
@@ -46,6 +49,7 @@ const SYSTEM_OBJECTS: Readonly<Record<string, KindHook<[object: ApiObject], bool
   "apiregistration.k8s.io/APIService": ({ metadata, spec }: APIService) =>
     metadata.labels?.["kube-aggregator.kubernetes.io/automanaged"] !== undefined ||
     (metadata.name === METRICS_API && !spec?.service),
+  "certificates.k8s.io/ClusterTrustBundle": isServingTrustBundle,
   "flowcontrol.apiserver.k8s.io/FlowSchema": isAutoUpdated,
   "flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration": isAutoUpdated,
   "networking.k8s.io/ServiceCIDR": ({ metadata }) => metadata.name === "kubernetes",

@@ -2,7 +2,7 @@
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { ProcessEnded, SystemError } from "../../errors.js";
-import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsAcceptor, peerCertificatesOf, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { acceptConnections } from "../listener.js";
 import { trapStopSignals } from "../signals.js";
@@ -23,6 +23,7 @@ export interface WebRequest {
   /** The client's address and port: `10.244.1.3:41000`. */
   readonly from: string;
   readonly isSecure: boolean;
+  readonly peerCertificates?: readonly Buffer[];
   readonly body: Buffer;
 }
 
@@ -89,6 +90,9 @@ function requestOf(message: IncomingMessage, body: Buffer): WebRequest {
     client: remoteAddress,
     from: `${remoteAddress}:${remotePort}`,
     isSecure: (message.socket as { encrypted?: boolean }).encrypted === true,
+    get peerCertificates() {
+      return peerCertificatesOf(message.socket);
+    },
     body,
   };
 }

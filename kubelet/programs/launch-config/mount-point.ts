@@ -36,7 +36,8 @@ function mountSourceKind(
   if (hostPath || subPathExpr) return undefined;
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
-  const sources = { podEnv, find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
+  // Only the paths of the files matter here.
+  const sources = { podEnv, pem: () => "", find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
   const files = buildVolumeFiles(volume, sources, (get) => get());
   // the kubelet creates a folder where the path is missing
   return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");

@@ -11,6 +11,7 @@ import type {
 } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
 import type { VolumeFile } from "../../../containers/container.js";
+import { type ProjectionEntry, projectionId } from "../../certificates/sources.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { PodEnvironment } from "../types.js";
 import { metadataField, resourceField } from "./fields.js";
@@ -21,6 +22,7 @@ export interface Sources {
   readonly podEnv: PodEnvironment;
   readonly find: Lookup;
   metadata(): ObjectMeta;
+  pem(entry: ProjectionEntry): string | undefined;
 }
 
 /** The API server's default. */
@@ -79,6 +81,30 @@ function tokenOwner({ spec }: Pod): number | undefined {
   return users.size === 1 ? [...users][0] : undefined;
 }
 
+/** Tokens, keys and trust anchors are private if the pod has a single user or an fsGroup. */
+function credentialFile(pod: Pod, path: string, content: string, defaultMode: number): VolumeFile {
+  const uid = tokenOwner(pod);
+  const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
+  return { path, content, mode: isPrivate ? 0o600 : defaultMode, ...(uid === undefined ? {} : { uid }) };
+}
+
+function certificateFiles(
+  pod: Pod,
+  { clusterTrustBundle, podCertificate }: VolumeProjection,
+  pem: string,
+  mode: number,
+): VolumeFile[] {
+  const file = (path: string | undefined, content: string): VolumeFile[] =>
+    path ? [credentialFile(pod, posix.normalize(path), content, mode)] : [];
+  if (!podCertificate) return file(clusterTrustBundle?.path, pem);
+  const chainStart = pem.indexOf("-----BEGIN CERTIFICATE-----");
+  return [
+    ...file(podCertificate.credentialBundlePath, pem),
+    ...file(podCertificate.keyPath, pem.slice(0, chainStart)),
+    ...file(podCertificate.certificateChainPath, pem.slice(chainStart)),
+  ];
+}
+
 /** Builds a volume's files. Returns undefined if a required source is missing. */
 export function buildVolumeFiles(
   volume: Volume,
@@ -99,16 +125,16 @@ export function buildVolumeFiles(
     expirationSeconds = TOKEN_SECONDS,
   }: NonNullable<VolumeProjection["serviceAccountToken"]>): VolumeFile[] => {
     const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
-    if (content === undefined) return [];
-    const pod = podEnv.pod();
-    const uid = tokenOwner(pod);
-    const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
-    return [{ path, content, mode: isPrivate ? 0o600 : mode, ...(uid === undefined ? {} : { uid }) }];
+    return content === undefined ? [] : [credentialFile(podEnv.pod(), path, content, mode)];
   };
-  const projection = (source: VolumeProjection): readonly VolumeFile[] | undefined => {
+  const projection = (source: VolumeProjection, index = 0): readonly VolumeFile[] | undefined => {
     if (source.configMap) return projectObject("ConfigMap", source.configMap);
     if (source.secret) return projectObject("Secret", source.secret);
     if (source.serviceAccountToken) return tokenFiles(source.serviceAccountToken);
+    if (podEnv.certificates && (source.clusterTrustBundle || source.podCertificate)) {
+      const pem = read(() => sources.pem([projectionId(volume.name, index), source]));
+      return pem === undefined ? undefined : certificateFiles(podEnv.pod(), source, pem, mode);
+    }
     return source.downwardAPI?.items?.map((item) => downwardApiFile(sources, read, item, mode)) ?? [];
   };
 

@@ -5,6 +5,7 @@
 
 import type { Container, FileKeySelector, PodSpec, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import type { ObjectMeta, Pod } from "../../../client/api.js";
+import { certificateSourcesOf } from "../../certificates/sources.js";
 import type { ConfigKind, ConfigObject, Lookup } from "../../config.js";
 import type { StoredService } from "../../endpoints.js";
 import { ROOT_CA } from "../../volume-manager/volumes.js";
@@ -22,6 +23,8 @@ export interface StartSnapshot {
   readonly fileValues: ReadonlyMap<FileKeySelector, EnvFileValue> | undefined;
   /** The pod's metadata, where the container uses labels or annotations. */
   readonly metadata: ObjectMeta | undefined;
+  /** The content of clusterTrustBundle and podCertificate sources, by their IDs. */
+  readonly pems?: ReadonlyMap<string, string | undefined> | undefined;
 }
 
 export interface ContainerStart extends StartSnapshot {
@@ -72,6 +75,13 @@ function readFileValues(
   return values.length > 0 ? new Map(values) : undefined;
 }
 
+function pemsOf(pod: Pod, { certificates }: PodEnvironment): StartSnapshot["pems"] {
+  const entries = certificates && certificateSourcesOf(pod);
+  return entries?.length
+    ? new Map(entries.map((entry) => [entry[0], certificates?.resolve(pod, entry)?.pem]))
+    : undefined;
+}
+
 export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnvironment): StartSnapshot {
   const objects = [...listConfigSources(container, pod.spec)].flatMap(([kind, name = ""]): [string, ConfigObject][] => {
     const object = podEnv.object(kind, name);
@@ -82,6 +92,7 @@ export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnv
     objects: objects.length > 0 ? new Map(objects) : undefined,
     fileValues: readFileValues(container, pod, podEnv),
     metadata: usesMetadata(container) ? pod.metadata : undefined,
+    pems: pemsOf(pod, podEnv),
   };
 }
 

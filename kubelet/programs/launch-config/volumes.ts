@@ -70,11 +70,13 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
     const before: Sources = {
       podEnv,
       find: snapshotLookup(start),
+      pem: ([id]) => start.pems?.get(id),
       metadata: () => start.metadata ?? podEnv.pod().metadata,
     };
     const current: Sources = {
       podEnv,
       find: (kind, name) => podEnv.mounted(kind, name),
+      pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
       metadata: () => podEnv.pod().metadata,
     };
     const initial = () => buildVolumeFiles(volume, before, (get) => get());

@@ -12,13 +12,16 @@ export interface Live extends World {
 }
 
 /** A world in which these controllers run. */
-export async function live(...controllers: readonly Controller[]): Promise<Live> {
-  const made = await world();
+export const live = async (...controllers: readonly Controller[]): Promise<Live> =>
+  runControllers(await world(), ...controllers);
+
+export function runControllers(made: World, ...controllers: readonly Controller[]): Live {
   const { services, clock } = made;
   const informers = createInformers(services);
   const context = createControllerContext({
     client: createClient(services),
     informers,
+    release: services.kinds.release,
     clock,
     log: silentLog,
     random: () => services.random(),

@@ -2,6 +2,7 @@
 
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import type { KubernetesVersion } from "../../../api/kinds/releases/index.js";
 import { cloneJson } from "../../../api/machinery/exact.js";
 import { type ManualClock, manualClock } from "../../../client/clock/clock.js";
 import { randomUuid, seededRandom } from "../../../cluster/random.js";
@@ -45,6 +46,7 @@ export interface World {
 
 export interface WorldOptions {
   readonly ranges?: ServiceRanges;
+  readonly kubernetesVersion?: KubernetesVersion;
   readonly seed?: number;
   /** Default: an in-memory store. Reopening an earlier world's file needs another seed, or UIDs repeat. */
   readonly file?: string;
@@ -73,6 +75,7 @@ export async function world(options: WorldOptions = {}): Promise<World> {
     random,
     uid: () => randomUuid(random),
     authenticator,
+    kubernetesVersion: options.kubernetesVersion,
     ranges: options.ranges,
     admission: options.admission,
   });

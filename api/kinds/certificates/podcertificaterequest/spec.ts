@@ -83,7 +83,8 @@ export function validateRequestSpecUpdate(
   spec: Partial<PodCertificateRequestSpec>,
   old: PodCertificateRequestSpec,
 ): FieldError[] {
-  if (semanticEqual(spec, old)) return [];
+  const noAnnotations = { unverifiedUserAnnotations: {} };
+  if (semanticEqual({ ...noAnnotations, ...spec }, { ...noAnnotations, ...old })) return [];
   // The error prints upstream's internal type, which still has two fields of v1beta1.
   const internalSpec = {
     SignerName: spec.signerName ?? "",

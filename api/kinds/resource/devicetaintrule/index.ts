@@ -32,6 +32,9 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
   storageVersion: "v1beta2",
   allowUnconditionalUpdate: false,
   generation: specChanged("DeviceTaintRuleSpec"),
+  defaults(rule, _, now) {
+    if (now !== undefined) taintOf(rule).timeAdded ??= formatTime(now);
+  },
   prepareForCreate(rule, { now }) {
     emptyStatus(rule);
     taintOf(rule).timeAdded ??= formatTime(now);
@@ -47,6 +50,7 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
   validateUpdate: (rule, old) => [...validateKubeObjectMetaUpdate(rule.metadata, old.metadata), ...validateSpec(rule)],
   status: statusView<DeviceTaintRule>({
     ...FIXED_METADATA,
+    tableless: true,
     validateUpdate(rule, old) {
       const { conditions = [] } = rule.status ?? {};
       return [

@@ -1,0 +1,101 @@
+/** A server and a client that authenticate with pod certificates. Source: test/images/agnhost/mtls{server,client}. */
+import { STATUS_CODES } from "node:http";
+import { type Certificate, tryParseCertificate } from "../../../api/kinds/certificates/certificate.js";
+import { verifyChain } from "../../../api/kinds/certificates/chain.js";
+import { parsePem } from "../../../api/kinds/certificates/pem.js";
+import { ProcessEnded } from "../../errors.js";
+import { createTlsContext } from "../../kernel/secure.js";
+import type { Process } from "../../program.js";
+import { FlagError, readFlags } from "../go/flags.js";
+import { log } from "../go/log.js";
+import { fetchPage } from "../web/client.js";
+import type { WebHandler, WebResponse } from "../web/http.js";
+import type { AgnhostCommand } from "./servers.js";
+import { serve } from "./serving.js";
+
+/** Go's default purpose, which the server applies even to its clients. */
+const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+const POLL_INTERVAL_MS = 10_000;
+
+const textResponse = (status: number, body: string): WebResponse => ({
+  status,
+  headers: { "Content-Type": "text/plain; charset=utf-8" },
+  body,
+});
+const UNAUTHENTICATED = textResponse(401, "SPIFFE client certificate authentication required\n");
+
+/** Runs a step, and prefixes the message of its error. The dispatcher prints a FlagError as cobra does. */
+async function wrapError<T>(prefix: string, step: () => T | Promise<T>): Promise<T> {
+  try {
+    return await step();
+  } catch (error) {
+    throw error instanceof ProcessEnded ? error : new FlagError(`${prefix}: ${(error as Error).message}`);
+  }
+}
+
+const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
+  parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
+
+const echoIdentity =
+  (trustBundle: string): WebHandler =>
+  async ({ method, path, peerCertificates = [] }, process) => {
+    if (path !== "/spiffe-echo") return textResponse(404, "404 page not found\n");
+    if (method !== "GET" && method !== "HEAD") return textResponse(405, "Method Not Allowed\n");
+    const [certificate, ...others] = peerCertificates.flatMap((der) => tryParseCertificate(der) ?? []);
+    if (!certificate) return UNAUTHENTICATED;
+    const authorities = readAuthorities(process, trustBundle);
+    // The machine's clock, with which the client's TLS library verifies the server.
+    const result = verifyChain({ certificate, others, authorities, purpose: SERVER_AUTH, now: Date.now() });
+    if ("fault" in result) {
+      await log(process, `Error while verifying SPIFFE client certificate: ${result.fault}`);
+      return UNAUTHENTICATED;
+    }
+    const { uri } = certificate.names;
+    if (uri.length === 1) return textResponse(200, `Client Identity: ${uri[0]}`);
+    await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uri.length}`);
+    return textResponse(401, "Malformed SPIFFE certificate\n");
+  };
+
+export const mtlsServer: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { listen: "", "server-creds": "", "spiffe-trust-bundle": "" });
+  if (Object.values(flags).includes("")) throw new FlagError("missing required flags");
+  const { listen, "server-creds": credentials, "spiffe-trust-bundle": trustBundle } = flags;
+  return wrapError("error while serving", async () => {
+    const authorities = await wrapError("while reading SPIFFE trust anchors", () =>
+      readAuthorities(process, trustBundle),
+    );
+    if (authorities.length === 0) throw new Error("failed to append client certs from PEM");
+    const identity = await wrapError("while loading server key pair", () => {
+      const pem = process.files.read(credentials);
+      createTlsContext({ cert: pem, key: pem });
+      return { cert: pem, key: pem, requestsClientCertificate: true };
+    });
+    const [, port] = /:(\d+)$/.exec(listen) ?? [];
+    if (!port) throw new Error(`while listening: listen tcp: address ${listen}: missing port in address`);
+    return serve(process, [[Number(port), echoIdentity(trustBundle), identity]]);
+  });
+};
+
+export const mtlsClient: AgnhostCommand = async (process, args) => {
+  const { flags } = readFlags(args, { "fetch-url": "", "server-trust-bundle": "", "client-cred-bundle": "" });
+  if (Object.values(flags).includes("")) throw new FlagError("missing required flags");
+  const url = await wrapError("invalid --fetch-url", () => new URL(flags["fetch-url"]));
+  const { files } = process;
+  for (;;) {
+    await process.sleep(POLL_INTERVAL_MS);
+    try {
+      const ca = await wrapError("while reading service trust bundle", () => files.read(flags["server-trust-bundle"]));
+      const pem = await wrapError("while reading client credential bundle", () =>
+        files.read(flags["client-cred-bundle"]),
+      );
+      const { status, text } = await wrapError("while getting URL", () =>
+        fetchPage(process, url, { trust: { ca, cert: pem, key: pem } }),
+      );
+      if (status >= 300) throw new Error(`non-2xx status ${status} "${status} ${STATUS_CODES[status]}"`);
+      await log(process, `Got response body: ${text}`);
+    } catch (error) {
+      if (error instanceof ProcessEnded) throw error;
+      await log(process, `while sending requests to the server: ${(error as Error).message}`, "E", "mtlsclient.go:71");
+    }
+  }
+};

@@ -1,0 +1,45 @@
+/** The EvictionInProgress condition. Pure. Source: pkg/controller/devicetainteviction maybeUpdateRuleStatus. */
+import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
+
+export interface RuleImpact {
+  /** The namespace of each pod that the rule evicts, or would evict if its effect were NoExecute. */
+  readonly podNamespaces: readonly string[];
+  readonly publishedDevices: number;
+  readonly allocatedDevices: number;
+  readonly evictedPods: number;
+}
+
+const count = (amount: number, singular: string, plural = `${singular}s`): string =>
+  `${amount} ${amount === 1 ? singular : plural}`;
+
+export function evictionCondition(
+  effect: string | undefined,
+  { podNamespaces, publishedDevices, allocatedDevices, evictedPods }: RuleImpact,
+): Pick<Condition, "type" | "status" | "reason" | "message"> {
+  const evicted = evictedPods > 0 ? [`${count(evictedPods, "pod")} evicted since starting the controller.`] : [];
+  const condition = (status: "True" | "False", reason: string, ...sentences: string[]) => ({
+    type: "EvictionInProgress",
+    status,
+    reason,
+    message: [...sentences, ...evicted].join(" "),
+  });
+  const pods = podNamespaces.length;
+  const namespaces = count(new Set(podNamespaces).size, "namespace", "different namespaces");
+  if (effect === "None")
+    return condition(
+      "False",
+      "NoEffect",
+      `${count(publishedDevices, "published device")} selected.`,
+      `${count(allocatedDevices, "allocated device")} selected.`,
+      `${count(pods, "pod")} would be evicted in ${namespaces} if the effect was NoExecute.`,
+      "This information will not be updated again. Recreate the DeviceTaintRule to trigger an update.",
+    );
+  if (effect !== "NoExecute")
+    return condition("False", "OtherEffect", "Eviction only happens for the NoExecute effect.");
+  if (pods === 0) return condition("False", evictedPods > 0 ? "Completed" : "NotStarted");
+  return condition(
+    "True",
+    "PodsPendingEviction",
+    `${count(pods, "pod needs", "pods need")} to be evicted in ${namespaces}.`,
+  );
+}

@@ -1,0 +1,129 @@
+/** Watches DeviceTaintRules and reports their progress. Source: pkg/controller/devicetainteviction. */
+import { DEVICE_TAINT_RULES } from "../../api/kinds/resources.js";
+import type { DeviceTaintRule } from "../../api/kinds/schema/api/resource.v1.js";
+import { semanticEqual } from "../../api/kinds/validation/equality.js";
+import { PODS, type Pod } from "../../client/api.js";
+import { controllerClient } from "../../client/component/context.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import {
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+  type ResourceClaim,
+  type ResourceSlice,
+} from "../../client/helpers/resource-claims.js";
+import { timestamp } from "../../client/helpers/time.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import { ruleSelects } from "../runtime/device-taint-rules.js";
+import { type PoolLookup, podDeadline } from "./plan.js";
+import { evictionCondition, type RuleImpact } from "./rule-condition.js";
+
+/** Changes of pods reach a rule's status after this delay. Source: ruleStatusPeriod. */
+const STATUS_DELAY_MS = 10_000;
+
+interface TaintRuleTracker extends RunningController {
+  list(): readonly DeviceTaintRule[];
+  /** Returns the rules that evict a pod, now or when its tolerations end. */
+  evicting(pod: Pod): readonly DeviceTaintRule[];
+  countEviction(causes: readonly DeviceTaintRule[]): void;
+  /** Schedules a status update for the NoExecute rules. */
+  refreshStatus(): void;
+}
+
+/** `onChange` is called when the pods of all claims must be checked again. */
+export function trackTaintRules(
+  ctx: ControllerContext,
+  controller: string,
+  slicesOf: PoolLookup,
+  onChange: () => void,
+): TaintRuleTracker {
+  const client = controllerClient(ctx.client, controller).resource(DEVICE_TAINT_RULES);
+  const rules = ctx.informers.informer(DEVICE_TAINT_RULES);
+  const pods = ctx.informers.informer(PODS);
+  const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
+  const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
+  const evictionsByUid = new Map<string | undefined, number>();
+
+  const evicts = (rule: DeviceTaintRule, pod: Pod): boolean =>
+    Number.isFinite(
+      podDeadline(
+        pod,
+        (name) => claims.get(pod.metadata.namespace ?? "", name),
+        () => [],
+        [rule],
+      ),
+    );
+
+  function measure(rule: DeviceTaintRule): RuleImpact {
+    const noExecute = { ...rule, spec: { ...rule.spec, taint: { key: "", ...rule.spec.taint, effect: "NoExecute" } } };
+    const published = slices.list().flatMap(({ spec: { driver, pool, devices = [] } }) => {
+      const isOutdated = slicesOf(driver, pool.name).some(({ spec }) => spec.pool.generation > pool.generation);
+      return isOutdated ? [] : devices.map(({ name }) => ({ driver, pool: pool.name, device: name }));
+    });
+    const allocated = claims.list().flatMap(({ status }) => status?.allocation?.devices?.results ?? []);
+    return {
+      podNamespaces: pods
+        .list()
+        .filter((pod) => pod.spec.nodeName && !pod.metadata.deletionTimestamp && evicts(noExecute, pod))
+        .map(({ metadata }) => metadata.namespace ?? ""),
+      publishedDevices: published.filter((device) => ruleSelects(rule, device)).length,
+      allocatedDevices: allocated.filter((device) => ruleSelects(rule, device)).length,
+      evictedPods: evictionsByUid.get(rule.metadata.uid) ?? 0,
+    };
+  }
+
+  async function updateStatus(name: string): Promise<void> {
+    const rule = rules.get("", name);
+    if (!rule) return;
+    const { uid, generation } = rule.metadata;
+    const lastTransitionTime = timestamp(ctx.clock.now());
+    const condition = {
+      ...evictionCondition(rule.spec.taint?.effect, measure(rule)),
+      observedGeneration: generation,
+      lastTransitionTime,
+    };
+    if (rule.status?.conditions?.some((old) => semanticEqual({ ...old, lastTransitionTime }, condition))) return;
+    const configuration = {
+      apiVersion: "resource.k8s.io/v1",
+      kind: "DeviceTaintRule",
+      metadata: { name, uid },
+      status: { conditions: [condition] },
+    };
+    await client.patch("", name, "application/apply-patch+yaml", configuration, {
+      subresource: "status",
+      fieldManager: controller,
+      force: true,
+    });
+  }
+
+  // A rule's status announces its evictions before they begin.
+  const queue = createWorkQueue(ctx, {
+    name: "device-taint-rules",
+    reconcile: (name) => updateStatus(name).finally(onChange),
+  });
+  const enqueue = ({ metadata }: DeviceTaintRule): void => queue.add(metadata.name ?? "");
+  const unsubscribe = rules.handle({
+    add(rule) {
+      // A fork keeps its parent's status, although it has not counted any evictions.
+      if (!ctx.isResumed || !rule.status?.conditions) enqueue(rule);
+    },
+    update(rule, old) {
+      if (rule.metadata.generation !== old.metadata.generation) enqueue(rule);
+    },
+    delete({ metadata }) {
+      evictionsByUid.delete(metadata.uid);
+      onChange();
+    },
+  });
+  return {
+    list: () => rules.list(),
+    evicting: (pod) => rules.list().filter((rule) => evicts(rule, pod)),
+    countEviction(causes) {
+      for (const { metadata } of causes) evictionsByUid.set(metadata.uid, (evictionsByUid.get(metadata.uid) ?? 0) + 1);
+    },
+    refreshStatus() {
+      for (const { metadata, spec } of rules.list())
+        if (spec.taint?.effect === "NoExecute") queue.addAfter(metadata.name ?? "", STATUS_DELAY_MS);
+    },
+    ...stoppable(unsubscribe, queue.stop),
+  };
+}

@@ -1,0 +1,53 @@
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Folders } from "../programs/folders.js";
+import type { CredentialState } from "./plan.js";
+
+type StatesBySource = Readonly<Record<string, CredentialState | undefined>>;
+
+const FILE = "certificates.json";
+
+/**
+ * Keeps pods' keys and certificates in their folders. Projected files exist only in memory, so a running pod would
+ * otherwise lose them in a restart, or in a fork to which no signer is connected.
+ */
+export class CredentialStore {
+  private readonly pods = new Map<string, StatesBySource>();
+
+  constructor(private readonly folders: Pick<Folders, "path"> | undefined) {}
+
+  get(uid: string, source: string): CredentialState {
+    return this.load(uid)[source] ?? {};
+  }
+
+  set(uid: string, source: string, state: CredentialState): void {
+    const states = { ...this.load(uid), [source]: state };
+    this.pods.set(uid, states);
+    const folder = this.folders?.path("pod", uid);
+    if (!folder) return;
+    const file = join(folder, FILE);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(`${file}.tmp`, JSON.stringify(states), { mode: 0o600 });
+    renameSync(`${file}.tmp`, file);
+  }
+
+  /** Drops a deleted pod from memory. Its file is removed with its folder. */
+  forget(uid: string): void {
+    this.pods.delete(uid);
+  }
+
+  private load(uid: string): StatesBySource {
+    const states = this.pods.get(uid) ?? this.readFile(uid);
+    this.pods.set(uid, states);
+    return states;
+  }
+
+  private readFile(uid: string): StatesBySource {
+    try {
+      return this.folders ? { ...JSON.parse(readFileSync(join(this.folders.path("pod", uid), FILE), "utf8")) } : {};
+    } catch {
+      // Without a readable file, the pod requests new certificates.
+      return {};
+    }
+  }
+}

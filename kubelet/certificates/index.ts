@@ -1,0 +1,56 @@
+/** Provides the content of clusterTrustBundle and podCertificate sources in projected volumes. */
+import { CLUSTER_TRUST_BUNDLES } from "../../api/kinds/resources.js";
+import type { ClusterTrustBundleProjection } from "../../api/kinds/schema/api/core.v1.js";
+import type { Pod } from "../../client/api.js";
+import { CHANGES_ONLY } from "../../client/client.js";
+import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import { stoppable } from "../../client/workqueue/work-queue.js";
+import type { Folders } from "../programs/folders.js";
+import { CredentialStore } from "./credential-store.js";
+import { type CertificateCallbacks, runPodCertificates } from "./pod-certificates.js";
+import type { ProjectedPem, ProjectionEntry } from "./sources.js";
+import { resolveTrustAnchors } from "./trust-bundles.js";
+
+export const NOT_ISSUED = "credential bundle is not issued yet";
+
+export interface CertificateProjections extends RunningController {
+  /** Returns a source's trust anchors, or its private key and certificate chain. Undefined for other sources. */
+  resolve(pod: Pod, entry: ProjectionEntry): ProjectedPem | undefined;
+}
+
+/** Returns undefined if the cluster does not have these sources. */
+export function runCertificateProjections(
+  ctx: ControllerContext,
+  folders: Folders | undefined,
+  callbacks: CertificateCallbacks,
+): CertificateProjections | undefined {
+  const { features } = ctx.release;
+  if (!features.ClusterTrustBundleProjection && !features.PodCertificateRequest) return undefined;
+  const store = new CredentialStore(folders);
+  const bundles = ctx.informers.informer(CLUSTER_TRUST_BUNDLES);
+  // Cached, because a source is resolved whenever a program reads from its volume.
+  let anchors = new WeakMap<ClusterTrustBundleProjection, ProjectedPem>();
+  const waitingNamespaces = new Set<string>();
+  const onChange = (): void => {
+    anchors = new WeakMap();
+    for (const namespace of waitingNamespaces) callbacks.retryMounts(namespace);
+    waitingNamespaces.clear();
+  };
+  return {
+    resolve({ metadata: { namespace = "", uid = "" } }, [id, { clusterTrustBundle, podCertificate }]) {
+      if (podCertificate) {
+        const { issued, error = NOT_ISSUED } = store.get(uid, id);
+        return issued ? { pem: issued.bundle } : { error };
+      }
+      if (!clusterTrustBundle) return undefined;
+      const resolved = anchors.get(clusterTrustBundle) ?? resolveTrustAnchors(clusterTrustBundle, bundles);
+      anchors.set(clusterTrustBundle, resolved);
+      if (resolved.error) waitingNamespaces.add(namespace);
+      return resolved;
+    },
+    ...stoppable(
+      bundles.handle({ add: onChange, update: onChange, delete: onChange }, CHANGES_ONLY),
+      runPodCertificates(ctx, store, callbacks).stop,
+    ),
+  };
+}

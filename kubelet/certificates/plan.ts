@@ -1,0 +1,97 @@
+/** The life cycle of one podCertificate source. Pure. Source: pkg/kubelet/podcertificate handleProjection. */
+import { normalizeCertificates } from "../../api/kinds/certificates/pem.js";
+import { outcomeOf } from "../../api/kinds/certificates/podcertificaterequest/status.js";
+import type { PodCertificateRequest } from "../../api/kinds/schema/api/certificates.v1.js";
+import { quote } from "../../api/machinery/field.js";
+import { keyOf } from "../../client/api.js";
+import type { PodEvent } from "../events.js";
+
+/** Times are in milliseconds on the cluster's clock. */
+interface IssuedCredential {
+  /** The private key, followed by the certificate chain. */
+  readonly bundle: string;
+  readonly refreshAt: number;
+  /** Warnings that have not been recorded yet, and when each is due. */
+  readonly warnings: readonly { readonly at: number; readonly reason: string; readonly message: string }[];
+}
+
+export interface CredentialState {
+  readonly issued?: IssuedCredential;
+  /** The request that waits for its signer. If it has disappeared by `abandonAt`, another one is created. */
+  readonly pending?: { readonly name: string; readonly privateKey: string; readonly abandonAt: number };
+  /** Set once a request was denied or has failed, which is final. */
+  readonly error?: string;
+}
+
+interface CredentialStep {
+  readonly state: CredentialState;
+  readonly events: readonly PodEvent[];
+}
+
+export const ABANDON_AFTER_MS = 10 * 60_000;
+const OVERDUE_AFTER_MS = 10 * 60_000;
+const MAX_CLOCK_SKEW_MS = 5 * 60_000;
+
+function toCredential(
+  { metadata, status = {} }: PodCertificateRequest,
+  privateKey: string,
+  now: number,
+): IssuedCredential {
+  const [createdAt, notBefore, beginRefreshAt, notAfter] = [
+    metadata.creationTimestamp,
+    status.notBefore,
+    status.beginRefreshAt,
+    status.notAfter,
+  ].map((time) => Date.parse(time ?? ""));
+  // After time was skipped, a signer on the machine's clock issues certificates that would be due for refresh at once.
+  const isSignerOnClusterTime = notBefore > createdAt - MAX_CLOCK_SKEW_MS && notBefore < now + MAX_CLOCK_SKEW_MS;
+  const offset = isSignerOnClusterTime ? 0 : now - notBefore;
+  const refreshAt = beginRefreshAt + offset;
+  return {
+    bundle: privateKey + normalizeCertificates(status.certificateChain ?? "").join(""),
+    refreshAt,
+    warnings: [
+      {
+        at: refreshAt + OVERDUE_AFTER_MS,
+        reason: "CertificateOverdueForRefresh",
+        message: "PodCertificate refresh overdue",
+      },
+      { at: notAfter + offset, reason: "CertificateExpired", message: "PodCertificate expired" },
+    ],
+  };
+}
+
+/** Applies the signer's response and the passage of time. `request` is the pending request, if it still exists. */
+export function advanceCredential(
+  state: CredentialState,
+  request: PodCertificateRequest | undefined,
+  now: number,
+): CredentialStep {
+  const { issued, pending } = state;
+  const outcome = request && outcomeOf(request);
+  if (pending && request && outcome) {
+    if (outcome.type === "Issued")
+      return { state: { issued: toCredential(request, pending.privateKey, now) }, events: [] };
+    const details = [`reason=${quote(outcome.reason)}`, `message=${quote(outcome.message ?? "")}`];
+    const error = `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: ${details.join(" ")}`;
+    const message = `PodCertificateRequest ${keyOf(request)} ${outcome.type === "Denied" ? "was denied" : "failed"}, ${details.join(", ")}`;
+    return {
+      state: { issued: issued && { ...issued, warnings: [] }, error },
+      events: [{ type: "Warning", reason: outcome.type, message }],
+    };
+  }
+  if (pending && !request && now >= pending.abandonAt) return advanceCredential({ issued }, undefined, now);
+  const due = issued?.warnings.filter(({ at }) => at <= now) ?? [];
+  if (!issued || due.length === 0) return { state, events: [] };
+  return {
+    state: { ...state, issued: { ...issued, warnings: issued.warnings.filter(({ at }) => at > now) } },
+    events: due.map(({ reason, message }) => ({ type: "Warning", reason, message })),
+  };
+}
+
+export const needsRequest = ({ issued, pending, error }: CredentialState, now: number): boolean =>
+  !pending && !error && (!issued || now >= issued.refreshAt);
+
+/** Returns the next time at which the state changes by itself, or Infinity. */
+export const nextDeadline = ({ issued, pending }: CredentialState, now: number): number =>
+  Math.min(...[pending?.abandonAt ?? 0, issued?.refreshAt ?? 0, issued?.warnings[0]?.at ?? 0].filter((at) => at > now));

@@ -1,0 +1,129 @@
+/** Requests and refreshes the certificates of podCertificate sources. Source: pkg/kubelet/podcertificate. */
+import { POD_CERTIFICATE_REQUESTS, SERVICE_ACCOUNTS } from "../../api/kinds/resources.js";
+import type { PodCertificateRequest } from "../../api/kinds/schema/api/certificates.v1.js";
+import type { PodCertificateProjection } from "../../api/kinds/schema/api/core.v1.js";
+import { keyOf, NODES, type Node, PODS, type Pod, splitKey } from "../../client/api.js";
+import { CHANGES_ONLY } from "../../client/client.js";
+import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import { indexByNode, isPodTerminal } from "../../client/helpers/pod-util.js";
+import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
+import type { PodEvent } from "../events.js";
+import { isStopped } from "../node/status.js";
+import { clientAs } from "../node-clients.js";
+import type { CredentialStore } from "./credential-store.js";
+import { generateKeyAndProof } from "./keys.js";
+import { ABANDON_AFTER_MS, advanceCredential, type CredentialState, needsRequest, nextDeadline } from "./plan.js";
+import { certificateSourcesOf } from "./sources.js";
+
+export interface CertificateCallbacks {
+  recordEvents(pod: Pod, events: readonly PodEvent[]): void;
+  /** Called when pods that wait for their volumes in a namespace should try again. */
+  retryMounts(namespace: string): void;
+}
+
+async function createRequest(
+  ctx: ControllerContext,
+  pod: Pod,
+  node: Node,
+  source: PodCertificateProjection,
+): Promise<CredentialState["pending"]> {
+  const { namespace = "", name = "", uid = "" } = pod.metadata;
+  const { nodeName = "", serviceAccountName = "" } = pod.spec;
+  const client = clientAs(ctx.client, nodeName);
+  const account = await client.resource(SERVICE_ACCOUNTS).get(namespace, serviceAccountName);
+  const { privateKey, stubPKCS10Request } = await generateKeyAndProof(source.keyType ?? "");
+  const request = await client.resource(POD_CERTIFICATE_REQUESTS).create(namespace, {
+    apiVersion: "certificates.k8s.io/v1",
+    kind: "PodCertificateRequest",
+    metadata: { generateName: "req-", ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid }] },
+    spec: {
+      signerName: source.signerName ?? "",
+      podName: name,
+      podUID: uid,
+      serviceAccountName,
+      serviceAccountUID: account.metadata.uid ?? "",
+      nodeName,
+      nodeUID: node.metadata.uid ?? "",
+      maxExpirationSeconds: source.maxExpirationSeconds,
+      stubPKCS10Request,
+      unverifiedUserAnnotations: source.userAnnotations,
+    },
+  });
+  return { name: request.metadata.name ?? "", privateKey, abandonAt: ctx.clock.now() + ABANDON_AFTER_MS };
+}
+
+export function runPodCertificates(
+  ctx: ControllerContext,
+  store: CredentialStore,
+  { recordEvents, retryMounts }: CertificateCallbacks,
+): RunningController {
+  const pods = ctx.informers.informer<Pod>(PODS);
+  const nodes = ctx.informers.informer<Node>(NODES);
+  const requests = ctx.informers.informer(POD_CERTIFICATE_REQUESTS);
+  const podsOn = indexByNode(pods);
+  let isRunning = true;
+
+  async function reconcile(key: string): Promise<ReconcileResult> {
+    const { namespace, name } = splitKey(key);
+    const pod = pods.get(namespace, name);
+    const node = nodes.get("", pod?.spec.nodeName ?? "");
+    if (!pod || !node || isStopped(node) || isPodTerminal(pod)) return undefined;
+    const { uid = "" } = pod.metadata;
+    const now = ctx.clock.now();
+    let deadline = Number.POSITIVE_INFINITY;
+    for (const [id, { podCertificate }] of certificateSourcesOf(pod)) {
+      if (!podCertificate) continue;
+      const previous = store.get(uid, id);
+      const request = previous.pending && requests.get(namespace, previous.pending.name);
+      const { state, events } = advanceCredential(previous, request, now);
+      recordEvents(pod, events);
+      if (state !== previous) {
+        store.set(uid, id, state);
+        if (!previous.issued) retryMounts(namespace);
+      }
+      if (needsRequest(state, now)) {
+        const pending = await createRequest(ctx, pod, node, podCertificate);
+        // Saving would recreate the folder of a pod or cluster that was deleted in the meantime.
+        if (!isRunning || pods.get(namespace, name)?.metadata.uid !== uid) return undefined;
+        store.set(uid, id, { ...state, pending });
+      }
+      deadline = Math.min(deadline, nextDeadline(store.get(uid, id), now));
+    }
+    return Number.isFinite(deadline) ? { requeueAfterMs: deadline - ctx.clock.now(), periodic: "periodic" } : undefined;
+  }
+
+  const queue = createWorkQueue(ctx, { name: "pod-certificates", workers: 2, reconcile });
+  const enqueue = (pod: Pod): void => {
+    if (pod.spec.nodeName && certificateSourcesOf(pod).length > 0) queue.add(keyOf(pod));
+  };
+  const enqueueOwner = ({ metadata, spec }: PodCertificateRequest): void =>
+    queue.add(`${metadata.namespace}/${spec.podName}`);
+  const enqueuePodsOn = ({ metadata }: Node): void => podsOn(metadata.name ?? "").forEach(enqueue);
+  return stoppable(
+    pods.handle(
+      {
+        canWait: true,
+        add: enqueue,
+        update(pod, old) {
+          if (!old.spec.nodeName || pod.metadata.uid !== old.metadata.uid) enqueue(pod);
+        },
+        delete: ({ metadata }) => store.forget(metadata.uid ?? ""),
+      },
+      ["podCertificate"],
+    ),
+    nodes.handle(
+      {
+        add: enqueuePodsOn,
+        update(node, old) {
+          if (isStopped(old) && !isStopped(node)) enqueuePodsOn(node);
+        },
+      },
+      CHANGES_ONLY,
+    ),
+    requests.handle({ add: enqueueOwner, update: enqueueOwner, delete: enqueueOwner }, CHANGES_ONLY),
+    () => {
+      isRunning = false;
+      queue.stop();
+    },
+  );
+}
