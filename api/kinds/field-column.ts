@@ -9,6 +9,6 @@ export const fieldColumn = (struct: string, field: string): TableColumn => ({
   get description() {
     const text = descriptions(getRelease(NEWEST_VERSION)).field(`io.k8s.api.${struct}`, field);
     // Only OpenAPI appends the values of an enum.
-    return text?.split("\n\nPossible enum values:")[0];
+    return text?.split("\n\n\nPossible enum values:")[0];
   },
 });
