@@ -14,6 +14,8 @@ export interface TlsTrust {
   readonly key?: string | Uint8Array | undefined;
   /** The client accepts any certificate. */
   readonly isOpen?: boolean;
+  /** Replaces OpenSSL's verification of the server's certificates. Returns an error message to reject them. */
+  readonly verify?: (chain: readonly Buffer[]) => string | undefined;
 }
 
 /** The TLS handshake has failed. The message is OpenSSL's. */
@@ -42,7 +44,7 @@ function toTlsError(error: NodeJS.ErrnoException): TlsError {
 export function connectTls(
   stream: Duplex,
   host: string,
-  { ca, cert, key, isOpen = false }: TlsTrust = {},
+  { ca, cert, key, verify, isOpen = false }: TlsTrust = {},
 ): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const isName = !/^[\d.]+$|:/.test(host);
@@ -58,12 +60,14 @@ export function connectTls(
         socket: stream as Socket,
         host,
         ...(isName ? { servername: host } : {}),
-        rejectUnauthorized: !isOpen,
+        rejectUnauthorized: !isOpen && !verify,
       });
       socket.once("error", fail);
       // Node reports no error if the connection is destroyed during the handshake
       socket.once("close", () => reject(new TlsError("error:0A000126:SSL routines::unexpected eof while reading")));
       socket.once("secureConnect", () => {
+        const problem = verify?.(peerCertificatesOf(socket));
+        if (problem) return fail(new Error(problem));
         socket.off("error", fail);
         resolve(socket);
       });

@@ -194,23 +194,27 @@ describe("podCertificate sources", () => {
     const untrusted = {
       podCertificate: { signerName: "example.com/other", keyType: "ED25519", credentialBundlePath: "other" },
     };
-    const client = (name: string) => ({
+    const client = (name: string, bundle = name, host = "localhost") => ({
       name,
       args: [
         "mtlsclient",
-        "--fetch-url=https://localhost:8443/spiffe-echo",
+        `--fetch-url=https://${host}:8443/spiffe-echo`,
         "--server-trust-bundle=/tls/ca",
-        `--client-cred-bundle=/tls/${name}`,
+        `--client-cred-bundle=/tls/${bundle}`,
       ],
     });
     const server = {
       args: ["mtlsserver", "--listen=:8443", "--server-creds=/tls/bundle", "--spiffe-trust-bundle=/tls/ca"],
     };
-    await createPod([CERTIFICATE, untrusted, ANCHORS], [server, client("bundle"), client("other")]);
+    await createPod(
+      [CERTIFICATE, untrusted, ANCHORS],
+      [server, client("bundle"), client("other"), client("by-address", "bundle", "127.0.0.1")],
+    );
     await respond((spec) => issuedStatus(spec, clock.now(), { ca: spec.signerName === SIGNER ? CA : OTHER_CA }));
     const firstLog = (container: string) =>
       until(() => advance(1000).then(() => cluster.logs("pod/web", { container })), Boolean);
     expect(await firstLog("bundle")).toContain("Client Identity: spiffe://example.com/web");
     expect(await firstLog("other")).toContain("non-2xx status 401");
+    expect(await firstLog("by-address")).toContain("certificate is not valid for 127.0.0.1");
   });
 });

@@ -1,4 +1,5 @@
 /** A server and a client that authenticate with pod certificates. Source: test/images/agnhost/mtls{server,client}. */
+import { X509Certificate } from "node:crypto";
 import { STATUS_CODES } from "node:http";
 import { type Certificate, tryParseCertificate } from "../../../api/kinds/certificates/certificate.js";
 import { verifyChain } from "../../../api/kinds/certificates/chain.js";
@@ -36,21 +37,36 @@ async function wrapError<T>(prefix: string, step: () => T | Promise<T>): Promise
 const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
   parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
 
+/** Verifies a peer as Go does. OpenSSL cannot build a chain of certificates with empty subjects, which signers issue. */
+function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
+  const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);
+  const [certificate, ...others] = certificates;
+  if (!certificate || certificates.length < chain.length) return "x509: malformed certificate";
+  // Like all TLS in containers, this uses the machine's clock.
+  const result = verifyChain({ certificate, others, authorities, purpose: SERVER_AUTH, now: Date.now() });
+  return "fault" in result ? result.fault : undefined;
+}
+
+function findHostError(leaf: Buffer, { hostname }: URL): string | undefined {
+  const certificate = new X509Certificate(leaf);
+  const match = /^[\d.]+$/.test(hostname)
+    ? certificate.checkIP(hostname)
+    : certificate.checkHost(hostname, { subject: "never" });
+  return match ? undefined : `x509: certificate is not valid for ${hostname}`;
+}
+
 const echoIdentity =
   (trustBundle: string): WebHandler =>
   async ({ method, path, peerCertificates = [] }, process) => {
     if (path !== "/spiffe-echo") return textResponse(404, "404 page not found\n");
     if (method !== "GET" && method !== "HEAD") return textResponse(405, "Method Not Allowed\n");
-    const [certificate, ...others] = peerCertificates.flatMap((der) => tryParseCertificate(der) ?? []);
-    if (!certificate) return UNAUTHENTICATED;
-    const authorities = readAuthorities(process, trustBundle);
-    // The machine's clock, with which the client's TLS library verifies the server.
-    const result = verifyChain({ certificate, others, authorities, purpose: SERVER_AUTH, now: Date.now() });
-    if ("fault" in result) {
-      await log(process, `Error while verifying SPIFFE client certificate: ${result.fault}`);
+    if (peerCertificates.length === 0) return UNAUTHENTICATED;
+    const problem = findChainError(peerCertificates, readAuthorities(process, trustBundle));
+    if (problem) {
+      await log(process, `Error while verifying SPIFFE client certificate: ${problem}`);
       return UNAUTHENTICATED;
     }
-    const { uri } = certificate.names;
+    const uri = tryParseCertificate(peerCertificates[0])?.names.uri ?? [];
     if (uri.length === 1) return textResponse(200, `Client Identity: ${uri[0]}`);
     await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uri.length}`);
     return textResponse(401, "Malformed SPIFFE certificate\n");
@@ -84,12 +100,15 @@ export const mtlsClient: AgnhostCommand = async (process, args) => {
   for (;;) {
     await process.sleep(POLL_INTERVAL_MS);
     try {
-      const ca = await wrapError("while reading service trust bundle", () => files.read(flags["server-trust-bundle"]));
+      const authorities = await wrapError("while reading service trust bundle", () =>
+        readAuthorities(process, flags["server-trust-bundle"]),
+      );
+      const verify = (chain: readonly Buffer[]) => findChainError(chain, authorities) ?? findHostError(chain[0], url);
       const pem = await wrapError("while reading client credential bundle", () =>
         files.read(flags["client-cred-bundle"]),
       );
       const { status, text } = await wrapError("while getting URL", () =>
-        fetchPage(process, url, { trust: { ca, cert: pem, key: pem } }),
+        fetchPage(process, url, { trust: { verify, cert: pem, key: pem } }),
       );
       if (status >= 300) throw new Error(`non-2xx status ${status} "${status} ${STATUS_CODES[status]}"`);
       await log(process, `Got response body: ${text}`);
