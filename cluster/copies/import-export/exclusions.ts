@@ -32,7 +32,6 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "storage.k8s.io/CSINode",
   "storage.k8s.io/CSIStorageCapacity",
   "storage.k8s.io/VolumeAttachment",
-  "storagemigration.k8s.io/StorageVersionMigration",
 ]);
 
 /** Objects that every cluster has, by kind. */
