@@ -40,6 +40,8 @@ export interface TableColumn {
 export interface PrintContext {
   /** Milliseconds since the epoch, from the cluster's clock: ages count from here. */
   readonly now: number;
+  /** All objects of the table, if it shows a list. */
+  readonly list?: readonly ApiObject[];
 }
 
 /** The table of a kind in `kubectl get`. Source: pkg/printers/internalversion. */
@@ -257,7 +259,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
   validateUpdate?(object: T, old: T, release: Release): FieldError[];
   /** Returns the messages for Warning headers. `old` is set on updates. */
-  warnings?(object: T, old?: T): string[];
+  warnings?(object: T, old?: T, release?: Release): string[];
   /**
    * When to increment metadata.generation. "spec" does so for any change outside metadata and status, and "none" leaves
    * it unset. A function applies a custom rule.

@@ -15,7 +15,7 @@ const CREATED_TEXT =
 export const NAME_COLUMN: TableColumn = { name: "Name", type: "string", format: "name", description: NAME_TEXT };
 export const AGE_COLUMN: TableColumn = { name: "Age", type: "string", description: CREATED_TEXT };
 /** The second column of kinds without a printer of their own (rest.DefaultTableConvertor). */
-const CREATED_AT_COLUMN: TableColumn = { name: "Created At", type: "date", description: CREATED_TEXT };
+export const CREATED_AT_COLUMN: TableColumn = { name: "Created At", type: "date", description: CREATED_TEXT };
 export const CONTAINERS_COLUMN: TableColumn = {
   name: "Containers",
   type: "string",

@@ -56,7 +56,7 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
     validate: validate && ((object, release) => validate(toStored(object), release)),
     validateUpdate:
       validateUpdate && ((object, old, release) => validateUpdate(toStored(object), toStored(old), release)),
-    warnings: warnings && ((object, old) => warnings(toStored(object), old && toStored(old))),
+    warnings: warnings && ((object, old, release) => warnings(toStored(object), old && toStored(old), release)),
     generation:
       typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,
     status: typeof status === "object" ? view(status) : status,

@@ -107,6 +107,7 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   "storage.k8s.io/v1": [
     "csidrivers cluster CSIDriver",
     "csinodes cluster CSINode",
+    "csinodes/status cluster CSINode",
     "csistoragecapacities ns CSIStorageCapacity",
     "storageclasses cluster StorageClass",
     "volumeattachments cluster VolumeAttachment",

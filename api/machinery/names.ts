@@ -85,6 +85,19 @@ export function isLongName(s: string): string[] {
   return out;
 }
 
+/** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
+export function isLongNameCaseless(s: string): string[] {
+  const out = byteLength(s) > 253 ? [maxBytes(253)] : [];
+  const text =
+    "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
+  if (!RE.subdomainCaseless.test(s)) out.push(regexError(text, SUBDOMAIN, "Example.com"));
+  return out;
+}
+
+/** Validates a label by the `k8s-short-name` rule of declarative validation. */
+export const isShortName = (s: string): string[] =>
+  isDNS1123Label(s).map((text) => (text === maxCharacters(63) ? maxBytes(63) : text));
+
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
 export function isDNS1123SubdomainWithUnderscore(s: string): string[] {
   const out = byteLength(s) > 253 ? [maxCharacters(253)] : [];

@@ -10,6 +10,7 @@ import { decodeBody as decode, EMPTY_GVK, jsonSource, yamlSource } from "../code
 import { DecodeError } from "../codec/errors.js";
 import { type ExactJson, toPlainJson } from "../codec/json.js";
 import { loadOnce } from "../codec/lazy.js";
+import { parsePatchBody } from "../codec/patch-body.js";
 import { badRequest, unsupportedMediaType } from "../errors.js";
 import { checkTypeMeta } from "../pipeline/type-meta.js";
 import type { RequestContext } from "../pipeline/types.js";
@@ -123,6 +124,7 @@ const CONVERTING = "error converting YAML to JSON: ";
 /** Parses a YAML or JSON apply patch, and reports its duplicate keys. */
 export async function decodeApply(
   request: FastifyRequest,
+  { features }: Release,
 ): Promise<{ body: unknown; strictErrors: readonly string[] }> {
   const { yamlToJson } = await yamlCodec();
   try {
@@ -135,10 +137,22 @@ export async function decodeApply(
     }
     return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
   } catch (error) {
-    if (error instanceof DecodeError)
-      throw badRequest(
-        `error decoding YAML: ${/^(yaml: |unsupported map key|json: unsupported value)/.test(error.message) ? CONVERTING : ""}${error.message}`,
-      );
-    throw error;
+    if (!(error instanceof DecodeError)) throw error;
+    const isConversion = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
+    // the early check passes anything that starts like a JSON object (yaml.ToJSON)
+    if (features.EarlyPatchDecoding && isConversion && !/^\s*\{/.test(bodyBytes(request).toString()))
+      throw badRequest(`error encoding patch: ${error.message}`);
+    throw badRequest(
+      `error decoding ${features.EarlyPatchDecoding ? "patch" : "YAML"}: ${isConversion ? CONVERTING : ""}${error.message}`,
+    );
+  }
+}
+
+/** Throws unless the body is valid JSON. Source: handlers/patch.go validateAndTranscodePatch. */
+export function checkPatchSyntax(request: FastifyRequest): void {
+  try {
+    parsePatchBody(bodyBytes(request));
+  } catch (error) {
+    throw error instanceof DecodeError ? badRequest("invalid JSON patch") : error;
   }
 }

@@ -7,6 +7,7 @@ import { validateDeleteOptions, validateDryRun } from "../pipeline/delete-option
 import type { ListParameters } from "../pipeline/list.js";
 import { parseSelectors } from "../pipeline/selection.js";
 import type { FieldValidation, RequestContext } from "../pipeline/types.js";
+import { UNSAFE_DELETE } from "../pipeline/unsafe-delete.js";
 
 const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind }, "", errors);
@@ -207,6 +208,7 @@ function parsePreconditions(query: URLSearchParams): DeleteParameters["precondit
 export function parseDeleteQuery(
   query: URLSearchParams,
   body: Readonly<Record<string, unknown>> | undefined,
+  release = DEFAULT_RELEASE,
 ): { options: DeleteParameters; dryRun: boolean } {
   const source = body ?? {
     gracePeriodSeconds: exact(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
@@ -214,6 +216,9 @@ export function parseDeleteQuery(
     propagationPolicy: query.get("propagationPolicy") ?? undefined,
     orphanDependents: booleanParameter(query, "orphanDependents"),
     dryRun: query.has("dryRun") ? query.getAll("dryRun") : undefined,
+    ...(release.features.AllowUnsafeMalformedObjectDeletion && {
+      [UNSAFE_DELETE]: booleanParameter(query, UNSAFE_DELETE),
+    }),
   };
   const options = source as DeleteParameters & { dryRun?: string[] };
   // a body replaces the URL's options, dryRun included

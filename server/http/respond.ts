@@ -219,7 +219,12 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
   }
   const objects = page.entries.map((entry) => decodeEntry(entry, kind));
   if (accepted.as === "Table")
-    return send(reply, 200, accepted, valueBody(toTable(kind, objects, metadata, tableOptions(rendering, version))));
+    return send(
+      reply,
+      200,
+      accepted,
+      valueBody(toTable(kind, objects, metadata, { ...tableOptions(rendering, version), isList: true })),
+    );
   if (accepted.as === "PartialObjectMetadata")
     throw notAcceptableText(
       `you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`,

@@ -13,6 +13,8 @@ export interface TableOptions {
   readonly version: string;
   /** Only the first event of a watch has the column definitions. */
   readonly withoutColumns?: boolean;
+  /** Whether the objects are a list, rather than a single object or a watch event. */
+  readonly isList?: boolean;
 }
 
 const definition = (c: TableColumn): object => ({
@@ -31,7 +33,7 @@ export function toTable(kind: Kind, objects: readonly ApiObject[], listMeta: obj
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;
   const { order } = printer;
   const rows = (order ? [...objects].sort(order) : objects).map((object) => {
-    const row = printer.row(object, { now: options.now });
+    const row = printer.row(object, { now: options.now, list: options.isList ? objects : undefined });
     const conditions = (row as { conditions?: readonly object[] }).conditions;
     return {
       cells: row.cells,

@@ -2,7 +2,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { forbiddenStatusError } from "../auth/forbidden.js";
 import { bareError } from "../errors.js";
 import type { CommitDecision } from "./commit.js";
-import { setTypeMeta } from "./metadata.js";
+import { SYSTEM_FIELDS, setTypeMeta } from "./metadata.js";
 import { mutateNewObject, newObjectAttributes, prepareNewObject, validateNewObject } from "./new-object.js";
 import { validateResourceVersion } from "./resource-version.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
@@ -20,6 +20,8 @@ export function createByUpdate(
   const version = object.metadata.resourceVersion;
   const error = version ? validateResourceVersion(version) : undefined;
   if (error !== undefined) throw bareError(error);
+  if (services.kinds.release.features.CreateOnUpdateWipesSystemFields)
+    for (const field of SYSTEM_FIELDS) delete object.metadata[field];
   prepareNewObject(services, ctx, target, object, target.name);
   authorizeCreate(services, ctx, target);
   return validateNewObject(services, ctx, attributes, isMutated);

@@ -18,6 +18,7 @@ import {
 import { readOne } from "./read.js";
 import { getResourceHook } from "./resources/types.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
+import { rejectUnsafeDelete } from "./unsafe-delete.js";
 
 /** metav1.DeleteOptions, decoded and validated. */
 export interface DeleteParameters {
@@ -26,6 +27,7 @@ export interface DeleteParameters {
   /** The deprecated equivalent of the Orphan policy. It takes precedence if set. */
   readonly orphanDependents?: boolean;
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
+  readonly ignoreStoreReadErrorWithClusterBreakingPotential?: boolean;
 }
 
 const ORPHAN = "orphan";
@@ -59,6 +61,7 @@ export async function remove(
   options: DeleteParameters,
   origin: DeletionOrigin = {},
 ): Promise<VerbResponse> {
+  rejectUnsafeDelete(services, ctx, options, target);
   if (!origin.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
   // deletion needs only metadata, so it works on the storage version
   const kind = storedKind(target.kind);

@@ -6,6 +6,7 @@ import { type ListPage, type ListParameters, list } from "./list.js";
 import { read } from "./read.js";
 import type { SelectedCollection } from "./selection.js";
 import type { RequestContext, Services } from "./types.js";
+import { rejectUnsafeDelete } from "./unsafe-delete.js";
 
 /** The number of objects in each list request. Source: registry.deleteCollectionPageSize. */
 const PAGE_SIZE = 10_000;
@@ -21,6 +22,7 @@ export async function removeCollection(
   options: DeleteParameters,
   parameters: ListParameters,
 ): Promise<ListPage> {
+  rejectUnsafeDelete(services, ctx, options);
   warnOfPropagation(kind, ctx, options);
   const listPage = (pageParameters: ListParameters): ListPage | Promise<ListPage> =>
     read(services, kind, (state) => list(state, kind, namespace, pageParameters, selection));

@@ -51,7 +51,7 @@ export function createVersionConverter(
       if (!version && kind.versions)
         throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
       if (!version) return undefined;
-      const type = getMergeType(version.schema);
+      const type = getMergeType(version.schema, kinds.release);
       if (kind.schema.builtIn)
         return { type, object: canonicalize(version, convert(readApplied(kind, object), kind, version)) };
       // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the
@@ -89,6 +89,7 @@ export function trackUpdate<T extends ApiObject>(
     apiVersion: apiVersionOf(kind),
     nowIso: timestamp(services.now()),
     resetFields,
+    release: services.kinds.release,
     convert,
     isForm,
   });

@@ -7,7 +7,7 @@ import type { RequestContext, RequestTarget } from "./types.js";
 /**
  * The metadata fields that a POST clears. A PUT or apply that creates an object keeps the client's deletionTimestamp.
  */
-const SYSTEM_FIELDS = [
+export const SYSTEM_FIELDS = [
   "creationTimestamp",
   "uid",
   "deletionTimestamp",

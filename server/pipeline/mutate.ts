@@ -201,7 +201,7 @@ function beforeUpdate(
     ? undefined
     : view
       ? view.warningsOnUpdate?.(object, current)
-      : kind.warnings?.(object, current);
+      : kind.warnings?.(object, current, release);
   for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
   const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;

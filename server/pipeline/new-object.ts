@@ -89,7 +89,8 @@ export function prepareNewObject(
   );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings
-  if (!ctx.trusted) for (const warning of warningsIn(release, kind.warnings?.(object) ?? [])) ctx.warn(warning);
+  if (!ctx.trusted)
+    for (const warning of warningsIn(release, kind.warnings?.(object, undefined, release) ?? [])) ctx.warn(warning);
 }
 
 /** Runs validating admission on the final object. `isMutated` is the result of `mutateNewObject`. */

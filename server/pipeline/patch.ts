@@ -208,7 +208,7 @@ function applyServerSide(
     // Strict reports a single yaml.v2 error, while Warn reports each line separately
     if (ctx.fieldValidation === "Strict")
       throw badRequest(
-        `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
+        `error strict decoding ${services.kinds.release.features.EarlyPatchDecoding ? "patch" : "YAML"}: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
       );
     if (ctx.fieldValidation === "Warn") for (const message of request.strictErrors) ctx.warn(message);
   }

@@ -115,7 +115,7 @@ export async function writeScale(
       const replicas = scale.spec?.replicas ?? 0;
       // the Scale of a custom kind is not validated: the object is, with the path of its own field
       if (kind.schema.builtIn) {
-        const errors = collectErrors(() => validateScale(scale));
+        const errors = collectErrors(() => validateScale(scale, services.kinds.release));
         if (errors.length > 0) throw invalid(SCALE_KIND, target.name, errors);
       } else if (replicas === NO_REPLICAS)
         throw badRequest(`the spec replicas field ${quote(pathText(kind))} cannot be empty`);

@@ -109,7 +109,7 @@ async function run(
       featureGates: selectFeatureGates(flags, version),
       log,
       audit: audit?.settings,
-      ...(await toClusterOptions(flags, cwd, warn)),
+      ...(await toClusterOptions(flags, cwd, warn, getRelease(version))),
     };
     cluster = await startCluster(options);
   } catch (error) {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { parseCIDRSloppy } from "../../api/machinery/ip.js";
 import type { AuditFlags } from "../../cluster/audit/flags.js";
 import type { ClusterOptions } from "../../cluster/index.js";
@@ -18,6 +19,7 @@ export async function toClusterOptions(
   flags: EnvtestFlags,
   cwd: string,
   warn: (line: string) => void,
+  release = DEFAULT_RELEASE,
 ): Promise<ClusterOptions> {
   const file = (name: string): string | undefined => {
     const value = getFlagValue(flags, name);
@@ -37,7 +39,7 @@ export async function toClusterOptions(
     ...modes
       .filter((mode) => !MODES.includes(mode))
       .map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
-    ...validatePluginFlags(admission),
+    ...validatePluginFlags(admission, release),
   ]);
   return {
     host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",

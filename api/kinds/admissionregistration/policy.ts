@@ -9,25 +9,13 @@ import { type FieldError, forbidden, invalid, notSupported, required } from "../
 import { isDNS1035Label, isDNS1123Subdomain, nameIsPathSegment } from "../../machinery/names.js";
 import { builtInKind } from "../builtin.js";
 import type { Kind } from "../kind.js";
-import type { ApiObject } from "../object.js";
 import type { ParamKind, ParamRef, Variable } from "../schema/api/admissionregistration.v1.js";
 import { semanticEqual } from "../validation/equality.js";
 import { validateLabelSelector } from "../validation/metadata.js";
 import { expressionErrors } from "./expressions.js";
+import { staticSuffixWarnings } from "./static-names.js";
 import type { PolicyBindingObject, PolicyObject } from "./types.js";
 import { variableType } from "./variables.js";
-
-const STATIC_SUFFIX = ".static.k8s.io";
-
-/**
- * Warns about names that kube-apiserver reserves for policies from manifest files. Source: validation/static_suffix.go.
- */
-const staticSuffixWarnings = (object: ApiObject): string[] =>
-  object.metadata.name?.endsWith(STATIC_SUFFIX)
-    ? [
-        `metadata.name: names ending with "${STATIC_SUFFIX}" are reserved for static manifest-based configurations and cannot be managed via the API`,
-      ]
-    : [];
 
 /** Returns the names and the common fields of the kinds of this group. */
 export const admissionKind = (kind: string) =>

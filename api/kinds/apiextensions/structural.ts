@@ -6,6 +6,8 @@ import { compiled } from "../schema/schema.js";
  * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
 export interface Structural {
+  /** Set only on the names that `withObjectMeta` adds. */
+  readonly maxNameLength?: number;
   /** The node's schema as written in the CRD. */
   readonly props: JSONSchemaProps;
   readonly properties: ReadonlyMap<string, Structural>;

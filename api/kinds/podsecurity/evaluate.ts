@@ -1,5 +1,6 @@
 /** The checks of each standard. Sources: pod-security-admission policy/{registry,checks}.go. */
 import type { ObjectMeta } from "../object.js";
+import type { Features, Release } from "../releases/types.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import { hostNamespaces, hostPathVolumes, hostPorts, probeHosts, windowsHostProcess } from "./checks/host.js";
 import { procMount, sysctls } from "./checks/kernel.js";
@@ -48,7 +49,7 @@ const BASELINE: PodSecurityChecks = {
   procMount: { 0: procMount, 35: unless(isInUserNamespace, procMount) },
   seLinuxOptions: { 0: seLinuxOptions(SELINUX_TYPES), 31: seLinuxOptions([...SELINUX_TYPES, "container_engine_t"]) },
   seccompProfile: { 0: seccompAnnotations, 19: seccompProfile },
-  sysctls: { 0: sysctls(0), 27: sysctls(27), 29: sysctls(29), 32: sysctls(32) },
+  sysctls: { 0: sysctls(0), 27: sysctls(27), 29: sysctls(29), 32: sysctls(32), 37: sysctls(37) },
   windowsHostProcess: { 0: windowsHostProcess },
 };
 
@@ -94,9 +95,10 @@ function compose(level: Standard["level"], version: number): readonly PodSecurit
 
 const composed = new Map<string, readonly PodSecurityCheck[]>();
 
-function checksOf({ level, version }: Standard): readonly PodSecurityCheck[] {
+function checksOf({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
-  const minor = version === LATEST ? NEWEST : Math.min(Number(version.slice("v1.".length)), NEWEST);
+  const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
+  const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;
   const checks = composed.get(key) ?? compose(level, minor);
   composed.set(key, checks);
@@ -108,8 +110,9 @@ export function evaluatePodSecurity(
   standard: Standard,
   metadata: Pick<ObjectMeta, "annotations">,
   spec: PodSpec,
+  { features }: Release,
 ): readonly PodViolation[] {
-  const checks = checksOf(standard);
+  const checks = checksOf(standard, features);
   if (checks.length === 0) return [];
   const subject = subjectOf(metadata, spec);
   return checks.map((check) => check(subject)).filter((violation) => violation !== undefined);

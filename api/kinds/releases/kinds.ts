@@ -2,11 +2,13 @@ import type { Kind } from "../kind.js";
 import { KINDS } from "../registry.js";
 import { compiled } from "../schema/schema.js";
 import { type Release, serves } from "./index.js";
+import { withRewordedColumns } from "./reworded-columns.js";
 
 /** Adapts a kind to a release. Returns the kind itself if nothing differs. */
 function adaptKind(base: Kind, release: Release): Kind {
   const overrides = base.overrides?.(release.features);
-  const kind = overrides ? { ...base, ...overrides } : base;
+  const overridden = overrides ? { ...base, ...overrides } : base;
+  const kind = release.features.RewordedColumnDescriptions ? withRewordedColumns(overridden) : overridden;
   const { group, version, resource, status, scale, views, connect } = kind;
   const prefix = `${group}/${version}/${resource}/`;
   if (!release.missingResources.some((name) => name.startsWith(prefix))) return kind;

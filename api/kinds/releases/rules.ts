@@ -58,6 +58,10 @@ function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
   return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecycle, hook])) ? path : lifecycle;
 }
 
+/** Only the strategy of claims drops this field, so a StatefulSet's claim templates keep it. */
+const isClaimTemplateHealth = (path: FieldSteps): boolean =>
+  path[1] === "volumeClaimTemplates" && path.at(-1) === "healthStatus";
+
 /** Returns the fields to drop. A feature that the stored object uses stays available for it, even if its gate is off. */
 function selectDisabledFields({ disabledFields, features }: Release, schema: KindSchema, old?: ApiObject): FieldNames {
   const isInUse = (names: FieldNames): boolean => findFields(names, schema, old).length > 0;
@@ -73,7 +77,9 @@ function selectDisabledFields({ disabledFields, features }: Release, schema: Kin
 export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject, old?: ApiObject): boolean {
   const disabled = selectDisabledFields(release, schema, old);
   const pruned = withoutDependents(release, disabled, schema, withoutUnknownFields(release, schema, object));
-  const paths = findFields(disabled, schema, pruned).map((path) => widenToLifecycle(pruned, path));
+  const paths = findFields(disabled, schema, pruned)
+    .filter((path) => !isClaimTemplateHealth(path))
+    .map((path) => widenToLifecycle(pruned, path));
   const hadContent = paths.some((path) => !isEmptyCollection(valueAt(pruned, path)));
   const result = replaceFields(pruned, paths);
   if (result !== object) overwriteObject(object, result);

@@ -10,6 +10,8 @@ export const UNGATED_FEATURES = {
   InternalTypesMatchV1: "1.37",
   /** Image volumes need a reference in pod templates too. */
   TemplateImageVolumeReference: "1.37",
+  /** A pod spec that already has CAP_SYS_ADMIN may turn off privilege escalation. */
+  SysAdminWithoutEscalationOnUpdate: "1.37",
   /** Job updates do not repeat the validation of creates. */
   JobUpdateSkipsCreateValidation: "1.37",
   /** A pod's status accepts 32-bit user IDs, and the health of extended resources that a ResourceClaim provides. */
@@ -20,9 +22,55 @@ export const UNGATED_FEATURES = {
   ResizeKeepsClaims: "1.37",
   /** The QoS class compares each container's requests and limits, instead of their sums. */
   PerContainerQOS: "1.37",
+  /** The errors of declarative validation replace the hand-written ones that they cover. */
+  DeclarativeValidationEnforced: "1.37",
+  /** A Binding's node name, labels and annotations are validated. */
+  BindingValidation: "1.37",
+  /** Of a Scale's metadata, only the managed fields are validated. */
+  RelaxedScaleValidation: "1.37",
+  /** The tolerations of allocated devices and the bounds of capacity ranges are validated, but unchanged capacities are not. */
+  RevisedDeviceValidation: "1.37",
+  /** The cost estimate of a CRD's rules knows the maximum length of an object's name. */
+  BoundedNameRuleCost: "1.37",
+  /** CRDs get a warning for sets of objects or lists. */
+  NonScalarSetWarnings: "1.37",
 
   // API server
 
+  /** The table of CRDs shows their scope and versions. */
+  CRDTableColumns: "1.37",
+  /** Six table columns have new descriptions. */
+  RewordedColumnDescriptions: "1.37",
+  /** CSINodes always have a status. */
+  CSINodeStatus: "1.37",
+  /** A pod's `status.nodeAllocatableResourceClaimStatuses` is a map list instead of an atomic one. */
+  KeyedNodeAllocatableClaimStatuses: "1.37",
+  /** The audit annotation of validating policies lists all failures, not only the first. */
+  AuditAllPolicyFailures: "1.37",
+  /** Only a list marks a StorageClass as the default, and only the class that takes effect. */
+  EffectiveDefaultStorageClassColumn: "1.37",
+  /** ResourceSlices can be selected by `spec.pool.name`. */
+  ResourceSlicePoolSelector: "1.37",
+  /** Mutating admission policies and their bindings are stored as v1. */
+  MutatingPoliciesStoredAsV1: "1.37",
+  /** An eviction that a disruption budget forbids names the budget as its cause. */
+  ForbiddenEvictionCauses: "1.37",
+  /** Deleting a Service leaves its Endpoints to the controller. */
+  ServiceDeletionKeepsEndpoints: "1.37",
+  /** The syntax of a patch is checked before the object is read, with new messages. */
+  EarlyPatchDecoding: "1.37",
+  /** An update or apply that creates an object clears its system fields, as a create does. */
+  CreateOnUpdateWipesSystemFields: "1.37",
+  /** An update whose fields cannot be tracked keeps the stored managed fields. */
+  UntrackedUpdateKeepsManagers: "1.37",
+  /** Objects can be updated although their namespace is gone. */
+  UpdatesInMissingNamespace: "1.37",
+  /** TokenRequests know webhook configurations as bound objects, although a gate still rejects them. */
+  WebhookTokenRequestValidation: "1.37",
+  /** Pod Security has the standards of v1.37, which allow two more TCP sysctls. */
+  PodSecurityTCPSysctls: "1.37",
+  /** The admission plugins PodGroupWorkloadExists and JobValidation no longer exist. */
+  WorkloadAdmissionPluginsRemoved: "1.37",
   /** The proxy subresource of a Service reads EndpointSlices instead of Endpoints. */
   ServiceProxyUsesEndpointSlices: "1.37",
   /** The items of lists and maps have no default in OpenAPI v3. */

@@ -1,9 +1,9 @@
 /**
- * Derives the errors and warnings of older Kubernetes versions from those of the newest. Each rule names the feature
- * gate that changed it.
+ * Adjusts validation errors and warnings to a release. Each rule names the feature that changed it.
  */
 import { type FieldError, forbidden, invalid, notSupported } from "../../machinery/field.js";
 import { nameIsDNS1035Label } from "../../machinery/names.js";
+import { validateStaticSuffix } from "../admissionregistration/static-names.js";
 import { isKind } from "../conventions.js";
 import { sameJson } from "../go-fmt.js";
 import type { Kind } from "../kind.js";
@@ -11,6 +11,7 @@ import type { ApiObject } from "../object.js";
 import type { Job } from "../schema/api/batch.v1.js";
 import type { Container } from "../schema/api/core.v1.js";
 import type { IngressSpec } from "../schema/api/networking.v1.js";
+import { withDeclarativeErrors } from "../validation/declarative/index.js";
 import { findPodSpec, stepsText } from "./fields.js";
 import type { Release } from "./index.js";
 import { applyRevisions } from "./revised-errors.js";
@@ -102,7 +103,7 @@ const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an 
 /** Kinds whose addresses are validated strictly in every version. */
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
 
-/** Adjusts the newest version's validation errors to `release`. */
+/** Adjusts the errors of the hand-written validation to `release`. */
 export function errorsIn(
   release: Release,
   kind: Kind,
@@ -110,8 +111,13 @@ export function errorsIn(
   object: ApiObject,
   old?: ApiObject,
 ): FieldError[] {
-  const found = applyRevisions(release.features, errors);
-  if (!kind.schema.builtIn) return found;
+  const revised = applyRevisions(release.features, errors);
+  if (!kind.schema.builtIn) return revised;
+  if (release.features.ManifestBasedAdmissionControlConfig && !old && kind.group === "admissionregistration.k8s.io")
+    revised.push(...validateStaticSuffix(object));
+  const found = release.features.DeclarativeValidationEnforced
+    ? withDeclarativeErrors(revised, kind.schema.name, object, old)
+    : revised;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
   const kept = found.filter(

@@ -46,6 +46,10 @@ export const updateObject = (call: ResourceCall): Promise<void> => write(call, "
 export async function deleteObject(call: ResourceCall): Promise<void> {
   const { request, server, target } = call;
   const rendering = call.negotiate();
-  const { options, dryRun } = parseDeleteQuery(call.query, auditOptions(request, await decodeDeleteOptions(request)));
+  const { options, dryRun } = parseDeleteQuery(
+    call.query,
+    auditOptions(request, await decodeDeleteOptions(request)),
+    server.services.kinds.release,
+  );
   return call.send(await remove(server.services, call.createRequestContext({ dryRun }), target, options), rendering);
 }

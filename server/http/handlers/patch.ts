@@ -1,6 +1,6 @@
 import { type PatchBody, type PatchType, patch } from "../../pipeline/patch.js";
 import { auditPatch } from "../audit.js";
-import { decodeApply } from "../body.js";
+import { checkPatchSyntax, decodeApply } from "../body.js";
 import { getContentType } from "../content-type.js";
 import { parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
@@ -17,8 +17,10 @@ export async function patchObject(call: ResourceCall, responseKind = call.kind):
   const isApply = type === "application/apply-patch+yaml";
   const options = parseWriteQuery(call.query, "PatchOptions", isApply);
   const ctx = call.createRequestContext(options);
+  const { release } = server.services.kinds;
+  if (!isApply && release.features.EarlyPatchDecoding) checkPatchSyntax(request);
   const body: PatchBody = isApply
-    ? { type, ...(await decodeApply(request)), force: options.force, manager: options.fieldManager }
+    ? { type, ...(await decodeApply(request, release)), force: options.force, manager: options.fieldManager }
     : { type, body: request.body ?? Buffer.alloc(0) };
   auditPatch(request, body.body);
   return call.send(await patch(server.services, ctx, target, body), rendering, responseKind);

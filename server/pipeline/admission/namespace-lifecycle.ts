@@ -15,6 +15,7 @@ export const namespaceLifecycle: AdmissionPlugin = {
       throw forbidden(resourceName(a.kind), a.name, "this namespace may not be deleted");
     // a missing namespace name is reported by validation
     if (!a.namespace || !a.kind.namespaced || a.operation === "DELETE") return;
+    if (a.operation === "UPDATE" && services.kinds.release.features.UpdatesInMissingNamespace) return;
     if (a.kind.group === "authorization.k8s.io" && a.kind.kind === "LocalSubjectAccessReview") return;
     const namespace = lookupObject(services, NAMESPACES, a.namespace);
     if (!namespace) throw notFound({ group: "", resource: "namespaces" }, a.namespace);

@@ -69,6 +69,7 @@ const DEFAULT_OFF = [
 /** All plugins that can be named. */
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
+const WORKLOAD_PLUGINS = ["PodGroupWorkloadExists", "JobValidation"];
 /** The plugins of `DEFAULT_OFF` that mockube implements. AlwaysAdmit does nothing upstream either. */
 const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
 /** Returns the named plugins that mockube accepts but does not implement. */
@@ -79,9 +80,15 @@ export const unimplementedPlugins = (names: readonly string[]): string[] =>
  * Validates the plugin flags, and returns upstream's error messages. Source: apiserver pkg/server/options/admission.go
  * Validate.
  */
-export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
+export function validatePluginFlags(
+  { enable = [], disable = [] }: AdmissionPluginFlags,
+  { features }: Release,
+): string[] {
+  const removed = features.WorkloadAdmissionPluginsRemoved ? WORKLOAD_PLUGINS : [];
   const unknown = (flag: string, names: readonly string[]): string[] =>
-    names.filter((name) => !isKnown(name)).map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
+    names
+      .filter((name) => !isKnown(name) || removed.includes(name))
+      .map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
   const both = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
   return [
     ...unknown("enable-admission-plugins", enable),

@@ -9,7 +9,13 @@ import type { ResourceHook } from "./types.js";
  */
 export const customResourceDefinitions: ResourceHook<CustomResourceDefinition> = {
   beginDelete(current, options, _ctx, services) {
-    checkPreconditions({ group: "apiextensions.k8s.io", resource: "customresourcedefinitions" }, current, options);
+    const prefix = services.kinds.release.features.CorrectedValidationErrors ? "precondition failed" : undefined;
+    checkPreconditions(
+      { group: "apiextensions.k8s.io", resource: "customresourcedefinitions" },
+      current,
+      options,
+      prefix,
+    );
     const put = markedForDeletion(current, services.now());
     return put && { put };
   },

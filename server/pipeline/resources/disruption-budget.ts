@@ -5,6 +5,7 @@ import {
   disruptionCondition,
   withDisruptionCondition,
 } from "../../../api/kinds/policy/poddisruptionbudget/condition.js";
+import type { Release } from "../../../api/kinds/releases/types.js";
 import { POD_DISRUPTION_BUDGETS } from "../../../api/kinds/resources.js";
 import type { Pod } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Condition } from "../../../api/kinds/schema/api/meta.v1.js";
@@ -61,15 +62,36 @@ function budgetViolationError(
   return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${reason}`);
 }
 
+function budgetForbiddenError(name: string, reason: string, cause: string, { features }: Release): ApiError {
+  const error = forbidden(RESOURCE, name, reason);
+  if (!features.ForbiddenEvictionCauses) return error;
+  const message = `The disruption budget ${name} does not allow evicting pods currently: ${cause}`;
+  return customError(403, "Forbidden", error.status.message ?? "", {
+    ...error.status.details,
+    causes: [{ reason: "DisruptionBudget", message }],
+  });
+}
+
 /** Returns the status with one allowed disruption less. Throws if the budget allows none. */
-function checkAndDecrement(budget: PodDisruptionBudget, pod: string, now: string): PodDisruptionBudgetStatus {
+function checkAndDecrement(
+  budget: PodDisruptionBudget,
+  pod: string,
+  now: string,
+  release: Release,
+): PodDisruptionBudgetStatus {
   const { name = "" } = budget.metadata;
   const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
   const allowed = status.disruptionsAllowed ?? 0;
   if ((status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0)) throw createBudgetBusyError(name);
-  if (allowed < 0) throw forbidden(RESOURCE, name, "pdb disruptions allowed is negative");
+  const negative = "pdb disruptions allowed is negative";
+  if (allowed < 0) throw budgetForbiddenError(name, negative, negative, release);
   if (Object.keys(status.disruptedPods ?? {}).length > MAX_DISRUPTED_PODS)
-    throw forbidden(RESOURCE, name, "DisruptedPods map too big - too many evictions not confirmed by PDB controller");
+    throw budgetForbiddenError(
+      name,
+      "DisruptedPods map too big - too many evictions not confirmed by PDB controller",
+      "too many pending evictions not confirmed by PDB controller",
+      release,
+    );
   const condition = status.conditions?.find((c) => c.type === DISRUPTION_ALLOWED);
   if (allowed === 0) throw budgetViolationError(name, status, condition);
   const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
@@ -90,7 +112,7 @@ export async function takeDisruption(
   const { namespace = "", name = "" } = budget.metadata;
   const now = timestamp(services.now());
   if (ctx.dryRun) {
-    checkAndDecrement(budget, pod, now);
+    checkAndDecrement(budget, pod, now, services.kinds.release);
     return;
   }
   const self: RequestContext = {
@@ -102,6 +124,6 @@ export async function takeDisruption(
   const kind = services.kinds.require(POD_DISRUPTION_BUDGETS);
   await modify(services, self, { kind, namespace, name, subresource: "status" }, (current) => ({
     ...current,
-    status: checkAndDecrement(current, pod, now),
+    status: checkAndDecrement(current, pod, now, services.kinds.release),
   }));
 }

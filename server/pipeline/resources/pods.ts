@@ -1,8 +1,16 @@
+import { validatePodAnnotationsUpdate } from "../../../api/kinds/core/pod/annotations.js";
+import { dropInitContainerAnnotations } from "../../../api/kinds/core/pod/defaults.js";
+import { podValidationOptions } from "../../../api/kinds/core/pod/options.js";
+import { aggregateFieldErrors } from "../../../api/kinds/go-fmt.js";
 import { storageKey } from "../../../api/kinds/kind.js";
+import type { Release } from "../../../api/kinds/releases/types.js";
 import { PODS } from "../../../api/kinds/resources.js";
 import type { Binding, Pod } from "../../../api/kinds/schema/api/core.v1.js";
-import { quote } from "../../../api/machinery/field.js";
-import { badRequest, bareError, conflict, notFound } from "../../errors.js";
+import { validateDNS1123Subdomain } from "../../../api/kinds/validation/core.js";
+import { validateAnnotations, validateLabels } from "../../../api/kinds/validation/metadata.js";
+import type { FieldError } from "../../../api/machinery/field.js";
+import { collectErrors, notSupportedText, quote, required } from "../../../api/machinery/field.js";
+import { badRequest, bareError, conflict, invalid, notFound } from "../../errors.js";
 import { commit } from "../commit.js";
 import { admitBody } from "../connect.js";
 import { canonicalize, copyToEdit, objectResponse, timestamp } from "../objects.js";
@@ -34,14 +42,37 @@ export const bindings: ResourceHook<Binding> = {
 };
 
 /** Throws when a binding is invalid. */
-function checkBinding(body: Binding, name: string): void {
+function checkBinding(body: Binding, name: string, { features }: Release): void {
   if ((body.metadata.name ?? "") !== name) throw badRequest("name in URL does not match name in Binding object");
-  const errors: string[] = [];
+  const errors: FieldError[] = [];
   const { kind = "", name: node = "" } = body.target ?? {};
-  if (kind !== "" && kind !== "Node")
-    errors.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
-  if (node === "") errors.push("target.name: Required value");
-  if (errors.length) throw bareError(errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`);
+  if (kind !== "" && kind !== "Node") errors.push(notSupportedText("target.kind", kind, ["Node", "<empty>"]));
+  if (node === "") errors.push(required("target.name"));
+  if (features.BindingValidation)
+    errors.push(
+      ...collectErrors(() => [
+        ...(errors.length === 0 ? validateDNS1123Subdomain(node, "target.name") : []),
+        ...validateAnnotations(body.metadata.annotations, "metadata.annotations"),
+        ...validateLabels(body.metadata.labels, "metadata.labels"),
+      ]),
+    );
+  if (errors.length) throw bareError(aggregateFieldErrors(errors));
+}
+
+/** Validates a pod's annotations after those of a Binding were added. */
+function checkBoundAnnotations({ metadata: { annotations }, spec }: Pod, old: Pod, release: Release): void {
+  const path = "metadata.annotations";
+  const errors = collectErrors(() => [
+    ...validatePodAnnotationsUpdate(
+      annotations,
+      old.metadata.annotations,
+      spec,
+      path,
+      podValidationOptions(release, false),
+    ),
+    ...validateAnnotations(annotations, path),
+  ]);
+  if (errors.length) throw invalid({ group: "", kind: "Binding" }, "", errors);
 }
 
 /**
@@ -62,7 +93,8 @@ async function bind(
     storageKey(target.kind, target.namespace, target.name),
     (current, attempt) => {
       const { body, validate } = admitBody(attempt, ctx, requestTarget, input);
-      checkBinding(body, target.name);
+      const { release } = services.kinds;
+      checkBinding(body, target.name, release);
       validate();
       // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
       if (target.name === "") throw badRequest("Name parameter required.");
@@ -86,6 +118,10 @@ async function bind(
       pod.spec.nodeName = body.target.name;
       if (body.metadata.annotations)
         pod.metadata.annotations = { ...pod.metadata.annotations, ...body.metadata.annotations };
+      if (release.features.BindingValidation && Object.keys(body.metadata.annotations ?? {}).length > 0) {
+        dropInitContainerAnnotations(pod.metadata.annotations);
+        checkBoundAnnotations(pod, current, release);
+      }
       const { labels = {} } = body.metadata;
       if (Object.keys(labels).length) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
       pod.status = {

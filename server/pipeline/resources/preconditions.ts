@@ -7,13 +7,14 @@ export function checkPreconditions(
   resource: GroupResource,
   { metadata }: ApiObject,
   { preconditions = {} }: DeleteParameters,
+  prefix = "Precondition failed",
 ): void {
   const refuse = (part: string, expected: string, actual = ""): void => {
     if (expected !== actual)
       throw conflict(
         resource,
         metadata.name ?? "",
-        `Precondition failed: ${part} in precondition: ${expected}, ${part} in object meta: ${actual}`,
+        `${prefix}: ${part} in precondition: ${expected}, ${part} in object meta: ${actual}`,
       );
   };
   if (preconditions.uid !== undefined) refuse("UID", preconditions.uid, metadata.uid);

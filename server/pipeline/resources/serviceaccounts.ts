@@ -1,5 +1,5 @@
 /** Handles TokenRequests at serviceaccounts/NAME/token. Source: pkg/registry/core/serviceaccount/storage/token.go. */
-import { tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
+import { isWebhookReference, tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { TypedResource } from "../../../api/kinds/resources.js";
 import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
@@ -104,7 +104,12 @@ function resolveBoundObject(
   const [version = "", group = "", ...more] = apiVersion.split("/").reverse();
   if (more.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
   const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
-  if (!bound) throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}`);
+  if (!bound) {
+    const isGated =
+      services.kinds.release.features.WebhookTokenRequestValidation && isWebhookReference({ apiVersion, kind });
+    const hint = isGated ? " (feature gate APIServerWebhookAuthenticationToken is disabled)" : "";
+    throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}${hint}`);
+  }
   const [object] = Object.values(bound) as [ApiObject];
   const { uid: actual } = object.metadata;
   if (uid && uid !== actual)

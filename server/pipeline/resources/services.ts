@@ -85,11 +85,11 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
         if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
       for (const address of before) if (!after.includes(address)) releaseIpAddress(kind, address, services);
     },
-    // delete the Endpoints now, because the Service may be recreated before the controller notices
+    // older versions delete the Endpoints now, because the Service may be recreated before the controller notices
     // (storage.afterDelete)
     async afterDelete({ metadata: { namespace = "", name = "" } }, ctx, services) {
       const kind = services.kinds.find("", "v1", "endpoints");
-      if (!kind) return;
+      if (!kind || services.kinds.release.features.ServiceDeletionKeepsEndpoints) return;
       await remove(services, ctx, { kind, namespace, name, subresource: "" }, {}).catch(() => {});
     },
   };

@@ -65,6 +65,7 @@ function validateSpec(object: MutatingAdmissionPolicy, conditions: boolean): Fie
 export const mutatingAdmissionPolicy: Kind<MutatingAdmissionPolicy> = {
   ...admissionKind("MutatingAdmissionPolicy"),
   storageVersion: "v1beta1",
+  overrides: (features) => (features.MutatingPoliciesStoredAsV1 ? { storageVersion: undefined } : undefined),
   defaults: defaultPolicy,
   validate: (object) => validateSpec(object, true),
   validateUpdate: (object, old) => [

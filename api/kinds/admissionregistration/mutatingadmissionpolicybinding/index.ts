@@ -21,6 +21,7 @@ const validate = (object: MutatingAdmissionPolicyBinding): FieldError[] => [
 export const mutatingAdmissionPolicyBinding: Kind<MutatingAdmissionPolicyBinding> = {
   ...admissionKind("MutatingAdmissionPolicyBinding"),
   storageVersion: "v1beta1",
+  overrides: (features) => (features.MutatingPoliciesStoredAsV1 ? { storageVersion: undefined } : undefined),
   defaults: defaultPolicyBinding,
   validate,
   validateUpdate: (object) => [...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object)],

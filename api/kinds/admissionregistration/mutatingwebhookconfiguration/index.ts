@@ -4,6 +4,7 @@ import type { MutatingWebhookConfiguration } from "../../schema/api/admissionreg
 import { defaultWebhooks } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { webhookPrinter } from "../printers.js";
+import { webhookWarnings } from "../virtual-resources.js";
 import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
 
 export const mutatingWebhookConfiguration: Kind<MutatingWebhookConfiguration> = {
@@ -12,4 +13,5 @@ export const mutatingWebhookConfiguration: Kind<MutatingWebhookConfiguration> = 
   validate: (object) => validateWebhooks(object, true),
   validateUpdate: (object, old) => validateWebhooksUpdate(object, old, true),
   printer: webhookPrinter,
+  warnings: webhookWarnings,
 };

@@ -4,6 +4,7 @@ import type { ValidatingWebhookConfiguration } from "../../schema/api/admissionr
 import { defaultWebhooks } from "../defaults.js";
 import { admissionKind } from "../policy.js";
 import { webhookPrinter } from "../printers.js";
+import { webhookWarnings } from "../virtual-resources.js";
 import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
 
 export const validatingWebhookConfiguration: Kind<ValidatingWebhookConfiguration> = {
@@ -12,4 +13,5 @@ export const validatingWebhookConfiguration: Kind<ValidatingWebhookConfiguration
   validate: (object) => validateWebhooks(object, false),
   validateUpdate: (object, old) => validateWebhooksUpdate(object, old, false),
   printer: webhookPrinter,
+  warnings: webhookWarnings,
 };

@@ -11,9 +11,11 @@ import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1
 import { builtIn } from "../../schema/schema.js";
 import { statusView } from "../../status.js";
 import { storedForm } from "../definition/stored.js";
+import { definitionPrinter } from "./printer.js";
 import {
   definitionName,
   formatWarnings,
+  nonScalarSetWarnings,
   storedVersions,
   validateDefinition,
   validateDefinitionStatus,
@@ -65,8 +67,12 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   },
   validate: validateDefinition,
   validateUpdate: validateDefinitionUpdate,
-  warnings: formatWarnings,
+  warnings: (object, old, release) => [
+    ...formatWarnings(object, old),
+    ...(release?.features.NonScalarSetWarnings ? nonScalarSetWarnings(object, old) : []),
+  ],
   // clients can write metadata, including finalizers, through the status, because upstream's reset has no effect
   status: statusView({ prepareForUpdate: defaultStoredVersions, validateUpdate: validateDefinitionStatus }),
   printer: DEFAULT_PRINTER,
+  overrides: (features) => (features.CRDTableColumns ? { printer: definitionPrinter } : undefined),
 };

@@ -2,15 +2,17 @@
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
+import type { Release } from "../../releases/types.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionVersion } from "../../schema/api/apiextensions.v1.js";
 import { validateImmutableField, validateImmutableType, validateObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateApproval } from "../definition/approval.js";
 import { isConditionTrue } from "../definition/conditions.js";
 import { unknownFormats } from "../definition/formats.js";
 import { validateNames } from "../definition/names.js";
-import { specOf } from "../definition/spec.js";
+import { schemasOf, specOf } from "../definition/spec.js";
 import { validateSpec } from "../definition/validate.js";
 import { CREATE_OPTIONS, optionsForUpdate } from "../definition/validation-options.js";
+import { itemOf, someSchema } from "../definition/walk.js";
 
 export function definitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
   const { group = "", names } = object?.spec ?? {};
@@ -82,18 +84,22 @@ function truncateErrors(errors: readonly FieldError[]): FieldError[] {
   return errors.slice(0, end < 0 ? errors.length : Math.max(1, end));
 }
 
-export const validateDefinition = (object: CustomResourceDefinition): FieldError[] =>
-  truncateErrors([...validateSpec(specOf(object.spec), CREATE_OPTIONS), ...validateRest(object)]);
+export const validateDefinition = (object: CustomResourceDefinition, { features }: Release): FieldError[] =>
+  truncateErrors([
+    ...validateSpec(specOf(object.spec), { ...CREATE_OPTIONS, boundedNames: features.BoundedNameRuleCost }),
+    ...validateRest(object),
+  ]);
 
 export function validateDefinitionUpdate(
   object: CustomResourceDefinition,
   old: CustomResourceDefinition,
+  { features }: Release,
 ): FieldError[] {
   const [spec, before] = [specOf(object.spec), specOf(old.spec)];
   const options = optionsForUpdate(spec, before, isConditionTrue(old, "Established"));
   return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSpec(spec, options),
+    ...validateSpec(spec, { ...options, boundedNames: features.BoundedNameRuleCost }),
     ...(options.requireImmutableNames
       ? [
           ...validateImmutableType(spec.scope, before.scope, "spec.scope"),
@@ -120,4 +126,19 @@ export function formatWarnings(object: CustomResourceDefinition, old?: CustomRes
   return unknownFormats(specOf(object.spec)).flatMap((format) =>
     oldFormats.has(format) ? [] : [`unrecognized format ${quote(format)}`],
   );
+}
+
+/** Warns about sets of lists or objects, unless the stored CRD already has them. */
+export function nonScalarSetWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
+  const hasSetOf = (type: string, { spec }: CustomResourceDefinition): boolean =>
+    someSchema(
+      schemasOf(specOf(spec)),
+      (schema) => schema["x-kubernetes-list-type"] === "set" && itemOf(schema)?.type === type,
+    );
+  return ["array", "object"]
+    .filter((type) => hasSetOf(type, object) && !(old && hasSetOf(type, old)))
+    .map(
+      (type) =>
+        `x-kubernetes-list-type: set for items of type "${type}" is not supported by server-side apply or CEL validation rules`,
+    );
 }

@@ -176,7 +176,7 @@ function deprecationTexts({
 
 /** Everything that the errors in a schema depend on. */
 interface SchemaValidationOptions
-  extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults"> {
+  extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults" | "boundedNames"> {
   /** Whether there is a status subresource. */
   readonly status: boolean;
   /** Whether the update leaves the schema unchanged, which lifts the cost limit on individual rules. */
@@ -192,13 +192,14 @@ function validateSchemaOf(
 ): FieldError[] {
   const schema = validation?.openAPIV3Schema;
   if (!schema) return [];
-  const { types, atomicSets, mergeKeys, structural, prunedDefaults } = options;
+  const { types, atomicSets, mergeKeys, structural, prunedDefaults, boundedNames } = options;
   const schemaOptions: SchemaValidationOptions = {
     types,
     atomicSets,
     mergeKeys,
     structural,
     prunedDefaults,
+    boundedNames,
     status,
     unchanged,
   };
@@ -220,7 +221,13 @@ function schemaErrors(schema: JSONSchemaProps, at: string, options: SchemaValida
   errors.push(...validateDefaults(structural, at, options.prunedDefaults));
   // rules can only be checked against a schema without errors
   const rules =
-    errors.length === 0 ? ruleErrors(structural, at, { findings: nodeErrors, anyCost: options.unchanged }) : [];
+    errors.length === 0
+      ? ruleErrors(structural, at, {
+          findings: nodeErrors,
+          anyCost: options.unchanged,
+          boundedNames: options.boundedNames,
+        })
+      : [];
   return [...out, ...errors, ...nodeErrors, ...rules];
 }
 

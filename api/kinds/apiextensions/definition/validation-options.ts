@@ -30,6 +30,8 @@ export interface DefinitionValidationOptions extends SchemaStrictness {
   readonly unchanged: ReadonlySet<string>;
   /** Versions that already have too many selectable fields. "" stands for the top-level list. */
   readonly tooManySelectable: ReadonlySet<string>;
+  /** See `RuleOptions.boundedNames`. */
+  readonly boundedNames?: boolean;
 }
 
 export const CREATE_OPTIONS: DefinitionValidationOptions = {

@@ -23,6 +23,8 @@ export interface RuleOptions {
   readonly findings?: readonly FieldError[];
   /** Whether single expressions may exceed their limit, as in a schema that has not changed. */
   readonly anyCost?: boolean;
+  /** Cost estimates use the maximum length of `metadata.name` and `metadata.generateName`. */
+  readonly boundedNames?: boolean;
 }
 
 interface CelSchemaContext {
@@ -121,7 +123,7 @@ class RuleValidator {
     { cardinality, uncorrelatablePath }: CelSchemaContext,
   ): void {
     if (!rule) return;
-    const sizes = sizesOf(declared);
+    const sizes = sizesOf(declared, this.options.boundedNames);
     // Without a limit in the schema, the size of a request limits the number of values.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
     if ("error" in rule) this.errors.push(invalid(`${at}.rule`, printRule(source), rule.error));

@@ -8,7 +8,19 @@ const node = (type: string, properties: Readonly<Record<string, Structural>> = {
   items: undefined,
 });
 const TEXT = node("string");
-const METADATA = node("object", { name: TEXT, generateName: TEXT });
+const MAX_NAME_LENGTH = 253;
+
+function createMetadata(declared: Structural | undefined): Structural {
+  const nameNode = (field: string, limit: number): Structural => ({
+    ...TEXT,
+    maxNameLength: Math.min(limit, declared?.properties.get(field)?.props.maxLength ?? limit),
+  });
+  // a generated suffix has at least one character
+  return node("object", {
+    name: nameNode("name", MAX_NAME_LENGTH),
+    generateName: nameNode("generateName", MAX_NAME_LENGTH - 1),
+  });
+}
 
 /**
  * Adds apiVersion, kind, metadata.name and metadata.generateName to a schema. Rules can always read these fields, even
@@ -28,6 +40,11 @@ export const withObjectMeta = compiled((schema: Structural): Structural => {
     ? schema
     : {
         ...schema,
-        properties: new Map([...schema.properties, ["kind", TEXT], ["apiVersion", TEXT], ["metadata", METADATA]]),
+        properties: new Map([
+          ...schema.properties,
+          ["kind", TEXT],
+          ["apiVersion", TEXT],
+          ["metadata", createMetadata(metadata)],
+        ]),
       };
 });

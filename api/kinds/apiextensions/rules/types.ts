@@ -23,6 +23,8 @@ export interface DeclType {
   readonly element?: DeclType;
   /** The maximum number of items, entries or bytes. */
   readonly maxElements: number;
+  /** The smaller `maxElements` of an object's name, for estimates that know its limit. */
+  readonly maxNameBytes?: number;
   /** The minimum size as JSON, in bytes. */
   readonly minSize: number;
 }
@@ -117,7 +119,9 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
       return { type: MAP, element, maxElements: maxElements, minSize: 2 };
     }
     case "string":
-      return stringType(props);
+      return node.maxNameLength !== undefined
+        ? { ...stringType(props), maxNameBytes: maxBytes(node.maxNameLength) }
+        : stringType(props);
     case "boolean":
       return BOOLEAN;
     case "number":
@@ -131,7 +135,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
 
 /** Returns a function that looks up the maximum size of the value at a path. */
 export const sizesOf =
-  (declared: DeclType): Sizes =>
+  (declared: DeclType, boundedNames = false): Sizes =>
   ([, ...steps]) => {
     let typeAtPath: DeclType | undefined = declared;
     for (const step of steps) {
@@ -139,7 +143,7 @@ export const sizesOf =
       else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? KEY : undefined;
       else typeAtPath = typeAtPath?.fields?.get(step);
     }
-    return typeAtPath?.maxElements;
+    return (boundedNames ? typeAtPath?.maxNameBytes : undefined) ?? typeAtPath?.maxElements;
   };
 
 /** Names object types by their path. Types are registered lazily, as rules refer to them. */

@@ -106,6 +106,7 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
         lastTransitionTime: c.lastTransitionTime ?? null,
         reason: c.reason || undefined,
         message: c.message || undefined,
+        observedGeneration: c.observedGeneration,
       })),
     );
   const current = (status.currentMetrics ?? []).filter(
@@ -160,6 +161,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       lastTransitionTime: r.time("lastTransitionTime"),
       reason: r.text("reason"),
       message: r.text("message"),
+      observedGeneration: r.int("observedGeneration"),
     })),
   );
   return {

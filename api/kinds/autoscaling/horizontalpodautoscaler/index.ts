@@ -6,13 +6,17 @@
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
+import { withoutUnknownFields } from "../../releases/rules.js";
 import type { HorizontalPodAutoscaler } from "../../schema/api/autoscaling.v2.js";
 import { servedVersion } from "../../served-version.js";
 import { emptyStatus, keepStatus, statusView } from "../../status.js";
+import { isUnchanged } from "../../validation/declarative/values.js";
 import { fromV1, ROUND_TRIP_ANNOTATIONS, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";
 import { autoscalerPrinter } from "./printer.js";
 import { validateAutoscaler, validateAutoscalerStatusUpdate, validateAutoscalerUpdate } from "./validate.js";
+
+const SPEC = { type: { k: "struct", name: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" } } as const;
 
 export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   ...builtInKind("autoscaling/v2", "HorizontalPodAutoscaler"),
@@ -20,12 +24,24 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   categories: ["all"],
   namespaced: true,
   defaults: defaultV2,
-  prepareForCreate: emptyStatus,
-  // Set explicitly, because the default hook would miss the parts of a v1 status that are in annotations.
-  prepareForUpdate: keepStatus,
+  prepareForCreate(object, { release }) {
+    emptyStatus(object);
+    if (release.features.HPAGeneration) object.metadata.generation = 1;
+  },
+  prepareForUpdate(object, old, { release }) {
+    keepStatus(object, old);
+    if (release.features.HPAGeneration && !isUnchanged(SPEC, object.spec, old.spec))
+      object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+  },
   validate: validateAutoscaler,
   validateUpdate: validateAutoscalerUpdate,
-  status: statusView({ validateUpdate: validateAutoscalerStatusUpdate }),
+  status: statusView({
+    prepareForUpdate(object, _old, { release }) {
+      // the annotations of v1 can carry fields that the release does not know
+      object.status = withoutUnknownFields(release, horizontalPodAutoscaler.schema, object).status;
+    },
+    validateUpdate: validateAutoscalerStatusUpdate,
+  }),
   printer: autoscalerPrinter,
 };
 

@@ -7,6 +7,7 @@ import { type FieldError, forbidden, invalid, notSupported, required, typed } fr
 import { IS_NEGATIVE, nameIsPathSegment } from "../../../machinery/names.js";
 import { signQuantity } from "../../../machinery/quantity.js";
 import { isNegativeAmount, validateContainerResourceName } from "../../core/pod/resources.js";
+import type { Release } from "../../releases/types.js";
 import type {
   CrossVersionObjectReference,
   HorizontalPodAutoscaler,
@@ -250,7 +251,11 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
  * Relaxes validation for values that the stored autoscaler already has: zero minReplicas, an unchanged apiVersion, or
  * invalid object references in metrics.
  */
-function optionsFor(object: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): AutoscalerValidationOptions {
+function optionsFor(
+  { features }: Release,
+  object: HorizontalPodAutoscaler,
+  old?: HorizontalPodAutoscaler,
+): AutoscalerValidationOptions {
   const ref: PartialObjectReference = object.spec?.scaleTargetRef;
   const before: PartialObjectReference = old?.spec?.scaleTargetRef;
   const unchanged =
@@ -262,21 +267,22 @@ function optionsFor(object: HorizontalPodAutoscaler, old?: HorizontalPodAutoscal
     (m) => m.type === "Object" && m.object && validateAPIVersion(m.object.describedObject, described) !== undefined,
   );
   return {
-    minReplicas: old?.spec?.minReplicas === 0 ? 0 : 1,
+    minReplicas: features.HPAScaleToZero || old?.spec?.minReplicas === 0 ? 0 : 1,
     target: { allowInvalid: unchanged, allowEmptyGroup: !unchanged && ref?.kind === "ReplicationController" },
     object: { ...described, allowInvalid: wasInvalid },
   };
 }
 
-export const validateAutoscaler = (object: HorizontalPodAutoscaler): FieldError[] =>
-  validateSpec(object, optionsFor(object));
+export const validateAutoscaler = (object: HorizontalPodAutoscaler, release: Release): FieldError[] =>
+  validateSpec(object, optionsFor(release, object));
 
 export const validateAutoscalerUpdate = (
   object: HorizontalPodAutoscaler,
   old: HorizontalPodAutoscaler,
+  release: Release,
 ): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...validateSpec(object, optionsFor(object, old)),
+  ...validateSpec(object, optionsFor(release, object, old)),
 ];
 
 export const validateAutoscalerStatusUpdate = (
@@ -284,6 +290,9 @@ export const validateAutoscalerStatusUpdate = (
   old: HorizontalPodAutoscaler,
 ): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  ...(object.status?.conditions ?? []).flatMap(({ observedGeneration = 0 }, i) =>
+    validateNonnegative(observedGeneration, `status.conditions[${i}].observedGeneration`),
+  ),
   ...validateNonnegative(object.status?.currentReplicas ?? 0, "status.currentReplicas"),
   ...validateNonnegative(object.status?.desiredReplicas ?? 0, "status.desiredReplicas"),
 ];

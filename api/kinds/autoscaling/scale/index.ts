@@ -8,14 +8,17 @@ import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
+import type { Release } from "../../releases/types.js";
 import type { Scale } from "../../schema/api/autoscaling.v1.js";
-import { validateKubeObjectMeta, validateNonnegative } from "../../validation/metadata.js";
+import { validateKubeObjectMeta, validateManagedFields, validateNonnegative } from "../../validation/metadata.js";
 
 const { format: _, ...NAME } = NAME_COLUMN;
 
 /** Source: pkg/apis/autoscaling/validation ValidateScale. */
-export const validateScale = ({ metadata, spec }: Scale): FieldError[] => [
-  ...validateKubeObjectMeta(metadata, true, nameIsDNSSubdomain),
+export const validateScale = ({ metadata, spec }: Scale, { features }: Release): FieldError[] => [
+  ...(features.RelaxedScaleValidation
+    ? validateManagedFields(metadata.managedFields, "metadata.managedFields")
+    : validateKubeObjectMeta(metadata, true, nameIsDNSSubdomain)),
   ...validateNonnegative(spec?.replicas ?? 0, "spec.replicas"),
 ];
 

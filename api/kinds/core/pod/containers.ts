@@ -144,7 +144,10 @@ function validateContainerCommon(c: Container, path: string, ctx: ContainerConte
   if (c.resizePolicy)
     addTo(out, validateResizePolicy(c.resizePolicy, `${path}.resizePolicy`, ctx.spec.restartPolicy ?? ""));
   if (c.securityContext)
-    addTo(out, validateSecurityContext(c.securityContext, `${path}.securityContext`, ctx.spec.hostUsers !== false));
+    addTo(
+      out,
+      validateSecurityContext(c.securityContext, `${path}.securityContext`, ctx.spec.hostUsers !== false, ctx.options),
+    );
   return out;
 }
 

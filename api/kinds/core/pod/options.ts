@@ -52,6 +52,12 @@ export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" |
 const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
   spec.hostUsers === false && visitContainers(spec, "").some(([c]) => (c.volumeDevices?.length ?? 0) > 0);
 
+const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
+  visitContainers(spec, "").some(
+    ([{ securityContext }]) =>
+      !securityContext?.allowPrivilegeEscalation && securityContext?.capabilities?.add?.includes("CAP_SYS_ADMIN"),
+  );
+
 function usesIndivisibleHugePages(spec: PodSpec): boolean {
   const bad = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
@@ -109,6 +115,8 @@ export function podValidationOptions(
     allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
       (s) => hostSysctlConflict(s.name ?? "", old as PodSpec) !== undefined,
     ),
+    allowSysAdminWhenPrivilegeEscalationFalse:
+      features.SysAdminWithoutEscalationOnUpdate && old !== undefined && usesSysAdminWithoutEscalation(old),
     allowOnlyRecursiveSELinuxChangePolicy:
       !features.SELinuxMount && old?.securityContext?.seLinuxChangePolicy === undefined,
     allowUserNamespacesHostNetworkSupport: old?.hostUsers === false && old.hostNetwork === true,

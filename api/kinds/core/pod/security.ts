@@ -128,6 +128,7 @@ export function validateSecurityContext(
   sc: SecurityContext | undefined,
   path: string,
   hostUsers: boolean,
+  options: PodValidationOptions,
 ): FieldError[] {
   if (!sc) return [];
   const out = [
@@ -146,7 +147,7 @@ export function validateSecurityContext(
     if (sc.privileged)
       out.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
     for (const cap of sc.capabilities?.add ?? [])
-      if (cap === "CAP_SYS_ADMIN")
+      if (cap === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
         out.push(
           invalid(
             path,

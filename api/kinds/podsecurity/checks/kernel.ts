@@ -24,6 +24,7 @@ const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]]
     ],
   ],
   [32, ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"]],
+  [37, ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"]],
 ];
 
 /** Returns the sysctl check for a Kubernetes minor version. */

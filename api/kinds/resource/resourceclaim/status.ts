@@ -19,6 +19,7 @@ import { ipText, parseCIDRSloppy } from "../../../machinery/ip.js";
 import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
+import type { Features, Release } from "../../releases/types.js";
 import type {
   AllocatedDeviceStatus,
   AllocationResult,
@@ -40,7 +41,12 @@ import {
 } from "../claim-spec.js";
 import { identity, validateSet, validateSlice } from "../lists.js";
 import { validateDriverName, validateLabelLike, validatePoolName, validateUID } from "../names.js";
-import { validateBindingConditions, validateConfiguration, validateRawObject } from "../selectors.js";
+import {
+  validateBindingConditions,
+  validateConfiguration,
+  validateRawObject,
+  validateToleration,
+} from "../selectors.js";
 
 const MAX_CONSUMERS = 256;
 const MAX_DEVICE_CONDITIONS = 8;
@@ -116,13 +122,23 @@ function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: 
   return [...out, ...validateNetworkData(device.networkData, `${path}.networkData`)];
 }
 
-function validateResult(result: DeviceRequestAllocationResult, path: string, names: RequestNames): FieldError[] {
+function validateResult(
+  result: DeviceRequestAllocationResult,
+  path: string,
+  names: RequestNames,
+  features: Features,
+): FieldError[] {
   return [
     ...validateRequestReference(result.request ?? "", `${path}.request`, names),
     ...validateDriverName(result.driver, `${path}.driver`),
     ...validatePoolName(result.pool, `${path}.pool`),
     ...validateLabelLike(result.device, `${path}.device`),
     ...validateBindingConditions(result, path),
+    ...(features.RevisedDeviceValidation
+      ? (result.tolerations ?? []).flatMap((toleration, i) =>
+          validateToleration(toleration, `${path}.tolerations[${i}]`),
+        )
+      : []),
     ...(typeof result.shareID === "string" ? validateUID(result.shareID, `${path}.shareID`) : []),
   ];
 }
@@ -143,13 +159,18 @@ function validateAllocatedConfiguration(
   ];
 }
 
-function validateAllocation(allocation: AllocationResult, path: string, names: RequestNames): FieldError[] {
+function validateAllocation(
+  allocation: AllocationResult,
+  path: string,
+  names: RequestNames,
+  features: Features,
+): FieldError[] {
   const { results, config } = allocation.devices ?? {};
   return [
     ...validateSlice(
       results,
       MAX_REQUESTS,
-      (result, at) => validateResult(result, at, names),
+      (result, at) => validateResult(result, at, names, features),
       `${path}.devices.results`,
     ),
     // The limit is doubled, because the list combines the class's and the claim's configurations.
@@ -185,7 +206,11 @@ function validateReservations(object: ResourceClaim, old: ResourceClaim): FieldE
   ];
 }
 
-export function validateClaimStatusUpdate(object: ResourceClaim, old: ResourceClaim): FieldError[] {
+export function validateClaimStatusUpdate(
+  object: ResourceClaim,
+  old: ResourceClaim,
+  { features }: Release,
+): FieldError[] {
   const status: ResourceClaimStatus = object.status ?? {};
   const before: ResourceClaimStatus = old.status ?? {};
   const allocated = allocatedDevices(status.allocation);
@@ -210,7 +235,9 @@ export function validateClaimStatusUpdate(object: ResourceClaim, old: ResourceCl
   if (!status.allocation) return out;
   // An allocation cannot change, so it is validated only when it is added: older servers had weaker rules.
   if (!before.allocation)
-    out.push(...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices)));
+    out.push(
+      ...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices), features),
+    );
   else if (!internalEqual(ALLOCATION, status.allocation, before.allocation))
     out.push(invalid("status.allocation", showInternal(ALLOCATION, status.allocation), FIELD_IS_IMMUTABLE));
   return out;

@@ -3,7 +3,18 @@
  * validateRequestPolicy.
  */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
-import { addQuantity, compareQuantity, formatQuantity, quantityValue } from "../../../machinery/quantity.js";
+import { IS_NEGATIVE } from "../../../machinery/names.js";
+import {
+  addQuantity,
+  compareQuantity,
+  formatQuantity,
+  int64Value,
+  inUnits,
+  parseQuantity,
+  quantityValue,
+  signQuantity,
+} from "../../../machinery/quantity.js";
+import type { Features } from "../../releases/types.js";
 import type {
   CapacityRequestPolicy,
   CapacityRequestPolicyRange,
@@ -14,11 +25,36 @@ import { validateSet } from "../lists.js";
 const MAX_OPTIONS = 10;
 const text = (quantity: string | number): string => formatQuantity(quantity);
 
+const MAX_INT64 = "9223372036854775807";
+
+/** Formats a quantity as a decimal that keeps its scale, so that `1000m` is `1.000`. Source: Quantity.AsDec. */
+function toDecimal(quantity: string): string {
+  const { unscaled, scale } = parseQuantity(quantity);
+  if (scale >= 0) return String(inUnits(quantity, 0));
+  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(1 - scale, "0");
+  return `${unscaled < 0n ? "-" : ""}${digits.slice(0, scale)}.${digits.slice(scale)}`;
+}
+
+const isFractional = (quantity: string): boolean => compareQuantity(quantity, String(inUnits(quantity, 0))) !== 0;
+
+const validateMilliValue = (quantity: string, path: string): FieldError[] =>
+  compareQuantity(quantity, `${int64Value(quantity, -3)}m`) === 0
+    ? []
+    : [invalid(path, text(quantity), "value cannot be represented as a milli value")];
+
+function validateInt64Range(quantity: string, path: string): FieldError[] {
+  if (signQuantity(quantity) < 0) return [invalid(path, text(quantity), IS_NEGATIVE)];
+  return compareQuantity(quantity, MAX_INT64) > 0
+    ? [invalid(path, text(quantity), `must not be larger than ${MAX_INT64}`)]
+    : [];
+}
+
 function validateOptions(
   defaultValue: string,
   capacity: string,
   options: readonly string[],
   path: string,
+  features: Features,
 ): FieldError[] {
   const out: FieldError[] = [];
   for (let i = 1; i < options.length; i++)
@@ -28,17 +64,19 @@ function validateOptions(
     compareQuantity(option, capacity) > 0
       ? [invalid(at, text(option), `option is larger than capacity value: ${text(capacity)}`)]
       : [];
-  out.push(...validateSet(options, MAX_OPTIONS, rule, (option) => String(quantityValue(option)), path));
+  const toKey = (option: string): string =>
+    features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
+  out.push(...validateSet(options, MAX_OPTIONS, rule, toKey, path));
   // A list of options that is too long is not searched, so the default is not found either.
   const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
   if (!found) out.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
   return out;
 }
 
-function validateStep(value: string, min: string, step: string, path: string): FieldError[] {
-  const width = quantityValue(step);
-  // Upstream divides by zero here and panics; mockube treats it as not divisible.
-  if (width !== 0 && (quantityValue(value) - quantityValue(min)) % width === 0) return [];
+function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
+  const width = inUnits(step, scale);
+  // Older versions divide by zero here and panic; mockube treats it as not divisible.
+  if (width !== 0n && (inUnits(value, scale) - inUnits(min, scale)) % width === 0n) return [];
   return [invalid(path, text(value), `value is not a multiple of a given step (${text(step)}) from (${text(min)})`)];
 }
 
@@ -47,13 +85,15 @@ function validateRange(
   capacity: string,
   { min, max, step }: CapacityRequestPolicyRange,
   path: string,
+  features: Features,
 ): FieldError[] {
   if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
   const out: FieldError[] = [];
+  const defaultPath = (bound: string): string => `${path}.${features.CorrectedValidationErrors ? "default" : bound}`;
   if (compareQuantity(min, capacity) > 0)
     out.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
   if (compareQuantity(defaultValue, min) < 0)
-    out.push(invalid(`${path}.min`, text(defaultValue), `default is less than min: ${text(min)}`));
+    out.push(invalid(defaultPath("min"), text(defaultValue), `default is less than min: ${text(min)}`));
   const bounded = max !== undefined && max !== null;
   if (bounded) {
     if (compareQuantity(min, max) > 0)
@@ -61,9 +101,16 @@ function validateRange(
     if (compareQuantity(max, capacity) > 0)
       out.push(invalid(`${path}.max`, text(max), `max is larger than capacity value: ${text(capacity)}`));
     if (compareQuantity(defaultValue, max) > 0)
-      out.push(invalid(`${path}.max`, text(defaultValue), `default is more than max: ${text(max)}`));
+      out.push(invalid(defaultPath("max"), text(defaultValue), `default is more than max: ${text(max)}`));
   }
-  if (step === undefined || step === null) return out;
+  const values = Object.entries({ default: defaultValue, min, max, step });
+  const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
+    values.flatMap(([name, value]) => (value ? rule(value, `${path}.${name}`) : []));
+  const usesMilli = features.DRAFractionalCapacityRange && values.some(([, value]) => value && isFractional(value));
+  const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
+  if (milliErrors.length > 0 || step === undefined || step === null) return [...out, ...milliErrors];
+  if (features.RevisedDeviceValidation && signQuantity(step) <= 0)
+    return [...out, invalid(`${path}.step`, text(step), "must be greater than zero")];
   const firstStep = addQuantity(min, step);
   if (compareQuantity(firstStep, capacity) > 0)
     out.push(
@@ -73,12 +120,20 @@ function validateRange(
         `one step ${formatQuantity(firstStep)} is larger than capacity value: ${text(capacity)}`,
       ),
     );
-  out.push(...validateStep(defaultValue, min, step, `${path}.step`));
-  if (bounded) out.push(...validateStep(max, min, step, `${path}.step`));
+  const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
+  if (rangeErrors.length > 0) return [...out, ...rangeErrors];
+  const scale = usesMilli ? -3 : 0;
+  out.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
+  if (bounded) out.push(...validateStep(max, min, step, scale, `${path}.step`));
   return out;
 }
 
-function validatePolicy(capacity: string, policy: CapacityRequestPolicy, path: string): FieldError[] {
+function validatePolicy(
+  capacity: string,
+  policy: CapacityRequestPolicy,
+  path: string,
+  features: Features,
+): FieldError[] {
   const { validValues: options, validRange: range, default: defaultValue } = policy;
   const listed = (options?.length ?? 0) > 0;
   if (listed && range)
@@ -92,8 +147,8 @@ function validatePolicy(capacity: string, policy: CapacityRequestPolicy, path: s
   if (defaultValue === undefined || defaultValue === null)
     return [required(`${path}.default`, `required when ${listed ? "validValues" : "validRange"} is defined`)];
   return listed
-    ? validateOptions(defaultValue, capacity, options as string[], `${path}.validValues`)
-    : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`);
+    ? validateOptions(defaultValue, capacity, options as string[], `${path}.validValues`, features)
+    : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`, features);
 }
 
 /** Validates a capacity; only a device that several claims can share (`shared`) may have a policy. */
@@ -101,8 +156,9 @@ export function validateCapacity(
   { value, requestPolicy }: DeviceCapacity,
   path: string,
   shared: boolean,
+  features: Features,
 ): FieldError[] {
   if (!requestPolicy) return [];
   if (!shared) return [forbidden(`${path}.requestPolicy`, "allowMultipleAllocations must be true")];
-  return validatePolicy(value ?? "0", requestPolicy, `${path}.requestPolicy`);
+  return validatePolicy(value ?? "0", requestPolicy, `${path}.requestPolicy`, features);
 }

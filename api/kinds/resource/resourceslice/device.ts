@@ -4,6 +4,7 @@ import { type FieldError, invalid, required, tooLong } from "../../../machinery/
 import { byteLength } from "../../../machinery/names.js";
 import { internalEqual, showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
+import type { Features } from "../../releases/types.js";
 import type {
   Counter,
   CounterSet,
@@ -112,6 +113,7 @@ export function validateDevice(
   old: Device | undefined,
   path: string,
   perDeviceNodes: boolean,
+  features: Features,
 ): FieldError[] {
   const out = validateLabelLike(device.name, `${path}.name`);
   const attributes = Object.keys(device.attributes ?? {}).length;
@@ -121,10 +123,16 @@ export function validateDevice(
   if (attributes > MAX_ATTRIBUTE_VALUES)
     out.push(invalid(path, attributes, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`));
   const shared = device.allowMultipleAllocations === true;
-  out.push(
-    ...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`),
-    ...validateMap(device.capacity, QUALIFIED_NAMES, (c, at) => validateCapacity(c, at, shared), `${path}.capacity`),
-  );
+  out.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));
+  if (!old || !features.RevisedDeviceValidation || !internalEqual("{}DeviceCapacity", device.capacity, old.capacity))
+    out.push(
+      ...validateMap(
+        device.capacity,
+        QUALIFIED_NAMES,
+        (c, at) => validateCapacity(c, at, shared, features),
+        `${path}.capacity`,
+      ),
+    );
   if (!old || !internalEqual("[]DeviceTaint", device.taints, old.taints))
     out.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
   out.push(

@@ -36,6 +36,11 @@ function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);
 }
 
+const SELECTABLE: Kind<ResourceSlice>["selectable"] = {
+  "spec.nodeName": (object) => object.spec?.nodeName ?? "",
+  "spec.driver": (object) => object.spec?.driver ?? "",
+};
+
 export const resourceSlice: Kind<ResourceSlice> = {
   ...builtInKind("resource.k8s.io/v1", "ResourceSlice"),
   namespaced: false,
@@ -49,10 +54,10 @@ export const resourceSlice: Kind<ResourceSlice> = {
     if (ctx.hasDroppedFields || !internalEqual("ResourceSliceSpec", object.spec, old.spec))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
-  validate: (object) => validateSliceSpec(object.spec ?? {}, undefined, "spec"),
-  validateUpdate: (object, old) => [
+  validate: (object, { features }) => validateSliceSpec(object.spec ?? {}, undefined, "spec", features),
+  validateUpdate: (object, old, { features }) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSliceSpec(object.spec ?? {}, old.spec ?? {}, "spec"),
+    ...validateSliceSpec(object.spec ?? {}, old.spec ?? {}, "spec", features),
   ],
   warnings(object) {
     const driver: string = object.spec?.driver ?? "";
@@ -60,10 +65,11 @@ export const resourceSlice: Kind<ResourceSlice> = {
     return [`spec.driver: driver names should be lowercase; ${quote(driver)} contains uppercase characters`];
   },
   returnDeletedObject: true,
-  selectable: {
-    "spec.nodeName": (object) => object.spec?.nodeName ?? "",
-    "spec.driver": (object) => object.spec?.driver ?? "",
-  },
+  selectable: SELECTABLE,
+  overrides: (features) =>
+    features.ResourceSlicePoolSelector
+      ? { selectable: { ...SELECTABLE, "spec.pool.name": (object) => object.spec?.pool?.name ?? "" } }
+      : undefined,
   unselectable: (field) => `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${field}`,
   printer: objectPrinter(COLUMNS, (o) => [o.spec?.nodeName ?? "", o.spec?.driver ?? "", o.spec?.pool?.name ?? ""]),
 };

@@ -3,6 +3,7 @@
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import { validateNodeSelector } from "../../core/pod/scheduling.js";
+import type { Features } from "../../releases/types.js";
 import type { ResourcePool, ResourceSliceSpec } from "../../schema/api/resource.v1.js";
 import { validateImmutableField, validateImmutableType } from "../../validation/metadata.js";
 import { validateSet } from "../lists.js";
@@ -63,6 +64,7 @@ export function validateSliceSpec(
   spec: PartialSliceSpec,
   old: PartialSliceSpec | undefined,
   path: string,
+  features: Features,
 ): FieldError[] {
   const out = [...validateDriverName(spec.driver, `${path}.driver`), ...validatePool(spec.pool, `${path}.pool`)];
   if (old)
@@ -87,7 +89,7 @@ export function validateSliceSpec(
     ...validateSet(
       devices,
       large ? MAX_LARGE_DEVICES : MAX_DEVICES,
-      (device, at) => validateDevice(device, stored.get(device.name ?? ""), at, perDevice),
+      (device, at) => validateDevice(device, stored.get(device.name ?? ""), at, perDevice, features),
       (device) => device.name ?? "",
       `${path}.devices`,
     ),

@@ -51,7 +51,7 @@ const comparable = (object: CSIDriver): object => ({ ...object.spec, tokenReques
 export const csiDriver: Kind<CSIDriver> = {
   ...builtInKind("storage.k8s.io/v1", "CSIDriver"),
   namespaced: false,
-  defaults(object) {
+  defaults(object, { features }) {
     object.spec ??= {};
     const { spec } = object;
     spec.attachRequired ??= true;
@@ -61,6 +61,7 @@ export const csiDriver: Kind<CSIDriver> = {
     if (!spec.volumeLifecycleModes?.length) spec.volumeLifecycleModes = ["Persistent"];
     spec.requiresRepublish ??= false;
     spec.seLinuxMount ??= false;
+    if (features.VolumeLimitScaling) spec.preventPodSchedulingIfMissing ??= false;
   },
   prepareForUpdate(object, old) {
     // A new CSIDriver has no generation, so the first spec change sets it to 1.

@@ -8,9 +8,15 @@ import { validateCSIDriverName } from "../../core/pod/volume-sources.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { CSINode, CSINodeDriver } from "../../schema/api/storage.v1.js";
+import { emptyStatus, FIXED_METADATA, statusView } from "../../status.js";
 import { validateQualifiedName } from "../../validation/core.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateNonnegative } from "../../validation/metadata.js";
+import {
+  FIELD_IS_IMMUTABLE,
+  validateKubeObjectMeta,
+  validateKubeObjectMetaUpdate,
+  validateNonnegative,
+} from "../../validation/metadata.js";
 
 const MAX_NODE_ID = 256;
 const PATH = "spec.drivers";
@@ -66,11 +72,22 @@ function validateUpdate(object: CSINode, old: CSINode): FieldError[] {
   return [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object), ...changed];
 }
 
+function defaultStatus(object: CSINode): void {
+  object.status ??= {};
+}
+
 export const csiNode: Kind<CSINode> = {
   ...builtInKind("storage.k8s.io/v1", "CSINode"),
   namespaced: false,
   validate,
   validateUpdate,
+  // the only field of the status needs the gate CSIVolumeHealth, which is off
+  status: statusView({
+    ...FIXED_METADATA,
+    validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  }),
+  overrides: (features) =>
+    features.CSINodeStatus ? { defaults: defaultStatus, prepareForCreate: emptyStatus } : undefined,
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
   printer: objectPrinter(

@@ -5,7 +5,7 @@ export const DEFAULT_CLASS = "storageclass.kubernetes.io/is-default-class";
 const BETA_DEFAULT_CLASS = "storageclass.beta.kubernetes.io/is-default-class";
 
 /** Source: pkg/volume/util IsDefaultAnnotation. */
-export const isDefaultClass = ({ metadata: { annotations } }: StorageClass): boolean =>
+export const isDefaultClass = ({ metadata: { annotations } }: ApiObject): boolean =>
   annotations?.[DEFAULT_CLASS] === "true" || annotations?.[BETA_DEFAULT_CLASS] === "true";
 
 /** Returns the most recently created class; the first by name if there is a tie. */

@@ -2,10 +2,12 @@
 
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
-import type { Kind } from "../../kind.js";
+import type { Kind, PrintContext, Printer } from "../../kind.js";
+import type { ApiObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { StorageClass } from "../../schema/api/storage.v1.js";
-import { isDefaultClass } from "./default-class.js";
+import { compiled } from "../../schema/schema.js";
+import { isDefaultClass, newestClass } from "./default-class.js";
 import { storageClassWarnings, validateStorageClass, validateStorageClassUpdate } from "./validate.js";
 
 const COLUMNS = [
@@ -25,6 +27,21 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
+const createPrinter = (isMarked: (object: StorageClass, ctx: PrintContext) => boolean): Printer<StorageClass> =>
+  printer(COLUMNS, (o, ctx) => [
+    `${o.metadata.name ?? ""}${isMarked(o, ctx) ? " (default)" : ""}`,
+    o.provisioner ?? "",
+    o.reclaimPolicy ?? "Delete",
+    o.volumeBindingMode ?? "Immediate",
+    o.allowVolumeExpansion ?? false,
+    age(o, ctx),
+  ]);
+
+const getEffectiveDefault = compiled((list: readonly ApiObject[]) => newestClass(list.filter(isDefaultClass)));
+
+const isEffectiveDefault = (object: StorageClass, { list }: PrintContext): boolean =>
+  list !== undefined && isDefaultClass(object) && getEffectiveDefault(list) === object;
+
 export const storageClass: Kind<StorageClass> = {
   ...builtInKind("storage.k8s.io/v1", "StorageClass"),
   shortNames: ["sc"],
@@ -38,12 +55,7 @@ export const storageClass: Kind<StorageClass> = {
   validateUpdate: validateStorageClassUpdate,
   warnings: storageClassWarnings,
   returnDeletedObject: true,
-  printer: printer(COLUMNS, (o, ctx) => [
-    `${o.metadata.name ?? ""}${isDefaultClass(o) ? " (default)" : ""}`,
-    o.provisioner ?? "",
-    o.reclaimPolicy ?? "Delete",
-    o.volumeBindingMode ?? "Immediate",
-    o.allowVolumeExpansion ?? false,
-    age(o, ctx),
-  ]),
+  printer: createPrinter(isDefaultClass),
+  overrides: (features) =>
+    features.EffectiveDefaultStorageClassColumn ? { printer: createPrinter(isEffectiveDefault) } : undefined,
 };

@@ -26,7 +26,7 @@ export function evaluatePodsInNamespace(
   const hasBudget = (share: number): boolean => checked < MAX_PODS && performance.now() - startTime < limit * share;
   const check = ({ metadata, spec }: Pod): void => {
     checked++;
-    const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec));
+    const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec, services.kinds.release));
     if (!reasons) return;
     const names = podsByReason.get(reasons) ?? [];
     names.push(metadata.name ?? "");

@@ -10,6 +10,7 @@ import {
   policyOf,
   type Standard,
 } from "../../../../api/kinds/podsecurity/standards.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import { NAMESPACES, PODS } from "../../../../api/kinds/resources.js";
 import type { CronJob } from "../../../../api/kinds/schema/api/batch.v1.js";
 import type { Container, PodSpec, PodTemplate, PodTemplateSpec } from "../../../../api/kinds/schema/api/core.v1.js";
@@ -61,7 +62,8 @@ export function validatePod(
   const pod = a.object;
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
-  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, namespacePolicy, ctx);
+  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec))
+    evaluatePod({ rules, release: services.kinds.release }, a, pod, namespacePolicy, ctx);
 }
 
 /** Warns of a template whose pods will be refused. */
@@ -85,7 +87,7 @@ export function validatePodController(
   const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = namespacePolicy.policy;
   if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
-    evaluatePod(rules, a, template, namespacePolicy, ctx);
+    evaluatePod({ rules, release: services.kinds.release }, a, template, namespacePolicy, ctx);
 }
 
 function isExempt(
@@ -113,7 +115,7 @@ function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
 type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<ObjectMeta, "annotations"> };
 
 function evaluatePod(
-  rules: PodSecurityRules,
+  { rules, release }: { readonly rules: PodSecurityRules; readonly release: Release },
   a: AdmissionAttributes,
   pod: PodLike,
   { policy, errors }: NamespacePolicy,
@@ -138,7 +140,7 @@ function evaluatePod(
     const name = nameOf(standard);
     let description = known.get(name);
     if (description === undefined) {
-      const details = detailsOf(evaluatePodSecurity(standard, metadata, spec));
+      const details = detailsOf(evaluatePodSecurity(standard, metadata, spec, release));
       description = details && `PodSecurity "${name}": ${details}`;
       known.set(name, description);
     }

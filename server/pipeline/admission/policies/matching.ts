@@ -2,6 +2,8 @@
  * Matches requests against policies and bindings. Source: apiserver
  * pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}.
  */
+
+import { isVirtualResource } from "../../../../api/kinds/admissionregistration/virtual-resources.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { NAMESPACES } from "../../../../api/kinds/resources.js";
@@ -11,20 +13,18 @@ import type { AdmissionAttributes } from "../types.js";
 import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
 
-/** Resources that policies never apply to. Source: pkg/kubeapiserver/admission/exclusion. */
-const EXEMPT = new Set([
-  ...["validating", "mutating"].flatMap((kind) =>
+/** Policies never apply to themselves, or to virtual resources. */
+const EXEMPT = new Set(
+  ["validating", "mutating"].flatMap((kind) =>
     ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`),
   ),
-  ...["selfsubjectreviews", "tokenreviews"].map((review) => `authentication.k8s.io/${review}`),
-  ...["localsubjectaccessreviews", "selfsubjectaccessreviews", "selfsubjectrulesreviews", "subjectaccessreviews"].map(
-    (r) => `authorization.k8s.io/${r}`,
-  ),
-]);
+);
 
 /** Prepares a request for policy matching, or returns undefined if its resource is exempt. */
 export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
-  EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : toWebhookRequest(attributes);
+  EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) || isVirtualResource(attributes.kind)
+    ? undefined
+    : toWebhookRequest(attributes);
 
 /** Returns the version of the resource that the constraints match, if any. Throws if a selector cannot be evaluated. */
 export function matchConstraints(

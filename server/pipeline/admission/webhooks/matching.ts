@@ -3,9 +3,11 @@
  * pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook.
  */
 import { type AdmissionSubject, isExempt, matchesRule } from "../../../../api/kinds/admissionregistration/matching.js";
+import { isVirtualResource } from "../../../../api/kinds/admissionregistration/virtual-resources.js";
 import { apiVersionOf, type Kind, storedKind } from "../../../../api/kinds/kind.js";
 import { labelSelectorAsSelector, type Selector, SelectorError } from "../../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import { NAMESPACES } from "../../../../api/kinds/resources.js";
 import type {
   MatchResources,
@@ -46,8 +48,14 @@ export interface WebhookRequest {
 const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
 
 /** Prepares a request for webhook matching, or returns undefined if its resource is exempt. */
-export const toNonExemptRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
-  isExempt(attributes.type ?? attributes.kind) ? undefined : toWebhookRequest(attributes);
+export const toNonExemptRequest = (
+  attributes: AdmissionAttributes,
+  { features }: Release,
+): WebhookRequest | undefined =>
+  isExempt(attributes.type ?? attributes.kind) ||
+  (features.ExcludeAdmissionWebhookVirtualResources && isVirtualResource(attributes.kind))
+    ? undefined
+    : toWebhookRequest(attributes);
 
 export function toWebhookRequest(attributes: AdmissionAttributes): WebhookRequest {
   const { operation, kind, subresource, object } = attributes;

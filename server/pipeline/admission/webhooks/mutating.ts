@@ -38,7 +38,7 @@ export function mutatingWebhooks(store: Store, caller: WebhookCaller): Admission
     admit(attributes, ctx, services, reinvocation) {
       const all = hooks();
       if (all.length === 0 || ctx.starting) return;
-      const request = toNonExemptRequest(attributes);
+      const request = toNonExemptRequest(attributes, services.kinds.release);
       if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(all);
     },
   };

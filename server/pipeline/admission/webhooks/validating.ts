@@ -31,7 +31,7 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
     validate(attributes, ctx, services) {
       const all = hooks();
       if (all.length === 0 || ctx.starting) return;
-      const request = toNonExemptRequest(attributes);
+      const request = toNonExemptRequest(attributes, services.kinds.release);
       if (!request) return;
       const versions = new Map<string, VersionedAttributes>();
       const matching = all.flatMap((hook) => {

@@ -81,7 +81,7 @@ const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? v
  */
 export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
-  const type = getMergeType(context.schema);
+  const type = getMergeType(context.schema, context.release);
   // the last part of a schema's name is its kind
   const kind = bareName(context.schema.name);
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))

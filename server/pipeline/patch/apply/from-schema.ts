@@ -1,4 +1,5 @@
 import type { Structural } from "../../../../api/kinds/apiextensions/structural.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import { type CustomSchema, compiled, type KindSchema } from "../../../../api/kinds/schema/schema.js";
 import {
   BOOLEAN,
@@ -16,8 +17,8 @@ import {
 } from "./types.js";
 
 /** Returns the type of a kind's objects, compiled once. */
-export const getMergeType = (schema: KindSchema): MergeType =>
-  schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema);
+export const getMergeType = (schema: KindSchema, release?: Release): MergeType =>
+  schema.builtIn ? typeOfStruct(schema.name, release) : typeOfCustom(schema);
 
 /**
  * Compiles a custom resource's merge type. Without a schema, types are deduced from the values. Source: managedfields

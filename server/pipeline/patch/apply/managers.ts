@@ -5,6 +5,7 @@
 
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { type Comparison, compare } from "./compare.js";
@@ -48,6 +49,7 @@ export interface WriteContext {
 export interface UpdateContext extends WriteContext {
   /** The object to be stored, decoded and defaulted, before admission and strategy. */
   readonly next: ApiObject;
+  readonly release?: Release;
 }
 
 /** Fields that have no owner. */
@@ -251,16 +253,17 @@ export function updateManagedFields<T extends ApiObject>(context: UpdateContext 
   const managed = startingManagers(context);
   // an object without managers gets none until a client applies to it; a new object always gets one
   if (managed.size === 0 && context.live?.metadata?.uid) return withManagedFields(next, undefined);
-  const type = getMergeType(context.schema);
+  const type = getMergeType(context.schema, context.release);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);
-  // an object that does not fit its type loses its managedFields
+  // in older versions, an object that does not fit its type loses its managedFields
+  const fallback = context.release?.features.UntrackedUpdateKeepsManagers ? live.metadata?.managedFields : undefined;
   if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0)
-    return withManagedFields(next, undefined);
+    return withManagedFields(next, fallback);
   try {
     trackUpdate(context, type, live, next, managed);
   } catch (error) {
     if (error instanceof MergeError || error instanceof VersionConversionError)
-      return withManagedFields(next, undefined);
+      return withManagedFields(next, fallback);
     throw error;
   }
   const entries = encodeManaged(managed);

@@ -2,7 +2,12 @@
  * Compiles structured-merge-diff types from the generated schema. They describe list and map merge strategies, and
  * which fields Go omits or zero-fills. Source: kube-openapi schemaconv over the served OpenAPI.
  */
+
+import { fieldInRelease } from "../../../../api/kinds/releases/changed-fields.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import { structFact } from "../../../../api/kinds/schema/index.js";
+import { compiled } from "../../../../api/kinds/schema/schema.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
 import { timeOrNull } from "../../../../api/kinds/time.js";
 
@@ -91,13 +96,14 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
   JSONSchemaPropsOrStringArray: DEDUCED,
 };
 
-const structs = new Map<string, MergeType>();
+const getStructCache = compiled((_release: Release) => new Map<string, MergeType>());
 
 /**
- * Returns the merge type of a named struct. Compiled types are immutable and shared by all clusters. Throws for an
+ * Returns the merge type of a named struct. Compiled types are immutable and shared by a release's clusters. Throws for an
  * unknown name.
  */
-export function typeOfStruct(struct: string): MergeType {
+export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeType {
+  const structs = getStructCache(release);
   const cached = structs.get(struct);
   if (cached) return cached;
   const fact = structFact(struct);
@@ -108,24 +114,30 @@ export function typeOfStruct(struct: string): MergeType {
   const type: MergeType = { name: struct, map, go: true };
   // registered before its fields are compiled, because types may be recursive
   structs.set(struct, type);
-  for (const f of fact.fields) {
-    const field: StructField = { name: f.name, type: fieldType(f), default: f.default, view: createNormalizer(f) };
+  for (const merged of fact.fields) {
+    const f = fieldInRelease(release, struct, merged);
+    const field: StructField = {
+      name: f.name,
+      type: fieldType(f, release),
+      default: f.default,
+      view: createNormalizer(f),
+    };
     fields.set(f.name, field);
     if (field.view?.(undefined) !== undefined) always.push(field);
   }
   return type;
 }
 
-function fieldType(f: FieldFact): MergeType {
+function fieldType(f: FieldFact, release: Release): MergeType {
   const { type } = f;
   if (type.k === "list") {
-    return { list: listType(type.of, f) };
+    return { list: listType(type.of, f, release) };
   }
   if (type.k === "map") {
-    return { map: { atomic: f.mapType === "atomic", fields: new Map(), of: refType(type.of) } };
+    return { map: { atomic: f.mapType === "atomic", fields: new Map(), of: refType(type.of, release) } };
   }
   if (type.k === "struct" && f.mapType) {
-    const of = typeOfStruct(type.name);
+    const of = typeOfStruct(type.name, release);
     let map: MapType | undefined;
     // a getter, because the struct may not be complete yet when one of its fields refers to it
     return {
@@ -136,12 +148,12 @@ function fieldType(f: FieldFact): MergeType {
       },
     };
   }
-  return refType(type);
+  return refType(type, release);
 }
 
 /** Derives a list's merge type from its list type or, failing that, its patch strategy. The default is atomic. */
-function listType(of: TypeRef, f: FieldFact): ListType {
-  const item = refType(of);
+function listType(of: TypeRef, f: FieldFact, release: Release): ListType {
+  const item = refType(of, release);
   if (f.listType === "set") return { atomic: false, keys: [], of: item };
   if (f.listType === "map") return { atomic: false, keys: f.listMapKeys ?? [], of: item };
   if (f.listType === undefined && f.patchStrategy?.[0] === "merge")
@@ -149,14 +161,14 @@ function listType(of: TypeRef, f: FieldFact): ListType {
   return { atomic: true, keys: [], of: item };
 }
 
-function refType(ref: TypeRef): MergeType {
+function refType(ref: TypeRef, release: Release): MergeType {
   switch (ref.k) {
     case "struct":
-      return typeOfStruct(ref.name);
+      return typeOfStruct(ref.name, release);
     case "list":
-      return { list: { atomic: true, keys: [], of: refType(ref.of) } };
+      return { list: { atomic: true, keys: [], of: refType(ref.of, release) } };
     case "map":
-      return { map: { atomic: false, fields: new Map(), of: refType(ref.of) } };
+      return { map: { atomic: false, fields: new Map(), of: refType(ref.of, release) } };
     case "special":
       return SPECIALS[ref.name];
     case "scalar":

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { detailsOf, evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import type { PodSecurityLevel } from "../../../../api/kinds/podsecurity/standards.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { PodSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 
 const SAFE = {
@@ -26,10 +27,15 @@ interface Pod {
 function judged(standard: string, { spec, annotations }: Pod, say: typeof detailsOf = detailsOf): string {
   const [level, version] = standard.split(":") as [PodSecurityLevel, string];
   return say(
-    evaluatePodSecurity({ level, version }, { annotations }, {
-      containers: [container("a")],
-      ...spec,
-    } as unknown as PodSpec),
+    evaluatePodSecurity(
+      { level, version },
+      { annotations },
+      {
+        containers: [container("a")],
+        ...spec,
+      } as unknown as PodSpec,
+      DEFAULT_RELEASE,
+    ),
   );
 }
 

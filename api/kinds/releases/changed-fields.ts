@@ -1,0 +1,17 @@
+/** The merged schema keeps each field's oldest definition. These later changes affect managed fields. */
+import type { FieldFact } from "../schema/types.js";
+import type { Feature, Release } from "./types.js";
+
+const CHANGED_FIELDS: Readonly<Record<string, readonly [Feature, Partial<FieldFact>] | undefined>> = {
+  "io.k8s.api.core.v1.PodStatus.nodeAllocatableResourceClaimStatuses": [
+    "KeyedNodeAllocatableClaimStatuses",
+    { listType: "map", listMapKeys: ["resourceClaimName"] },
+  ],
+  "io.k8s.api.storage.v1.CSINode.status": ["CSINodeStatus", { pointer: undefined }],
+};
+
+/** Returns the definition that a field of a struct has in a release. */
+export function fieldInRelease({ features }: Release, struct: string, field: FieldFact): FieldFact {
+  const [feature, change] = CHANGED_FIELDS[`${struct}.${field.name}`] ?? [];
+  return feature && features[feature] ? { ...field, ...change } : field;
+}

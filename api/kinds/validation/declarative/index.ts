@@ -1,0 +1,165 @@
+/**
+ * Declarative validation, which upstream runs after the hand-written rules. Source: apiserver
+ * pkg/registry/rest/validate.go, apimachinery pkg/api/validate.
+ */
+import {
+  collectErrors,
+  duplicate,
+  type FieldError,
+  forbidden,
+  invalid,
+  notSupported,
+  required,
+  tooMany,
+} from "../../../machinery/field.js";
+import { repeats } from "../../../machinery/lists.js";
+import { type FieldFact, mustStruct, type TypeRef } from "../../schema/index.js";
+import { FIELD_IS_IMMUTABLE } from "../metadata.js";
+import { validateMaxBytes } from "./formats.js";
+import { VALIDATION_TAGS, type ValidationTags } from "./tags.js";
+import { asList, asStruct, isUnchanged, isUnset, toEncoded } from "./values.js";
+
+interface TaggedField extends FieldFact {
+  readonly tags: ValidationTags;
+}
+
+const API_PREFIX = "io.k8s.api.";
+const NOT_MODIFIABLE = "field cannot be modified once set";
+
+const taggedFields = new Map<string, readonly TaggedField[]>();
+
+/** Returns the fields of a struct, or of a collection's items, that have tags or lead to fields with tags. */
+function getTaggedFields(type: TypeRef): readonly TaggedField[] {
+  if ("of" in type) return getTaggedFields(type.of);
+  if (!type.name.startsWith(API_PREFIX)) return [];
+  let fields = taggedFields.get(type.name);
+  if (!fields) {
+    const tags = VALIDATION_TAGS[type.name.slice(API_PREFIX.length)] ?? {};
+    fields = mustStruct(type.name)
+      .fields.filter((field) => field.name in tags || getTaggedFields(field.type).length > 0)
+      .map((field) => ({ ...field, tags: tags[field.name] ?? {} }));
+    taggedFields.set(type.name, fields);
+  }
+  return fields;
+}
+
+const listMembers = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
+
+function validateUnion(members: readonly TaggedField[], struct: unknown, path: string): FieldError[] {
+  const present = members.filter((field) => !isUnset(field, asStruct(struct)[field.name])).map(({ name }) => name);
+  if (members.length === 0 || present.length === 1) return [];
+  const all = listMembers(members.map(({ name }) => name));
+  return present.length === 0
+    ? [invalid(path, "", `must specify one of: ${all}`)]
+    : [invalid(path, `{${present.join(", ")}}`, `must specify exactly one of: ${all}`)];
+}
+
+function validateMode(field: TaggedField, struct: unknown, path: string): FieldError[] {
+  const { mode } = field.tags;
+  if (!mode) return [];
+  const { type, [field.name]: value } = asStruct(struct);
+  if (type !== mode.type) return isUnset(field, value) ? [] : [forbidden(path, "")];
+  return mode.required && isUnset(field, value) ? [required(path)] : [];
+}
+
+function validateScalar({ tags, enum: supported = [] }: TaggedField, value: unknown, path: string): FieldError[] {
+  if (typeof value === "number" && tags.minimum !== undefined && value < tags.minimum)
+    return [invalid(path, value, `must be greater than or equal to ${tags.minimum}`)];
+  if (typeof value !== "string") return [];
+  const errors = tags.format?.(value, path) ?? [];
+  if (tags.maxLength && [...value].length > tags.maxLength)
+    errors.push({
+      type: "FieldValueTooLong",
+      field: path,
+      message: `Too long: may not be more than ${tags.maxLength} characters`,
+    });
+  if (tags.maxBytes) errors.push(...validateMaxBytes(value, tags.maxBytes, path));
+  if (tags.enum && !supported.includes(value)) errors.push(notSupported(path, value, supported.toSorted()));
+  return errors;
+}
+
+function validateList(
+  { name, tags: { uniqueBy, exclusiveTypes = [] } }: TaggedField,
+  type: TypeRef,
+  items: readonly unknown[],
+  path: string,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (uniqueBy) {
+    const encoded = items.map((item) => toEncoded({ type }, item));
+    const keys = encoded.map((item) =>
+      JSON.stringify(uniqueBy.length > 0 ? uniqueBy.map((key) => asStruct(item)[key]) : item),
+    );
+    for (const [i, isDuplicate] of repeats(keys).entries())
+      if (isDuplicate) errors.push(duplicate(`${path}[${i}]`, encoded[i]));
+  }
+  const present = exclusiveTypes.filter((wanted) => items.some((item) => asStruct(item).type === wanted));
+  const toMember = (condition: string): string => `${name}[{"type": "${condition}"}]`;
+  if (present.length > 1)
+    errors.push(
+      invalid(
+        path,
+        `{${present.map(toMember).join(", ")}}`,
+        `must specify at most one of: ${listMembers(exclusiveTypes.map(toMember))}`,
+      ),
+    );
+  return [...errors, ...items.flatMap((item, i) => validateStruct(type, item, undefined, `${path}[${i}]`))];
+}
+
+function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, path: string): FieldError[] {
+  const { name, type, tags } = field;
+  const [value, old] = [asStruct(struct)[name], asStruct(oldStruct)[name]];
+  // an update is not rejected for a value that it keeps
+  if (oldStruct && isUnchanged(field, value, old)) return [];
+  const errors: FieldError[] = [];
+  const { length } = asList(value);
+  if (tags.immutable && oldStruct) errors.push(invalid(path, null, FIELD_IS_IMMUTABLE));
+  if (tags.noModify && value && old) errors.push(invalid(path, null, NOT_MODIFIABLE));
+  if (tags.maxItems && length > tags.maxItems) errors.push(tooMany(path, length, tags.maxItems));
+  if (tags.required && isUnset(field, value)) errors.push(required(path));
+  if (errors.length > 0 || isUnset(field, value)) return errors;
+  if (type.k === "list") return validateList(field, type.of, asList(value), path);
+  if (type.k === "map")
+    return Object.entries(asStruct(value)).flatMap(([key, item]) => [
+      ...(tags.keyFormat?.(key, path) ?? []),
+      ...validateStruct(type.of, item, asStruct(old)[key], `${path}[${key}]`),
+    ]);
+  if (type.k !== "struct") return validateScalar(field, value, path);
+  const { name: objectName } = asStruct(value);
+  if (tags.nameFormat && objectName && !old) return tags.nameFormat(String(objectName), `${path}.name`);
+  return validateStruct(type, value, old, path);
+}
+
+function validateStruct(type: TypeRef, struct: unknown, old: unknown, path: string): FieldError[] {
+  const fields = getTaggedFields(type);
+  if (fields.length === 0) return [];
+  const pathOf = ({ name }: TaggedField): string => (path ? `${path}.${name}` : name);
+  return [
+    ...validateUnion(
+      fields.filter(({ tags }) => tags.unionMember),
+      struct,
+      path,
+    ),
+    ...fields.flatMap((field) => validateMode(field, struct, pathOf(field))),
+    ...fields.flatMap((field) => validateField(field, struct, old, pathOf(field))),
+  ];
+}
+
+/** Upstream labels an `Invalid value` error with the rule that it comes from. These endings tell the rules apart. */
+const ORIGINS = [new RegExp(`(${FIELD_IS_IMMUTABLE}|${NOT_MODIFIABLE})$`), /greater than or equal to \d+$/];
+
+const matchKey = ({ type, field, message }: FieldError): string =>
+  `${type} ${ORIGINS.findIndex((origin) => origin.test(message))} ${field}`;
+
+/** Appends the declarative errors of an object, and removes the hand-written errors that they cover. */
+export function withDeclarativeErrors(
+  handwritten: FieldError[],
+  struct: string,
+  object: object,
+  old?: object,
+): FieldError[] {
+  const errors = collectErrors(() => validateStruct({ k: "struct", name: struct }, object, old, ""));
+  if (errors.length === 0) return handwritten;
+  const covered = new Set(errors.map(matchKey));
+  return [...handwritten.filter((error) => !covered.has(matchKey(error))), ...errors];
+}

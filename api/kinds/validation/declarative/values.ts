@@ -1,0 +1,57 @@
+/** Compares and prints values as their versioned Go types. */
+import { compareQuantity } from "../../../machinery/quantity.js";
+import { isObject, sameJson } from "../../go-fmt.js";
+import { mustStruct, type TypeRef } from "../../schema/index.js";
+import { sortedMap } from "../equality.js";
+
+export const asStruct = (value: unknown): Readonly<Record<string, unknown>> => (isObject(value) ? value : {});
+export const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+
+interface TypedField {
+  readonly type: TypeRef;
+  readonly pointer?: true;
+}
+
+/** Whether a field is a nil pointer, an empty collection or a zero scalar. A plain struct is never unset. */
+export function isUnset({ type, pointer }: TypedField, value: unknown): boolean {
+  if (pointer) return value === undefined || value === null;
+  if (type.k === "list" || type.k === "map") return Object.keys(value ?? {}).length === 0;
+  return type.k === "scalar" && !value;
+}
+
+/** Source: equality.Semantic.DeepEqual. */
+export function isUnchanged(field: TypedField, value: unknown, old: unknown): boolean {
+  if (value === old) return true;
+  if (isUnset(field, value) || isUnset(field, old)) return isUnset(field, value) && isUnset(field, old);
+  const { type } = field;
+  if (type.k === "struct")
+    return mustStruct(type.name).fields.every((child) =>
+      isUnchanged(child, asStruct(value)[child.name], asStruct(old)[child.name]),
+    );
+  if (type.k === "list" || type.k === "map") {
+    const [entries, oldEntries] = [Object.entries(value ?? {}), new Map(Object.entries(old ?? {}))];
+    return (
+      entries.length === oldEntries.size &&
+      entries.every(([key, item]) => oldEntries.has(key) && isUnchanged({ type: type.of }, item, oldEntries.get(key)))
+    );
+  }
+  return type.name === "Quantity" ? compareQuantity(String(value ?? 0), String(old ?? 0)) === 0 : sameJson(value, old);
+}
+
+const ZERO_VALUES: Readonly<Record<string, unknown>> = { string: "", bool: false, int32: 0, int64: 0, Quantity: "0" };
+
+/** Returns a value with the field order and the zero values of its JSON encoding. */
+export function toEncoded({ type, pointer }: TypedField, value: unknown): unknown {
+  if ((value === undefined || value === null) && (pointer || "of" in type)) return null;
+  if (type.k === "list") return asList(value).map((item) => toEncoded({ type: type.of }, item));
+  const struct = asStruct(value);
+  if (type.k === "map")
+    return sortedMap(
+      Object.fromEntries(Object.entries(struct).map(([key, item]) => [key, toEncoded({ type: type.of }, item)])),
+    );
+  if (type.k !== "struct") return value ?? ZERO_VALUES[type.name] ?? null;
+  const fields = mustStruct(type.name).fields.filter(
+    (field) => !(field.omitempty && isUnset(field, struct[field.name])),
+  );
+  return Object.fromEntries(fields.map((field) => [field.name, toEncoded(field, struct[field.name])]));
+}
