@@ -26,6 +26,7 @@ import { type AdmissionPolicy, createPolicySource, type PolicyBinding } from "./
 type ValidatingPolicy = AdmissionPolicy<ValidatingAdmissionPolicySpec, PolicyValidator>;
 
 const FAILURE = "validation.policy.admission.k8s.io/validation_failure";
+const MAX_AUDITED_FAILURES = 50;
 const MAX_ANNOTATION = 10 * 1024;
 
 /** Runs all ValidatingAdmissionPolicies, and reports the first denial. */
@@ -46,6 +47,9 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
       if (!request) return;
       const dispatch = new ValidatingPolicyDispatch(request, ctx, services);
       for (const policy of all) dispatch.evaluatePolicy(policy);
+      const limit = services.kinds.release.features.AuditAllPolicyFailures ? MAX_AUDITED_FAILURES : 1;
+      if (dispatch.auditedFailures.length > 0)
+        addAuditAnnotation(ctx, FAILURE, goJson(dispatch.auditedFailures.slice(0, limit)));
       if (dispatch.denial) throw dispatch.denial;
     },
   };
@@ -71,6 +75,7 @@ function policyDeniedError(
 /** Evaluates all validating policies for one request. */
 class ValidatingPolicyDispatch {
   denial: ApiError | undefined;
+  readonly auditedFailures: object[] = [];
   readonly #valuesByVersion = new Map<string, RequestValues>();
 
   constructor(
@@ -162,19 +167,13 @@ class ValidatingPolicyDispatch {
             `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`,
           );
         else
-          addAuditAnnotation(
-            this.ctx,
-            FAILURE,
-            goJson([
-              {
-                message,
-                policy,
-                binding: binding.name,
-                expressionIndex: index,
-                validationActions: binding.validationActions,
-              },
-            ]),
-          );
+          this.auditedFailures.push({
+            message,
+            policy,
+            binding: binding.name,
+            expressionIndex: index,
+            validationActions: binding.validationActions,
+          });
       }
     for (const message of faults) this.#deny(policy, binding, { message, reason: "" });
   }
