@@ -7,6 +7,11 @@ const CHANGED_FIELDS: Readonly<Record<string, readonly [Feature, Partial<FieldFa
     "KeyedNodeAllocatableClaimStatuses",
     { listType: "map", listMapKeys: ["resourceClaimName"] },
   ],
+  // removed with this change, so it must not count as an always present field
+  "io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus.resources": [
+    "KeyedNodeAllocatableClaimStatuses",
+    { omitempty: true },
+  ],
   "io.k8s.api.storage.v1.CSINode.status": ["CSINodeStatus", { pointer: undefined }],
 };
 

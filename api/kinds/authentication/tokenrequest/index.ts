@@ -15,7 +15,7 @@ const MAX_EXPIRATION_SECONDS = 2 ** 32;
 
 const API_GROUPS = "admissionReviewAPIGroups";
 
-export const isWebhookReference = ({ apiVersion, kind }: BoundObjectReference = {}): boolean =>
+export const isWebhookReference = ({ apiVersion, kind }: BoundObjectReference): boolean =>
   apiVersion === "admissionregistration.k8s.io/v1" &&
   (kind === "ValidatingWebhookConfiguration" || kind === "MutatingWebhookConfiguration");
 
@@ -64,7 +64,7 @@ export const tokenRequest: Kind<TokenRequest> = {
   validate({ spec: { expirationSeconds, boundObjectRef, audiences, attestations } }, { features }): FieldError[] {
     const errors = validateExpiration(expirationSeconds);
     if (!features.WebhookTokenRequestValidation) return errors;
-    if (!isWebhookReference(boundObjectRef))
+    if (!boundObjectRef || !isWebhookReference(boundObjectRef))
       return Object.keys(attestations ?? {}).length === 0
         ? errors
         : [
