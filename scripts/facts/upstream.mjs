@@ -23,7 +23,11 @@ function readGates(sources, gitVersion) {
   const gates = parse(readText(sources, "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"));
   return new Map(
     gates.flatMap(({ name, versionedSpecs }) => {
-      const spec = versionedSpecs.findLast(({ version }) => minorOf(version) <= minorOf(gitVersion));
+      // the minimum compatibility version defaults to the previous minor version
+      const spec = versionedSpecs.findLast(
+        ({ version, minCompatibilityVersion = "1.0" }) =>
+          minorOf(version) <= minorOf(gitVersion) && minorOf(minCompatibilityVersion) < minorOf(gitVersion),
+      );
       return spec ? [[name, { isOn: spec.default, isLocked: spec.lockToDefault }]] : [];
     }),
   );

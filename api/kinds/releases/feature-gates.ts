@@ -65,7 +65,7 @@ export const FEATURE_GATES = {
   DRADeviceTaintRules: { "1.35": "off", "1.37": "on" },
   DRADeviceTaints: { "1.33": "off", "1.36": "on" },
   DRAExtendedResource: { "1.34": "off", "1.36": "on", "1.37": "locked on" },
-  DRAFractionalCapacityRange: { "1.37": "on" },
+  DRAFractionalCapacityRange: { "1.37": "off" },
   DRAListTypeAttributes: { "1.36": "off" },
   DRANodeAllocatableResources: { "1.36": "off" },
   DRAOptionalNodeOperations: { "1.37": "off" },

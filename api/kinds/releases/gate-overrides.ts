@@ -13,8 +13,10 @@ export type GateSettings = Readonly<Record<string, boolean>>;
 export const SWITCHABLE_GATES: readonly FeatureGate[] = [
   "ComponentFlagz",
   "ComponentStatusz",
+  "DRAFractionalCapacityRange",
   "DeploymentReplicaSetTerminatingReplicas",
   "EnvFiles",
+  "ExcludeAdmissionWebhookVirtualResources",
   "HPAConfigurableTolerance",
   "HostnameOverride",
   "ImageVolume",

@@ -225,12 +225,12 @@ const CASES: Readonly<Record<string, readonly [TestRequest, before: RegExp, afte
     /Duplicate value: "a"/,
     /Duplicate value: {"name":"a","exactly":{"deviceClassName":"a","allocationMode"/,
   ],
-  "a fractional step": [
+  "a fractional step, with its gate": [
     capacity({ default: "300m", validRange: { min: "0", step: "200m" } }),
     /^201/,
     /not a multiple of a given step/,
   ],
-  "fractional options": [
+  "fractional options, with their gate": [
     capacity({ default: "100m", validValues: ["100m", "200m", "200m"] }),
     /Duplicate value: "1"/,
     /invalid: \S+\[2\]: Duplicate value: "0.200"/,
@@ -319,7 +319,14 @@ async function send({ request }: Wired, [method, path, body, headers = {}]: Test
 let clusters: Wired[];
 beforeAll(async () => {
   clusters = await Promise.all(
-    ["1.36", "1.37"].map((kubernetesVersion) => wire({ kubernetesVersion, nodes: 0, controllers: [] })),
+    ["1.36", "1.37"].map((kubernetesVersion) =>
+      wire({
+        kubernetesVersion,
+        nodes: 0,
+        controllers: [],
+        featureGates: { DRAFractionalCapacityRange: kubernetesVersion === "1.37" },
+      }),
+    ),
   );
   for (const cluster of clusters) for (const request of SETUP) expect(await send(cluster, request)).toMatch(/^20/);
 });
