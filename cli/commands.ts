@@ -9,8 +9,9 @@ type LoadCommand = () => Promise<Command>;
 /** The commands by their headings in the help. */
 const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = {
   "Cluster commands:": {
-    up: async () => (await import("./up.js")).upCommand(),
+    up: async () => (await import("./up/index.js")).upCommand(),
     status: async () => (await import("./lifecycle/status.js")).statusCommand(),
+    list: async () => (await import("./lifecycle/list.js")).listCommand(),
     down: async () => (await import("./lifecycle/down.js")).downCommand(),
     exec: async () => (await import("./exec.js")).execCommand(),
     kubeconfig: async () => (await import("./kubeconfig.js")).kubeconfigCommand(),
@@ -54,6 +55,20 @@ const GROUPS: Readonly<Record<string, Readonly<Record<string, LoadCommand>>>> = 
 const COMMANDS = Object.entries(GROUPS).flatMap(([group, commands]) =>
   Object.entries(commands).map(([name, load]) => ({ group, name, load })),
 );
+
+/** What to run instead of the commands of kind, k3d and minikube. */
+const FOREIGN_COMMANDS = new Map([
+  ["create", "To create a cluster, run: mockube up --detach [--name NAME]"],
+  ["start", "To start or resume a cluster, run: mockube up --detach [--name NAME]"],
+  ["stop", "To stop a cluster and keep its data, run: mockube down [--name NAME]"],
+  ["delete", "To delete a cluster, run: mockube down --delete [--name NAME]"],
+  ["get", "To list clusters, run: mockube list. To print a kubeconfig, run: mockube kubeconfig [--name NAME]"],
+]);
+
+export function refuseForeignCommand(name: string): void {
+  const advice = FOREIGN_COMMANDS.get(name);
+  if (advice) throw new UserError(`unknown command '${name}'. ${advice}`);
+}
 
 const EXAMPLES = `
 Examples:

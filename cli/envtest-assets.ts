@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { parseDuration, TimeError } from "../api/kinds/time.js";
 import { writeAssets } from "../testing/envtest/assets.js";
 import { requirePosixShell } from "../testing/process/posix-shell.js";
-import { kubernetesVersionOption } from "./flags.js";
+import { flagOption } from "./cluster-flags.js";
 import { print, warn } from "./print.js";
 
 /** The upper limit of --latency. A real API server takes milliseconds, so a larger value suggests a wrong unit. */
@@ -24,7 +24,7 @@ export function envtestAssetsCommand(): Command {
   return new Command("envtest-assets")
     .description("create a KUBEBUILDER_ASSETS folder that runs envtest suites on mockube")
     .argument("<dir>", "folder to write kube-apiserver, etcd and kubectl to")
-    .addOption(kubernetesVersionOption())
+    .addOption(flagOption("kubernetesVersion"))
     .option(
       "--latency <duration>",
       "delay each get and list by this, for suites that rely on a slower server",

@@ -3,20 +3,23 @@ import path from "node:path";
 import { Command } from "commander";
 import spawn from "cross-spawn";
 import { UserError } from "../client/user-error.js";
-import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
+import { openAuditLog } from "../cluster/audit/flags.js";
 import { environmentFor } from "../cluster/identity/environment.js";
+import { createControllerFilter } from "../cluster/options/controller-names.js";
+import { toClusterOptions } from "../cluster/options/flags/cluster-options.js";
+import { type DefaultedFlags, FLAG_DEFAULTS } from "../cluster/options/flags/definitions.js";
+import { overrideFlags } from "../cluster/options/flags/values.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
 import { keepFolder, removeFolder, temporaryFolder } from "../cluster/state/temporary/index.js";
 import { quote } from "../testing/process/shell-quote.js";
 import { withWatchdog } from "../testing/process/watchdog.js";
-import { addAuditFlags } from "./audit.js";
-import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
+import { addClusterFlags, anonymousAccessWarning, commandLineFlags } from "./cluster-flags.js";
+import { exportOnExit } from "./data/export-on-exit.js";
 import { watchForMissingDefaultClass } from "./default-class-notice.js";
-import { addClusterFlags, anonymousAccessWarning, type ClusterFlags } from "./flags.js";
-import { createPrograms } from "./images.js";
-import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
+
+const EXEC_DEFAULTS: DefaultedFlags = { ...FLAG_DEFAULTS, pace: "instant", port: 0, dnsPort: 0 };
 
 export function execCommand(): Command {
   const command = new Command("exec")
@@ -35,8 +38,7 @@ export function execCommand(): Command {
         );
       },
     });
-  addClusterFlags(command, "instant").optionsGroup("Data:");
-  return addAuditFlags(addDataFlags(command))
+  return addClusterFlags(command, EXEC_DEFAULTS)
     .addHelpText(
       "after",
       `
@@ -53,44 +55,36 @@ Examples:
 
 async function exec(
   argv: string[],
-  parsedFlags: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean },
+  { keepOnFailure, config }: { readonly keepOnFailure?: boolean; readonly config?: string },
+  command: Command,
 ): Promise<void> {
-  const flags = await withPools(parsedFlags);
+  const fromFile =
+    config === undefined
+      ? {}
+      : await (await import("../cluster/options/config-file/read.js")).readConfigFileFor("exec", config, warn);
+  const flags = { ...EXEC_DEFAULTS, ...overrideFlags(fromFile, commandLineFlags(command)) };
+  const options = await toClusterOptions(flags, warn);
   warn(...anonymousAccessWarning(flags));
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
   const { startCluster } = await import("../cluster/index.js");
-  const { keepOnFailure, kubernetesVersion, environment, nodes, pace, images, authorization, clock, from } = flags;
   const folder = temporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
   const kubeconfig = path.join(folder, "kubeconfig");
   let isKept = false;
   try {
     const state = keepOnFailure ? folder : undefined;
     const cluster = await startCluster({
+      ...options,
       state,
       kubeconfig,
-      kubernetesVersion,
-      featureGates: flags.featureGates,
-      environment,
-      nodes,
-      nodePools: flags.pools,
-      pace,
-      images,
-      strict: flags.strict,
-      containers: flags.containers,
-      placeholderSecrets: flags.placeholderSecrets,
-      programs: createPrograms(flags),
-      authorization,
-      anonymousAuth: flags.anonymousAuth,
-      clock,
-      from,
       audit: audit.settings,
       onNotice: warn,
       requests: false,
       shortestStopMs: SHORTEST_STOP_MS,
     });
     try {
-      const endWatch = watchForMissingDefaultClass(cluster.informers, "exec", warn);
+      const bindsClaims = createControllerFilter(options.controllers ?? true)("persistentvolume");
+      const endWatch = bindsClaims ? watchForMissingDefaultClass(cluster.informers, "exec", warn) : undefined;
       process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(endWatch);
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);
@@ -103,7 +97,7 @@ async function exec(
     else await removeFolder(folder);
   }
   if (!isKept) return;
-  const openCommand = `mockube up --state ${quote(folder)}${clock === "real" ? "" : ` --clock ${clock}`}`;
+  const openCommand = `mockube up --state ${quote(folder)}${flags.clock === "real" ? "" : ` --clock ${flags.clock}`}`;
   warn(`the command failed. Its cluster is in ${folder}; to open it: ${openCommand}`);
 }
 

@@ -2,28 +2,35 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
+import { renderKubeconfig } from "../client/kubeconfig/render.js";
 import { UserError } from "../client/user-error.js";
-import { quote } from "../testing/process/shell-quote.js";
-import { DEFAULT_STATE } from "./flags.js";
+import { readUpOptions } from "../cluster/state/up-options.js";
+import { addStateFlags, formatStateFlag } from "./flags.js";
 import { print, printFile } from "./print.js";
 import { kubeconfigFiles } from "./target.js";
 
 interface KubeconfigFlags {
   readonly state: string;
+  readonly internal?: boolean;
   readonly path?: boolean;
   readonly remove?: boolean;
   readonly kubeconfig?: string;
 }
 
 export function kubeconfigCommand(): Command {
-  return new Command("kubeconfig")
+  return addStateFlags(new Command("kubeconfig"))
     .description("print a cluster's kubeconfig, or remove the cluster from yours")
-    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE)
+    .addOption(
+      new Option("--internal", "use the cluster's first --san as the server's host, for other containers").conflicts([
+        "path",
+        "remove",
+      ]),
+    )
     .option("--path", "print the file's path instead of its contents")
     .option(
       "--remove",
-      "remove mockube's clusters from your kubeconfig and restore the previous context; with --state, remove only that cluster",
+      "remove mockube's clusters from your kubeconfig and restore the previous context; with --state or --name, remove only that cluster",
     )
     .option("--kubeconfig <file>", "file for --remove to edit (default: $KUBECONFIG, or ~/.kube/config)")
     .addHelpText(
@@ -38,17 +45,25 @@ Examples:
     .action((flags: KubeconfigFlags, self: Command) => (flags.remove ? remove(flags, self) : show(flags)));
 }
 
-async function show({ state, path: pathOnly, kubeconfig }: KubeconfigFlags): Promise<void> {
+async function show({ state, internal, path: pathOnly, kubeconfig }: KubeconfigFlags): Promise<void> {
   if (kubeconfig !== undefined) throw new UserError("--kubeconfig requires --remove");
   const file = path.resolve(state, "kubeconfig");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT" && error.code !== "ENOTDIR") throw error;
     throw new UserError(
-      `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``,
+      `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up ${formatStateFlag(state)}\``,
     );
   });
   if (pathOnly) print(file);
-  else printFile(text);
+  else printFile(internal ? await renderInternal(state) : text);
+}
+
+async function renderInternal(state: string): Promise<string> {
+  const host = readUpOptions(state)?.lastStart.san?.[0];
+  if (!host) throw new UserError("--internal requires a cluster that was started with --san NAME");
+  const { readAdminConnection } = await import("../cluster/state/admin-connection.js");
+  const { withServerHost } = await import("./internal-kubeconfig.js");
+  return withServerHost(renderKubeconfig(await readAdminConnection(state)), host);
 }
 
 /** Whether this is the kubeconfig in a state folder, which only contains mockube's own context. */
@@ -61,7 +76,7 @@ async function remove({ state, path: pathOnly, kubeconfig }: KubeconfigFlags, co
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
   if (kubeconfig !== undefined && isStateKubeconfig(kubeconfig))
     throw new UserError(
-      `${kubeconfig} belongs to the cluster itself; to remove both, run \`mockube down --delete --state ${quote(path.dirname(kubeconfig))}\``,
+      `${kubeconfig} belongs to the cluster itself; to remove both, run \`mockube down --delete ${formatStateFlag(path.dirname(kubeconfig))}\``,
     );
   const files =
     kubeconfig === undefined

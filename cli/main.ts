@@ -1,13 +1,14 @@
 import { type Command, CommanderError } from "commander";
 import { UserError } from "../client/user-error.js";
+import { endFailedContainer } from "../cluster/options/flags/image-modules.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
-import { createProgram, withSubcommands } from "./commands.js";
-import { endFailedContainer } from "./images.js";
+import { createProgram, refuseForeignCommand, withSubcommands } from "./commands.js";
 import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
 /** Loads the command that the first word names, with the settings that all commands share. */
 async function loadProgram(): Promise<Command> {
+  refuseForeignCommand(process.argv[2]);
   const program = await createProgram(process.argv[2]);
   for (const command of withSubcommands(program)) {
     const { outputError } = command.configureOutput();

@@ -1,11 +1,13 @@
 /** Finds the kubeconfig of the cluster that a command acts on. */
+
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import type { Command } from "commander";
 import { decodeText } from "../api/kinds/text.js";
+import { clusterNameOf, namedClusterFolder } from "../client/named-clusters.js";
 import { UserError } from "../client/user-error.js";
-import { DEFAULT_STATE } from "./flags.js";
+import { addStateFlags, DEFAULT_STATE } from "./flags.js";
 
 /** Flags that select a running cluster. */
 export interface TargetFlags {
@@ -19,12 +21,12 @@ export interface ListFlags extends TargetFlags {
 }
 
 export const addTargetFlags = (command: Command): Command =>
-  command
-    .option(
+  addStateFlags(
+    command.option(
       "--kubeconfig <file>",
       "kubeconfig of the cluster (default: kubectl's if it points to mockube, otherwise the one in the state folder)",
-    )
-    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE);
+    ),
+  );
 
 /**
  * Splits a `KUBECONFIG` value into distinct, non-empty paths. Source: client-go tools/clientcmd/loader.go
@@ -38,7 +40,11 @@ export const kubeconfigFiles = (variable = ""): string[] => [
 function defaultKubeconfigIfMockube(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
-    return /^current-context: *"?([^\s"]+@)?mockube(-\d+)?"?\s*$/m.test(decodeText(readFileSync(file))) ? [file] : [];
+    const [match, suffix = ""] =
+      /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(decodeText(readFileSync(file))) ?? [];
+    // a number is appended if the name of the context was taken
+    const isNamed = [suffix, suffix.replace(/-\d+$/, "")].some((name) => existsSync(namedClusterFolder(name)));
+    return match && (/^\d*$/.test(suffix) || isNamed) ? [file] : [];
   } catch {
     return [];
   }
@@ -60,9 +66,10 @@ export function resolveKubeconfig(
   const files = (candidates.length > 0 ? candidates : [path.join(state, "kubeconfig")]).map((file) =>
     path.resolve(file),
   );
-  if (!files.some((file) => existsSync(file)))
-    throw new UserError(
-      `no kubeconfig ${candidates.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
-    );
-  return files;
+  if (files.some((file) => existsSync(file))) return files;
+  const name = candidates.length > 0 ? undefined : clusterNameOf(state);
+  if (name) throw new UserError(`there is no cluster named ${name}: see \`mockube list\``);
+  throw new UserError(
+    `no kubeconfig ${candidates.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+  );
 }

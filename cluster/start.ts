@@ -30,7 +30,7 @@ import { resolveSettings, withCredentials } from "./shared-config.js";
 import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
-import { rememberKubeconfigs } from "./state/kubeconfig-list.js";
+import { refreshKubeconfigs, rememberKubeconfigs } from "./state/kubeconfig-list.js";
 import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
@@ -53,6 +53,18 @@ import type { ControlPlane } from "./types.js";
  */
 export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cluster> {
   const options = validateClusterOptions(userOptions);
+  const shutdown = createShutdownStack();
+  if (options.config === undefined) return start(options, shutdown);
+  const { applyConfigFile } = await import("./options/config-file/library.js");
+  try {
+    return await start(await applyConfigFile(options.config, options, shutdown), shutdown);
+  } catch (error) {
+    await shutdown.unwind();
+    throw error;
+  }
+}
+
+async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<Cluster> {
   const progress = options.onProgress ?? (() => {});
   const settings = resolveSettings(options);
   const { log, environment, ranges, release } = settings;
@@ -60,7 +72,6 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
   if (options.from !== undefined && startObjects.manifests.length === 0)
     onNotice(`${options.from} contains no objects, so nothing was imported`);
-  const shutdown = createShutdownStack();
   let upgrade: Upgrade | undefined;
   let cleanUp: (() => void) | undefined;
   try {
@@ -186,6 +197,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const contexts: ContextChange[] = [];
     if (folder) {
       writeProcessFile(folder, connection.server);
+      if (!isFirstStart) await refreshKubeconfigs(folder, connection, files, onNotice);
       await rememberKubeconfigs(folder, files).catch((error) =>
         onNotice(`deleting this cluster will not remove it from ${files[0]}: ${error.message}`),
       );

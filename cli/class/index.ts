@@ -1,7 +1,8 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { mockubeHome } from "../../client/named-clusters.js";
 import { PACES } from "../../cluster/options/index.js";
-import { DEFAULT_STATE, integerParser, parseHost, parseNameList } from "../flags.js";
+import { integerParser, parseHost, parseNameList } from "../flags.js";
 import { languageOption } from "../language.js";
 import type { ClassFlags } from "./start.js";
 
@@ -49,7 +50,7 @@ export function classCommand(): Command {
         integerParser(65535),
       ),
     )
-    .option("--state <dir>", "state folder of the class", path.join(DEFAULT_STATE, "class"))
+    .option("--state <dir>", "state folder of the class", path.join(mockubeHome(), "class"))
     .addOption(languageOption())
     .addOption(
       new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default("brisk"),

@@ -2,11 +2,13 @@
  * `mockube up --detach` runs the same command line again in a process of its own, whose output goes to a log file. That
  * process reports over Node's IPC channel when the cluster is ready.
  */
+
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { closeSync, existsSync, openSync, readFileSync, renameSync, rmSync, writeSync } from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
 import { linesOf, printStderr, sanitizeLine, warn } from "../print.js";
@@ -16,11 +18,14 @@ import type { StartReport } from "./types.js";
 
 /** The environment variable that passes the log path to the background process. */
 const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
+/** Passes the settings of the config file, which cannot be read twice if it is a pipe. */
+const CONFIG_VARIABLE = "MOCKUBE_DETACHED_CONFIG";
 const INTERRUPTED = 130;
 
 /** The background process's link to the command that started it. */
 export interface Launcher {
   readonly log: string;
+  readonly config?: FlagValues;
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
   readonly abandoned: Promise<void>;
   report(report: StartReport): void;
@@ -37,6 +42,8 @@ export function findLauncher(): Launcher | undefined {
   const log = process.env[LOG_VARIABLE];
   if (log === undefined || !process.send) return undefined;
   delete process.env[LOG_VARIABLE];
+  const config = process.env[CONFIG_VARIABLE];
+  delete process.env[CONFIG_VARIABLE];
   let isReported = false;
   const abandoned = new Promise<void>((resolve) => {
     if (!process.connected) resolve();
@@ -48,6 +55,7 @@ export function findLauncher(): Launcher | undefined {
   });
   return {
     log,
+    config: config === undefined ? undefined : JSON.parse(config),
     abandoned,
     report(report) {
       isReported = true;
@@ -65,21 +73,26 @@ export function findLauncher(): Launcher | undefined {
  * Starts the cluster in the background, and passes on its warnings and errors. Resolves to its report, or to the exit
  * code if it did not start. `state` is undefined for a cluster in memory. `onEnd` is called before anything is printed.
  */
-export async function startDetached(state: string | undefined, onEnd: () => void): Promise<StartReport | number> {
+export async function startDetached(
+  state: string | undefined,
+  config: FlagValues | undefined,
+  onEnd: () => void,
+): Promise<StartReport | number> {
   const createdFolders = state === undefined ? [] : await makeFolder(state);
   // Log to a temporary file until the cluster is ready, because another cluster may be using the folder.
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
   const output = openSync(startLog, "ax", 0o600);
   const errors: string[] = [];
-  const result = await runUntilReady(output, log, errors).catch((error: Error) => {
+  const variables = { [LOG_VARIABLE]: log, [CONFIG_VARIABLE]: JSON.stringify(config) };
+  const result = await runUntilReady(output, variables, errors).catch((error: Error) => {
     errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
   onEnd();
   const text = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (text) printStderr(...linesOf(text));
-  if (typeof result === "number") {
+  if (typeof result === "number" || result.wasRunning) {
     printStderr(...errors.filter((line) => !text.includes(sanitizeLine(line).trim())));
     closeSync(output);
     rmSync(startLog, { force: true });
@@ -99,12 +112,16 @@ export async function startDetached(state: string | undefined, onEnd: () => void
 /**
  * Spawns the background process, and resolves to its start report or exit code. Appends its error messages to `errors`.
  */
-function runUntilReady(output: number, log: string, errors: string[]): Promise<StartReport | number> {
+async function runUntilReady(
+  output: number,
+  variables: NodeJS.ProcessEnv,
+  errors: string[],
+): Promise<StartReport | number> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
     windowsHide: true,
     stdio: ["ignore", output, output, "ipc"],
-    env: { ...process.env, [LOG_VARIABLE]: log, NO_COLOR: "1", FORCE_COLOR: undefined },
+    env: { ...process.env, ...variables, NO_COLOR: "1", FORCE_COLOR: undefined },
   });
   let isInterrupted = false;
   void untilSignal().then(() => {

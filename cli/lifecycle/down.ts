@@ -1,29 +1,27 @@
 import { homedir } from "node:os";
 import path from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Command, Option } from "commander";
-import { isProcessRunning } from "../../client/local-machine.js";
+import { isProcessRunning, isSameFolder } from "../../client/local-machine.js";
 import { UserError } from "../../client/user-error.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { confirm, isInteractive } from "../confirm.js";
 import { print } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
-import { controlRequest, type FoundCluster, findAt, findCluster, isFolderInUse } from "./find.js";
+import { controlRequest, type FoundCluster, findAt, findCluster, findInMemory, isFolderInUse } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
+import { unregisterCluster } from "./registry.js";
+import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "./wait.js";
 
 interface DownFlags extends LifecycleFlags {
   readonly delete?: boolean;
   readonly yes?: boolean;
 }
 
-/** How long a cluster may take to finish starting, or to stop. */
-const TIMEOUT_MS = 120_000;
 /**
  * How long to wait for the PID to disappear. An exited process remains a zombie until its parent reaps it, which may
  * never happen.
  */
 const EXIT_TIMEOUT_MS = 1000;
-const POLL_MS = 50;
 
 export function downCommand(): Command {
   return addLifecycleFlags(new Command("down").description("stop a cluster, and optionally delete it"))
@@ -39,6 +37,7 @@ export function downCommand(): Command {
       `
 Examples:
   $ mockube down
+  $ mockube down --name e2e
   $ mockube down --state ./cluster --delete --yes
 `,
     )
@@ -49,21 +48,55 @@ async function down(flags: DownFlags, command: Command): Promise<void> {
   const state = path.resolve(flags.state);
   let cluster = await findCluster(command, flags);
   if (flags.delete && !flags.yes && cluster.status.status !== "absent") {
+    const note = await describeOtherContext(state);
     if (!isInteractive())
       throw new UserError(
-        `cannot ask for confirmation without a terminal: add --yes to delete the cluster in ${state}`,
+        `cannot ask for confirmation without a terminal: add --yes to delete the cluster in ${state}${note && `. ${note}`}`,
       );
-    await confirm(`Delete the cluster in ${state}, with its volumes and snapshots?`, "nothing was deleted");
+    await confirm(
+      `${note && `${note}. `}Delete the cluster in ${state}, with its volumes and snapshots?`,
+      "nothing was deleted",
+    );
     cluster = await findCluster(command, flags);
   }
   await waitUntil(async () => {
     if (cluster.status.status === "starting") cluster = await findCluster(command, flags);
     return cluster.status.status !== "starting";
-  }, TIMEOUT_MS);
+  }, LIFECYCLE_TIMEOUT_MS);
   if (cluster.status.status === "absent") return print(`there is no cluster in ${state}`);
+  if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
   if (cluster.status.status !== "stopped") await stop(cluster);
   else if (!flags.delete) print("mockube is not running");
   if (flags.delete) await remove(state);
+}
+
+/** Returns a note if kubectl's current context is another cluster, which the user may have meant, or else "". */
+async function describeOtherContext(state: string): Promise<string> {
+  const { readContexts } = await import("../../client/kubeconfig/contexts.js");
+  const variable = kubeconfigFiles(process.env.KUBECONFIG);
+  const configs = (variable.length > 0 ? variable : [path.join(homedir(), ".kube/config")]).map(readContexts);
+  const currentName = configs.map(({ current }) => current).find(Boolean);
+  const contexts = configs.find((config) => config.contexts.some(({ name }) => name === currentName))?.contexts ?? [];
+  const current = contexts.find(({ name }) => name === currentName);
+  // the context of an added user has no owner, but shares the cluster entry
+  const folder = contexts.find(({ cluster, owner }) => owner && cluster === current?.cluster)?.owner?.state;
+  if (!current || (folder !== undefined && isSameFolder(folder, state))) return "";
+  return `kubectl's current context, ${currentName}, points to another cluster${folder ? ` (${folder})` : ""}`;
+}
+
+/** Only its kubeconfig leads to an in-memory cluster in the background. If several share one, each `down` stops the next. */
+async function stopByKubeconfig(file: string, current: FoundCluster): Promise<void> {
+  const { readContexts, useContext } = await import("../../client/kubeconfig/contexts.js");
+  const config = readContexts(file);
+  const currentPid = config.contexts.find(({ name }) => name === config.current)?.owner?.pid;
+  const others = currentPid === undefined ? [] : await findInMemory(file, (pid) => pid !== currentPid);
+  const detached = others.filter(({ status }) => status.log !== undefined);
+  const target = current.status.status === "stopped" ? detached.shift() : current;
+  if (!target) return print("mockube is not running");
+  await stop(target);
+  if (detached.length === 0) return;
+  await useContext(file, detached[0].context);
+  print(`switched to context ${detached[0].context}, whose cluster is still running: repeat this command to stop it`);
 }
 
 async function stop({ status: { status, pid, state, url }, access }: FoundCluster): Promise<void> {
@@ -82,8 +115,8 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
     const holder = readProcessFile(state)?.pid;
     return (holder !== undefined && holder !== pid) || !isFolderInUse(state);
   };
-  if (!(await waitUntil(hasStopped, TIMEOUT_MS)))
-    throw new UserError(`${name} has not stopped after ${TIMEOUT_MS / 1000} s`);
+  if (!(await waitUntil(hasStopped, LIFECYCLE_TIMEOUT_MS)))
+    throw new UserError(`${name} has not stopped after ${LIFECYCLE_TIMEOUT_MS / 1000} s`);
   await waitUntil(async () => !isProcessRunning(pid), EXIT_TIMEOUT_MS);
   print("mockube has stopped");
 }
@@ -96,16 +129,10 @@ async function remove(state: string): Promise<void> {
     state,
     defaultKubeconfigs.map((file) => path.resolve(file)),
   );
+  unregisterCluster({ state });
   print(
     ...kubeconfigs.map(({ file, contexts }) => `removed ${contexts.join(", ")} from ${file}`),
     `deleted the cluster in ${state}`,
     ...(kept.length > 0 ? [`kept other files there: ${kept.join(", ")}`] : []),
   );
-}
-
-/** Polls until `isDone` returns true. Returns false on timeout. */
-async function waitUntil(isDone: () => Promise<boolean>, timeoutMs: number): Promise<boolean> {
-  for (const deadline = performance.now() + timeoutMs; !(await isDone()); await sleep(POLL_MS))
-    if (performance.now() > deadline) return false;
-  return true;
 }

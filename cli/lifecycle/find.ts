@@ -1,10 +1,12 @@
 /** Finds out whether a cluster runs. It asks the cluster itself, because a recorded process ID may have been reused. */
+
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { json } from "node:stream/consumers";
 import type { Command } from "commander";
 import { readKubeconfig, type ServerAccess } from "../../client/kubeconfig/server-access.js";
-import { isSameFolder } from "../../client/local-machine.js";
+import { isProcessRunning, isSameFolder } from "../../client/local-machine.js";
+import { clusterNameOf } from "../../client/named-clusters.js";
 import { createTransport } from "../../client/remote/transport.js";
 import { prefixError, UserError } from "../../client/user-error.js";
 import { readAdminCredentials } from "../../cluster/state/credentials.js";
@@ -65,7 +67,32 @@ export async function findAt(access: ServerAccess): Promise<FoundCluster> {
   throw new UserError(`${url}: ${response.body.message ?? `the server responded with ${response.code}`}`);
 }
 
-async function findInFolder(state: string): Promise<FoundCluster> {
+/** Returns the running in-memory clusters of a kubeconfig: that of the current context first, then the last added. */
+export async function findInMemory(
+  file: string,
+  isWanted: (pid: number | undefined) => boolean = () => true,
+): Promise<(FoundCluster & { readonly context: string })[]> {
+  const { readContexts } = await import("../../client/kubeconfig/contexts.js");
+  const { current, contexts } = readContexts(file);
+  const candidates = contexts
+    .filter(({ owner }) => isProcessRunning(owner?.pid) && isWanted(owner?.pid))
+    .sort((a, b) => Number(a.name === current) - Number(b.name === current))
+    .reverse();
+  const clusters = candidates.map(async ({ name }) => {
+    const cluster = await readKubeconfig(file, name)
+      .then(findAt)
+      .catch(() => undefined);
+    return cluster?.access ? [{ ...cluster, context: name }] : [];
+  });
+  return (await Promise.all(clusters)).flat();
+}
+
+export async function findInFolder(state: string): Promise<FoundCluster> {
+  const { status, access } = await probeFolder(state);
+  return { status: { ...status, name: clusterNameOf(state) }, access };
+}
+
+async function probeFolder(state: string): Promise<FoundCluster> {
   if (!existsSync(path.join(state, "store.db"))) return { status: { status: "absent", state } };
   const record = readProcessFile(state);
   const access = await loadAccess(state, record?.url);

@@ -1,5 +1,7 @@
 import { type Command, Option } from "commander";
-import { DEFAULT_STATE } from "../flags.js";
+import { namedClusterFolder } from "../../client/named-clusters.js";
+import { UserError } from "../../client/user-error.js";
+import { addStateFlags } from "../flags.js";
 
 /** Flags that select a running or stopped cluster. As with `mockube up`, KUBECONFIG is ignored. */
 export interface LifecycleFlags {
@@ -8,8 +10,26 @@ export interface LifecycleFlags {
 }
 
 export const addLifecycleFlags = (command: Command): Command =>
-  command
-    .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE)
+  addStateFlags(command)
     .addOption(
-      new Option("--kubeconfig <file>", "kubeconfig of the cluster, for one that uses --memory").conflicts("state"),
-    );
+      new Option("--kubeconfig <file>", "kubeconfig of the cluster, for one that uses --memory").conflicts([
+        "state",
+        "name",
+      ]),
+    )
+    .option("--config <file>", "config file of the cluster, for its name or state folder")
+    .hook("preAction", selectFromConfig);
+
+async function selectFromConfig(command: Command): Promise<void> {
+  const flags = command.opts<{ config?: string; kubeconfig?: string }>();
+  if (flags.config === undefined || flags.kubeconfig !== undefined || command.getOptionValueSource("state") === "cli")
+    return;
+  const { readConfigFile } = await import("../../cluster/options/config-file/read.js");
+  const { name, state, memory, kubeconfig } = await readConfigFile(flags.config);
+  if (memory) {
+    if (!kubeconfig)
+      throw new UserError(`${flags.config} describes a cluster in memory: select it with --kubeconfig FILE`);
+    // stopping such a cluster deletes it, and --delete would apply to the default state folder
+    command.setOptionValue("kubeconfig", kubeconfig).setOptionValue("delete", false);
+  } else if (name ?? state) command.setOptionValue("state", name ? namedClusterFolder(name) : state);
+}

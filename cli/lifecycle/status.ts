@@ -27,7 +27,7 @@ export function statusCommand(): Command {
     });
 }
 
-function describeStatus(cluster: ClusterStatus): string[] {
+export function describeStatus(cluster: ClusterStatus): string[] {
   const { status, kubernetesVersion, pid, url, page, dns, state, kubeconfig, log } = cluster;
   const details = [kubernetesVersion && `Kubernetes ${kubernetesVersion}`, pid && `process ${pid}`].filter(Boolean);
   const rows = { API: url, page, DNS: dns, state: state ?? (pid && "in memory"), kubeconfig, log };

@@ -1,6 +1,7 @@
 /** What `mockube up --json` and `mockube status --json` print. Paths are absolute. */
 export interface ClusterStatus {
   readonly status: "running" | "starting" | "unresponsive" | "stopped" | "absent";
+  readonly name?: string;
   /** The state folder. Absent for an in-memory cluster. */
   readonly state?: string;
   readonly pid?: number;
@@ -16,10 +17,14 @@ export interface ClusterStatus {
   readonly context?: string;
   /** The log file. Set only for a cluster that runs in the background. */
   readonly log?: string;
+  /** The options of the previous start that are not in effect, as a command line. */
+  readonly droppedOptions?: string;
 }
 
 /** What `mockube up` prints when the cluster is ready. */
 export interface StartReport {
   readonly status: ClusterStatus;
   readonly summary: readonly string[];
+  /** Set if --if-not-running found the cluster running. */
+  readonly wasRunning?: boolean;
 }

@@ -1,12 +1,16 @@
 /** `mockube nodes`: simulated nodes for a remote cluster. */
+
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
+import { mockubeHome } from "../../client/named-clusters.js";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
+import { createPrograms } from "../../cluster/options/flags/image-modules.js";
+import type { FlagValues } from "../../cluster/options/flags/types.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import { type ClusterFlags, containersOption, DEFAULT_STATE, integerParser } from "../flags.js";
-import { addImageFlag, createPrograms, type ImageFlags } from "../images.js";
+import { flagOption } from "../cluster-flags.js";
+import { integerParser } from "../flags.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
@@ -17,7 +21,7 @@ import { confirmRealNodes, connectTo, removeNodes } from "./target.js";
 /** Node counts are printed once they have been stable for this long. */
 const POLL_INTERVAL_MS = 3000;
 
-interface NodesFlags extends ImageFlags {
+interface NodesFlags extends Pick<FlagValues, "image" | "containers"> {
   readonly kubeconfig?: string;
   readonly context?: string;
   readonly count?: number;
@@ -29,7 +33,6 @@ interface NodesFlags extends ImageFlags {
   readonly state: string;
   readonly pace: (typeof PACES)[number];
   readonly images: (typeof IMAGE_MODES)[number];
-  readonly containers: ClusterFlags["containers"];
   readonly remove?: boolean;
   readonly yes?: boolean;
   readonly logLevel: string;
@@ -43,7 +46,8 @@ function parsePrefix(text: string): string {
 }
 
 export const nodesCommand = (): Command =>
-  addImageFlag(new Command("nodes"))
+  new Command("nodes")
+    .addOption(flagOption("image"))
     .description("join simulated nodes to any Kubernetes cluster until Ctrl-C")
     .option("--kubeconfig <file>", "kubeconfig of the cluster (default: kubectl's)")
     .option("--context <name>", "kubeconfig context (default: the current context)")
@@ -70,7 +74,7 @@ export const nodesCommand = (): Command =>
     .option(
       "--state <dir>",
       "folder for volumes and logs, shared by all processes on this machine",
-      path.join(DEFAULT_STATE, "nodes"),
+      path.join(mockubeHome(), "nodes"),
     )
     .addOption(
       new Option("--pace <name>", "how fast simulated pods start and stop").choices([...PACES]).default("brisk"),
@@ -83,7 +87,7 @@ export const nodesCommand = (): Command =>
         .choices([...IMAGE_MODES])
         .default("known"),
     )
-    .addOption(containersOption())
+    .addOption(flagOption("containers"))
     .option("--remove", "remove all simulated nodes from the cluster and exit")
     .option("--yes", "do not ask before writing to a cluster that has real nodes")
     .addOption(new Option("--log-level <level>", "log to stderr as JSON lines").choices(LEVELS).default("warn"))

@@ -10,6 +10,8 @@ export interface KubeconfigDocument {
   /** Sets a field of the item with this name, and adds the item if it is missing. */
   put(list: KubeconfigSection, name: string, field: string, value: object): void;
   remove(list: KubeconfigSection, name: string): void;
+  /** Sets the address of an existing cluster. */
+  setServer(cluster: string, server: string): void;
   setCurrent(context: string): void;
   text(): string;
 }
@@ -56,6 +58,8 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       const index = find(items, item);
       if (index >= 0) items.delete(index);
     },
+    setServer: (cluster, server) =>
+      root.setIn(["clusters", find(list("clusters"), cluster), "cluster", "server"], node(server)),
     setCurrent: (context) => root.set("current-context", node(context)),
     text() {
       const written = document.toString({

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
+import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension, preferredContextName } from "./render.js";
 
 /** A cluster, user or context entry. Scalars are parsed as strings (see document.ts). */
 export interface KubeconfigItem {
@@ -49,7 +49,7 @@ export const findByName = (list: readonly KubeconfigItem[], name: unknown): Kube
 const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
   String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
 
-/** Returns the cluster's existing entry names, or else the first unused of mockube, mockube-2, and so on. */
+/** Returns the cluster's existing entry names, or else its preferred name, with a number if that is taken. */
 export function chooseEntryNames(
   config: KubeconfigEntries,
   { state }: KubeconfigOwner,
@@ -60,8 +60,9 @@ export function chooseEntryNames(
       ? undefined
       : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
   if (existingContext) return ownedEntryNames(existingContext) as KubeconfigNames;
+  const preferred = preferredContextName(state);
   for (let n = 1; ; n++) {
-    const name = n === 1 ? NAME : `${NAME}-${n}`;
+    const name = n === 1 ? preferred : `${preferred}-${n}`;
     if (isNameAvailable(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };
   }
 }
@@ -72,8 +73,9 @@ export function chooseEntryNames(
  */
 export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
   const { cluster, user } = itemFields(context, "context");
-  if (typeof cluster !== "string" || !/^mockube(-\d+)?$/.test(cluster) || user !== adminUserName(cluster))
-    return undefined;
+  if (typeof cluster !== "string" || user !== adminUserName(cluster)) return undefined;
+  const names = [NAME, preferredContextName(readOwnerExtension(context)?.state)];
+  if (!names.includes(cluster) && !names.includes(cluster.replace(/-\d+$/, ""))) return undefined;
   return { context: String(context.name), cluster, user };
 }
 

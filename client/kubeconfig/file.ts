@@ -44,6 +44,10 @@ export async function modifyKubeconfig(
   }
 }
 
+/** Reads a regular file. Returns "" for other file types, because a kubeconfig may have been written to a pipe. */
+export const readRegularFile = (file: string): string =>
+  fs.existsSync(file) && fs.statSync(file).isFile() ? decodeText(fs.readFileSync(file)) : "";
+
 const read = (file: string): Buffer => (fs.existsSync(file) ? fs.readFileSync(file) : Buffer.alloc(0));
 
 function decodeKubeconfigText(file: string, bytes: Buffer): string {

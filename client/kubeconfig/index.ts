@@ -5,7 +5,13 @@ import type { ContextChange } from "./edit.js";
 import type { IsClusterGone } from "./entries.js";
 import { KubeconfigError } from "./error.js";
 import { modifyKubeconfig } from "./file.js";
-import { type AdminConnection, type KubeconfigOwner, NAME, renderKubeconfig, type UserCertificate } from "./render.js";
+import {
+  type AdminConnection,
+  type KubeconfigOwner,
+  preferredContextName,
+  renderKubeconfig,
+  type UserCertificate,
+} from "./render.js";
 
 export type { ContextChange } from "./edit.js";
 export { type AdminConnection, renderKubeconfig, renderUserKubeconfig } from "./render.js";
@@ -28,10 +34,11 @@ export async function writeKubeconfig(
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
   const standalone = renderKubeconfig(connection, owner);
   const server = /^ {4}server: .*$/m;
-  let change: ContextChange = { context: NAME };
+  const context = preferredContextName(state);
+  let change: ContextChange = { context };
   if (state === undefined) runningServers.add(connection.server);
   await modifyKubeconfig(file, async (text) => {
-    change = { context: NAME };
+    change = { context };
     // Avoid loading the YAML library if the file is empty, was zeroed by a power failure, or differs only in the server
     // address.
     if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(standalone)?.[0] ?? "") === standalone)

@@ -1,3 +1,5 @@
+import { clusterNameOf } from "../named-clusters.js";
+
 /** How to reach a cluster as its administrator. */
 export interface AdminConnection {
   /** The server URL, such as `https://127.0.0.1:6443`. */
@@ -23,6 +25,8 @@ export interface OwnerExtension extends KubeconfigOwner {
 
 /** The name of mockube's extension, and of the first cluster and context in a file. */
 export const NAME = "mockube";
+/** The name of a cluster's entries unless it is taken: `mockube`, or `mockube-NAME` for a named cluster. */
+export const preferredContextName = (state?: string): string => [NAME, clusterNameOf(state)].filter(Boolean).join("-");
 export const adminUserName = (name: string): string => `${name}-admin`;
 
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
@@ -34,23 +38,24 @@ export const clusterFields = ({ server, ca }: AdminConnection) => ({
 /** Returns a kubeconfig with one cluster, one user, and one context, which is the current one. */
 export function renderKubeconfig(connection: AdminConnection, extension?: OwnerExtension): string {
   const { server, "certificate-authority-data": ca } = clusterFields(connection);
+  const name = preferredContextName(extension?.state);
   return `apiVersion: v1
 kind: Config
 clusters:
-- name: ${NAME}
+- name: ${name}
   cluster:
     server: ${server}
     certificate-authority-data: ${ca}
 users:
-- name: ${adminUserName(NAME)}
+- name: ${adminUserName(name)}
   user:
     token: ${connection.token}
 contexts:
-- name: ${NAME}
+- name: ${name}
   context:
-    cluster: ${NAME}
-    user: ${adminUserName(NAME)}
-${extension ? renderExtension(extension) : ""}current-context: ${NAME}
+    cluster: ${name}
+    user: ${adminUserName(name)}
+${extension ? renderExtension(extension) : ""}current-context: ${name}
 preferences: {}
 `;
 }

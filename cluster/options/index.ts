@@ -39,6 +39,11 @@ export interface DnsSettings {
 /** The options of `startCluster`. All are optional, and none is read from environment variables. */
 export interface ClusterOptions extends ServiceAccountOptions {
   /**
+   * The path of a config file, as for `mockube up --config`. The other options override it. Keys that only concern the
+   * command, such as `name` and `pagePort`, are ignored.
+   */
+  readonly config?: string;
+  /**
    * The state folder, which holds the cluster's database, certificates, token, volumes and kubeconfig. Default: the
    * cluster is kept in memory, with its volumes in a temporary folder.
    */

@@ -4,6 +4,7 @@ import { claimStore } from "../../storage/index.js";
 import { isStagingFolder } from "../copies/snapshots/staging.js";
 import { KUBECONFIG_LIST } from "./kubeconfig-list.js";
 import { PROCESS_FILE } from "./process-file.js";
+import { UP_OPTIONS_FILE } from "./up-options.js";
 
 /** The output of a cluster that runs in the background. During the start, the name ends in a random suffix. */
 export const LOG_FILE = "mockube.log";
@@ -22,6 +23,7 @@ const STATE_ENTRIES = [
   "volumes",
   KUBECONFIG_LIST,
   PROCESS_FILE,
+  UP_OPTIONS_FILE,
 ];
 const STORE_FILES = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.db-reserve"];
 

@@ -1,9 +1,10 @@
 /** Deletes a stopped cluster from its state folder. Only what the cluster is known to have created is removed. */
-import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+
+import { lstatSync, readdirSync, rmSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
-import { decodeText } from "../../api/kinds/text.js";
 import { hasOnlyOurEntries } from "../../client/kubeconfig/edit.js";
+import { readRegularFile } from "../../client/kubeconfig/file.js";
 import { cleanKubeconfig } from "../../client/kubeconfig/index.js";
 import { isSameFolder } from "../../client/local-machine.js";
 import { claimStore, hasStorageCode, isDiskFullError, openStore, type Store } from "../../storage/index.js";
@@ -85,10 +86,6 @@ async function removeFromKubeconfigs(
   if (hasOnlyOurEntries(readRegularFile(stateKubeconfig))) rmSync(stateKubeconfig, { force: true });
   return cleaned;
 }
-
-/** Reads a regular file. Returns "" for other file types, because a kubeconfig may have been written to a pipe. */
-const readRegularFile = (file: string): string =>
-  existsSync(file) && statSync(file).isFile() ? decodeText(readFileSync(file)) : "";
 
 async function removeFiles(folder: string, store: Store | undefined, except: readonly string[] = []): Promise<void> {
   await removeStagingFolders(folder);

@@ -1,6 +1,9 @@
-/** Remembers the kubeconfigs that a cluster was added to, so that deleting the cluster can remove it from them. */
+/** Remembers the kubeconfigs that a cluster was added to, to update them on a restart and clean them on deletion. */
+
 import { readFile } from "node:fs/promises";
 import path from "node:path";
+import { modifyKubeconfig, readRegularFile } from "../../client/kubeconfig/file.js";
+import type { AdminConnection } from "../../client/kubeconfig/render.js";
 import { writeFileAtomic } from "./atomic-write.js";
 
 export const KUBECONFIG_LIST = "kubeconfig-paths.json";
@@ -23,4 +26,29 @@ export async function rememberKubeconfigs(folder: string, files: readonly string
   const added = externalFiles.filter((file) => !recorded.includes(file));
   if (added.length > 0)
     await writeFileAtomic(path.join(folder, KUBECONFIG_LIST), `${JSON.stringify([...recorded, ...added])}\n`);
+}
+
+/**
+ * Updates the cluster's address in the recorded kubeconfigs, apart from `except`. Call this before rewriting the state
+ * folder's own kubeconfig, which has the previous address.
+ */
+export async function refreshKubeconfigs(
+  folder: string,
+  connection: AdminConnection,
+  except: readonly string[],
+  onNotice: (notice: string) => void,
+): Promise<void> {
+  for (const file of await rememberedKubeconfigs(folder)) {
+    if (except.includes(file)) continue;
+    try {
+      const previous = /^ +server: "?([^\s"]+)/m.exec(readRegularFile(path.join(folder, "kubeconfig")))?.[1];
+      const text = readRegularFile(file);
+      // in the usual cases, avoid loading the YAML library
+      if (!text.includes("mockube") || (previous === connection.server && text.includes(previous))) continue;
+      const { refreshServer } = await import("../../client/kubeconfig/refresh.js");
+      await modifyKubeconfig(file, (latest) => refreshServer(latest, connection, folder, previous));
+    } catch (error) {
+      onNotice(`the cluster's address in ${file} was not updated: ${(error as Error).message}`);
+    }
+  }
 }

@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
-import { createPrograms, endFailedContainer } from "../../cli/images.js";
+import { createPrograms, endFailedContainer } from "../../cluster/options/flags/image-modules.js";
 
 const thrownIn = (url: string) => Object.assign(new Error("bug"), { stack: `Error: bug\n    at ${url}:2:7` });
 

@@ -1,4 +1,5 @@
 /** `npm run docs:reference` runs this file with `--update`, which rewrites the pages. */
+
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -8,6 +9,7 @@ import { createProgram, withSubcommands } from "../../cli/commands.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { type Api, readApi } from "../../scripts/reference/api.js";
 import { fullName, helpText, renderCommands } from "../../scripts/reference/commands.js";
+import { renderConfigSchema } from "../../scripts/reference/config-schema.js";
 import { renderFeatureGates } from "../../scripts/reference/feature-gates.js";
 import { membersOf, renderLibrary } from "../../scripts/reference/library.js";
 import { ROOT } from "../repository/files.js";
@@ -41,6 +43,12 @@ describe("the command reference", () => {
 
 it("the feature gate reference is up to date (npm run docs:reference)", async () => {
   await expect(renderFeatureGates()).toMatchFileSnapshot(path.join(ROOT, "docs/reference/feature-gates.md"));
+});
+
+describe("the JSON Schema of config files", () => {
+  it("is up to date (npm run docs:reference)", async () => {
+    await expect(renderConfigSchema()).toMatchFileSnapshot(path.join(ROOT, "docs/reference/config.schema.json"));
+  });
 });
 
 describe("the library reference", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { upCommand } from "../../cli/up.js";
+import { upCommand } from "../../cli/up/index.js";
 import { read } from "../repository/files.js";
 import { HOME, JSON_PATCH, type Method, type More, wired } from "../server/http/support.js";
 

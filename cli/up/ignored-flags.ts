@@ -1,24 +1,24 @@
-import type { Command } from "commander";
-import { NODES, STORAGE_CLASSES } from "../api/kinds/resources.js";
-import type { Cluster, NodePool } from "../cluster/index.js";
-import { storageClassesFor } from "../controllers/volume/index.js";
-import { POOL } from "../kubelet/node/pools.js";
-import type { ClusterFlags } from "./flags.js";
+import { NODES, STORAGE_CLASSES } from "../../api/kinds/resources.js";
+import type { Cluster, NodePool } from "../../cluster/index.js";
+import { storageClassesFor } from "../../controllers/volume/index.js";
+import { POOL } from "../../kubelet/node/pools.js";
+import { formatStateFlag } from "../flags.js";
+import type { UpPlan } from "./plan.js";
 
 /** Returns warnings for flags that have no effect with --memory. */
-export function ignoredInMemory(command: Command): string[] {
-  return ["state", "fsync"]
-    .filter((flag) => command.getOptionValueSource(flag) === "cli")
+export function ignoredInMemory({ specified }: UpPlan): string[] {
+  return (["state", "fsync"] as const)
+    .filter((flag) => specified[flag])
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
 }
 
 /** Returns warnings for creation-time flags whose values differ from the existing cluster's. */
 export async function ignoredByExistingCluster(
-  command: Command,
+  { flags, specified }: UpPlan,
   { client, made }: Cluster,
-  flags: ClusterFlags & { readonly pools?: readonly NodePool[] },
+  pools: readonly NodePool[] | undefined,
 ): Promise<string[]> {
-  const isSetForExisting = (flag: string): boolean => !made && command.getOptionValueSource(flag) === "cli";
+  const isSetForExisting = (flag: string): boolean => !made && flag in specified;
   const warnings: string[] = [];
   if (isSetForExisting("nodes")) {
     const { items } = await client.resource(NODES).list("");
@@ -29,9 +29,9 @@ export async function ignoredByExistingCluster(
     const { items } = await client.resource(NODES).list("");
     const countNodes = (pool: string): number =>
       items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
-    if (flags.pools?.some(({ name, count = 1 }) => countNodes(name) !== count))
+    if (pools?.some(({ name, count = 1 }) => countNodes(name) !== count))
       warnings.push(
-        `--node-pools ${flags.nodePools} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
+        `${typeof flags.nodePools === "string" ? `--node-pools ${flags.nodePools}` : "nodePools"} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
       );
   }
   if (isSetForExisting("environment")) {
@@ -47,6 +47,11 @@ export async function ignoredByExistingCluster(
         `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
       );
   }
-  if (warnings.length > 0) warnings.push("for a new cluster, use another folder: --state DIR");
+  if (warnings.length > 0)
+    warnings.push(
+      flags.name
+        ? `to recreate the cluster, first run: mockube down --delete ${formatStateFlag(flags.state)}`
+        : "for a new cluster, use another folder: --state DIR",
+    );
   return warnings;
 }

@@ -1,41 +1,17 @@
 /** Implements `--image NAME=FILE`, which runs a user's JavaScript module as a container image. */
-import { existsSync } from "node:fs";
-import path from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { type Command, InvalidArgumentError, Option } from "commander";
-import type { Programs, WebProgram } from "../cluster/index.js";
-import type { PodProgram } from "../containers/own/types.js";
+import { fileURLToPath } from "node:url";
+import type { PodProgram, Programs, WebProgram } from "../../../containers/own/types.js";
+import type { FlagValues } from "./types.js";
 
 /** The bundle runs as a `vm.Script`, which has no `import()`: entry/instantiate.ts passes it in. */
 declare const __import: ((url: string) => Promise<unknown>) | undefined;
 const load = (url: string): Promise<unknown> => (typeof __import === "function" ? __import(url) : import(url));
 
-/** URLs of modules by image name. */
-type ImageModules = Readonly<Record<string, string>>;
-
-export interface ImageFlags {
-  readonly image?: ImageModules;
-}
-
-function parseImageFlag(text: string, before: ImageModules = {}): ImageModules {
-  const [, name, file] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-  if (!name) throw new InvalidArgumentError("expected NAME=FILE: --image example.com/shop=shop.js");
-  const full = path.resolve(file);
-  if (!existsSync(full)) throw new InvalidArgumentError(`there is no file ${full}`);
-  return { ...before, [name]: pathToFileURL(full).href };
-}
-
-export const addImageFlag = (command: Command): Command =>
-  command.addOption(
-    new Option(
-      "--image <name=file>",
-      "run this JavaScript module in containers that use the image; can be repeated",
-    ).argParser(parseImageFlag),
-  );
-
 /** Maps each running container's module URL to a function that fails the container. */
 const running = new Map<string, (error: unknown) => void>();
 const files = new Set<string>();
+/** Counts across clusters, because they share Node's module cache. */
+let containers = 0;
 /** Matches stack traces that contain code of mockube's. */
 const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
@@ -68,7 +44,6 @@ const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgr
  * the file's current code.
  */
 function createModuleProgram(file: string): PodProgram {
-  let containers = 0;
   return async (process, pod) => {
     const url = `${file}?container=${++containers}`;
     const failed = new Promise<never>((_, reject) => running.set(url, reject));
@@ -76,7 +51,8 @@ function createModuleProgram(file: string): PodProgram {
       const { default: exported } = (await load(url)) as { readonly default?: unknown };
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
-      if (isWeb(exported)) return (await import("../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
+      if (isWeb(exported))
+        return (await import("../../../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
       throw new TypeError(
         `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
       );
@@ -89,7 +65,7 @@ function createModuleProgram(file: string): PodProgram {
   };
 }
 
-export function createPrograms({ image }: ImageFlags): Programs | undefined {
+export function createPrograms({ image }: Pick<FlagValues, "image">): Programs | undefined {
   if (!image) return undefined;
   for (const file of Object.values(image)) files.add(file);
   return Object.fromEntries(Object.entries(image).map(([name, file]) => [name, createModuleProgram(file)]));

@@ -1,0 +1,51 @@
+/** Builds the command lines of `up` and `exec` from the flag definitions. */
+import { type Command, Option } from "commander";
+import { FLAG_DEFAULTS, FLAG_GROUPS, FLAGS } from "../cluster/options/flags/definitions.js";
+import type { FlagKey, FlagValues } from "../cluster/options/flags/types.js";
+import { filterFlags, flagKeys, flagName } from "../cluster/options/flags/values.js";
+import { argumentParser } from "./flags.js";
+
+export function flagOption(key: FlagKey, defaults: FlagValues = FLAG_DEFAULTS): Option {
+  const { type, argument, description, short, isHidden = false, conflicts = [] } = FLAGS[key];
+  if (defaults[key] === true) return new Option(`--no-${flagName(key)}`, description);
+  const usage = `${short ? `${short}, ` : ""}--${flagName(key)}${argument ? ` <${argument}>` : ""}`;
+  const option = new Option(usage, description)
+    .default(defaults[key])
+    .conflicts([...conflicts])
+    .hideHelp(isHidden);
+  if (type.schema.enum) return option.choices(type.schema.enum);
+  return type.parse ? option.argParser(argumentParser(type.parse)) : option;
+}
+
+export function addClusterFlags(command: Command, defaults: FlagValues): Command {
+  command.option(
+    "--config <file>",
+    "YAML file with options, named as the flags in camelCase; flags override it, and - means stdin",
+  );
+  for (const [heading, group] of Object.entries(FLAG_GROUPS)) {
+    command.optionsGroup(heading);
+    for (const key of flagKeys(group)) {
+      if (FLAGS[key].ignoredBy?.some((reader) => reader === command.name())) continue;
+      const option = flagOption(key, defaults);
+      command.addOption(option);
+      // the opposite of a boolean flag overrides a config file
+      if (!option.required) command.addOption(new Option(`--${option.negate ? "" : "no-"}${flagName(key)}`).hideHelp());
+    }
+  }
+  return command;
+}
+
+/** Returns the flags that are on the command line, without defaults. */
+export const commandLineFlags = (command: Command): FlagValues =>
+  filterFlags(command.opts(), (key) => command.getOptionValueSource(key) === "cli");
+
+/**
+ * Warns if AlwaysAllow is combined with anonymous access. kube-apiserver disables anonymous access in that case, but
+ * existing mockube users rely on it.
+ */
+export const anonymousAccessWarning = ({ authorization, anonymousAuth }: FlagValues): string[] =>
+  authorization === "AlwaysAllow" && anonymousAuth
+    ? [
+        "--authorization AlwaysAllow gives full access to clients without credentials: add --no-anonymous-auth to refuse them",
+      ]
+    : [];

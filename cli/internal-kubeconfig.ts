@@ -1,0 +1,24 @@
+/** Kubeconfigs for other containers, which reach the API server by its first `--san`. */
+import { chmodSync, statSync } from "node:fs";
+import { readContexts } from "../client/kubeconfig/contexts.js";
+import { hasOnlyOurEntries } from "../client/kubeconfig/edit.js";
+import { modifyKubeconfig } from "../client/kubeconfig/file.js";
+import { UserError } from "../client/user-error.js";
+import { urlHost } from "../cluster/identity/certificate-names.js";
+
+/** Replaces the server's host in a kubeconfig from `renderKubeconfig`. */
+export const withServerHost = (kubeconfig: string, host: string): string =>
+  kubeconfig.replace(/(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m, urlHost(host));
+
+/** Replaces only an earlier copy, never a kubeconfig that is in use on this machine. */
+export async function writeInternalKubeconfig(file: string, kubeconfig: string, host: string): Promise<void> {
+  await modifyKubeconfig(file, (text) => {
+    const { contexts } = readContexts(file);
+    const isCopy = contexts.length === 1 && !contexts[0].owner && hasOnlyOurEntries(text);
+    if (!isCopy && !/^[\s\0]*$/.test(text))
+      throw new UserError(`--internal-kubeconfig would overwrite ${file}: choose a file of its own`);
+    return withServerHost(kubeconfig, host);
+  });
+  // other containers run as other users
+  if (statSync(file).isFile()) chmodSync(file, 0o644);
+}

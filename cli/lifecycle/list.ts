@@ -1,0 +1,73 @@
+import path from "node:path";
+import { Command } from "commander";
+import { isSameFolder } from "../../client/local-machine.js";
+import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
+import { hasCluster } from "../../cluster/state/up-options.js";
+import { resolveRelease } from "../../cluster/state/version-file.js";
+import { DEFAULT_STATE } from "../flags.js";
+import { print, printJson, printStderr, warn } from "../print.js";
+import { findInFolder, findInMemory } from "./find.js";
+import { listFolder, pruneRegistry } from "./registry.js";
+import type { ClusterStatus } from "./types.js";
+
+export function listCommand(): Command {
+  return new Command("list")
+    .description("list the clusters of `mockube up` and their status")
+    .option("--json", "print the list as JSON")
+    .action(async ({ json }: { readonly json?: boolean }) => {
+      const clusters = await findAllClusters();
+      if (json) printJson(JSON.stringify(clusters));
+      else if (clusters.length === 0) printStderr("there are no clusters");
+      else print(...formatClusterTable(clusters));
+    });
+}
+
+async function findAllClusters(): Promise<ClusterStatus[]> {
+  const registered = pruneRegistry();
+  const folders = [
+    ...listFolder(namedClustersFolder()),
+    path.resolve(DEFAULT_STATE),
+    mockubeHome(),
+    ...registered.flatMap(({ state }) => state ?? []).sort(),
+  ]
+    .filter(hasCluster)
+    .filter((folder, i, all) => all.findIndex((other) => isSameFolder(folder, other)) === i);
+  const inMemory = registered.map(async ({ kubeconfig, pid }) =>
+    kubeconfig === undefined
+      ? []
+      : (await findInMemory(kubeconfig, (owner) => owner === pid)).map(({ status }) => status),
+  );
+  return (await Promise.all([...folders.map(inspectFolder), ...inMemory])).flat();
+}
+
+/** A damaged cluster must not hide the others. */
+async function inspectFolder(state: string): Promise<ClusterStatus> {
+  let status: ClusterStatus = { status: "unresponsive", name: clusterNameOf(state), state };
+  try {
+    ({ status } = await findInFolder(state));
+    return { ...status, kubernetesVersion: resolveRelease(state).version };
+  } catch (error) {
+    warn((error as Error).message);
+    return status;
+  }
+}
+
+function formatClusterTable(clusters: readonly ClusterStatus[]): string[] {
+  const rows = [
+    ["NAME", "STATUS", "VERSION", "API", "STATE"],
+    ...clusters.map(({ name = "-", status, kubernetesVersion = "-", url = "-", state, kubeconfig }) => [
+      name,
+      status,
+      kubernetesVersion,
+      url,
+      state ?? `in memory (${kubeconfig})`,
+    ]),
+  ];
+  const widths = rows[0].map((_, column) => Math.max(...rows.map((row) => row[column].length)));
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column]))
+      .join("   ")
+      .trimEnd(),
+  );
+}

@@ -1,0 +1,70 @@
+/**
+ * Records where `mockube up` has started clusters outside the default folders, for `mockube list`. Each has its own
+ * file, so concurrent commands need no lock. Errors are ignored, because a cluster must work without a home folder.
+ */
+import { createHash } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import path from "node:path";
+import { isProcessRunning } from "../../client/local-machine.js";
+import { clusterNameOf, mockubeHome, namedClustersFolder } from "../../client/named-clusters.js";
+import { hasCluster } from "../../cluster/state/up-options.js";
+
+/** A state folder, or the kubeconfig and process of an in-memory cluster. */
+interface ClusterLocation {
+  readonly state?: string;
+  readonly kubeconfig?: string;
+  readonly pid?: number;
+}
+
+const registryFolder = (): string => path.join(namedClustersFolder(), ".unnamed");
+
+function entryFile(location: ClusterLocation): string {
+  const key = location.state ?? String(location.pid);
+  return path.join(registryFolder(), createHash("sha256").update(key).digest("hex").slice(0, 16));
+}
+
+function ignoringErrors<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Returns the paths of a folder's entries, or none if it cannot be read. */
+export const listFolder = (folder: string): string[] =>
+  ignoringErrors(() =>
+    readdirSync(folder)
+      .sort()
+      .map((name) => path.join(folder, name)),
+  ) ?? [];
+
+export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): void {
+  if (state === mockubeHome() || clusterNameOf(state) !== undefined) return;
+  ignoringErrors(() => {
+    // under sudo, new folders would belong to root and block the user's own clusters
+    const { uid } = statSync(homedir());
+    if (uid !== (process.getuid?.() ?? uid)) return;
+    for (const folder of [mockubeHome(), namedClustersFolder(), registryFolder()])
+      ignoringErrors(() => mkdirSync(folder));
+    writeFileSync(entryFile({ state, pid }), JSON.stringify(state === undefined ? { kubeconfig, pid } : { state }));
+  });
+}
+
+/** Forgets the clusters that no longer exist, and returns the others. */
+export const pruneRegistry = (): ClusterLocation[] =>
+  listFolder(registryFolder()).flatMap(
+    (file) =>
+      ignoringErrors(() => {
+        const location: ClusterLocation = JSON.parse(readFileSync(file, "utf8"));
+        if (hasCluster(location.state) || isProcessRunning(location.pid)) return location;
+        rmSync(file);
+        return undefined;
+      }) ?? [],
+  );
+
+/** Forgets a cluster that no longer exists. */
+export function unregisterCluster(location: ClusterLocation): void {
+  ignoringErrors(() => rmSync(entryFile(location)));
+}

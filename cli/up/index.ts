@@ -1,0 +1,251 @@
+import { rm } from "node:fs/promises";
+import path from "node:path";
+import { Command } from "commander";
+import { UserError } from "../../client/user-error.js";
+import { openAuditLog } from "../../cluster/audit/flags.js";
+import { createDeferred } from "../../cluster/deferred.js";
+import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
+import type { Cluster, ClusterOptions } from "../../cluster/index.js";
+import { createControllerFilter } from "../../cluster/options/controller-names.js";
+import { toClusterOptions } from "../../cluster/options/flags/cluster-options.js";
+import { FLAG_DEFAULTS } from "../../cluster/options/flags/definitions.js";
+import type { FlagValues } from "../../cluster/options/flags/types.js";
+import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
+import { unsupportedNodeMessage } from "../../cluster/options/node-version.js";
+import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
+import { describeLockHolder } from "../../cluster/state/process-file.js";
+import { writeUpOptions } from "../../cluster/state/up-options.js";
+import { StorageError } from "../../storage/index.js";
+import { whenOrphaned } from "../../testing/envtest/parent.js";
+import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
+import { probePipe, untilBrokenPipe } from "../broken-pipe.js";
+import { addClusterFlags, anonymousAccessWarning } from "../cluster-flags.js";
+import { exportOnExit } from "../data/export-on-exit.js";
+import { findMissingClasses } from "../data/storage-classes.js";
+import { watchForMissingDefaultClass } from "../default-class-notice.js";
+import { DEFAULT_STATE } from "../flags.js";
+import { findLauncher, type Launcher, startDetached } from "../lifecycle/detach.js";
+import { pruneRegistry, registerCluster, unregisterCluster } from "../lifecycle/registry.js";
+import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
+import { createLog } from "../log.js";
+import { print, printJson, printStderr, warn } from "../print.js";
+import { untilSignal } from "../signals.js";
+import { type Spinner, spinner } from "../spinner.js";
+import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
+import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
+import { readUpRequest } from "./request.js";
+import { buildStatus, downCommandLine, summary } from "./summary.js";
+
+export function upCommand(): Command {
+  const command = new Command("up")
+    .description("start a cluster, and run it until Ctrl-C or `mockube down`")
+    .optionsGroup("Process:");
+  return addClusterFlags(command, { ...FLAG_DEFAULTS, state: DEFAULT_STATE })
+    .helpOption(true)
+    .addHelpText(
+      "after",
+      `
+Examples:
+  $ mockube up
+  $ mockube up --detach
+  $ mockube up --detach --if-not-running --name e2e --config mockube.yaml
+  $ mockube up --memory --port 0 --dns-port 0 --kubeconfig ./kubeconfig
+  $ mockube up --environment kind --nodes 1 --pace real
+`,
+    )
+    .action(() => {
+      const launcher = findLauncher();
+      return up(command, launcher).catch(launcher?.fail);
+    });
+}
+
+async function up(command: Command, launcher: Launcher | undefined): Promise<void> {
+  const request = await readUpRequest(command, launcher);
+  const plan = planUp(request);
+  const { flags } = plan;
+  if (flags.internalKubeconfig && !flags.san?.length)
+    throw new UserError("--internal-kubeconfig requires --san NAME, the name by which other containers reach this one");
+  if (!launcher && (await reuseRunning(plan))) return;
+  if (flags.detach && !launcher) return upDetached(flags, request.config);
+  try {
+    await runCluster(plan, launcher);
+  } catch (error) {
+    const isLocked = error instanceof StorageError && error.code === "locked";
+    const isPortTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
+    // a concurrent command may have started the cluster first
+    if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
+    if (isLocked) throw new UserError(describeLocked(flags));
+    const resumed = formatFlags(plan.resumed);
+    if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
+    throw error;
+  }
+}
+
+const describeLocked = (flags: UpFlags): string =>
+  flags.name
+    ? `the cluster ${flags.name} is already running: add --if-not-running to use it, or stop it with \`${downCommandLine(flags)}\``
+    : `${flags.state} is in use by ${describeLockHolder(flags.state)}: stop that one with \`${downCommandLine(flags)}\`, or give this one its own folder and ports: mockube up --state DIR --port 0 --dns-port 0`;
+
+/** With --if-not-running, reports the cluster and returns true if it is already running. */
+async function reuseRunning(plan: UpPlan, launcher?: Launcher, wasLocked?: boolean): Promise<boolean> {
+  const report = plan.flags.ifNotRunning && (await (await import("./running.js")).reportIfRunning(plan, wasLocked));
+  if (!report) return false;
+  if (launcher) launcher.report(report);
+  else printReport(report, plan.flags);
+  return true;
+}
+
+async function upDetached(flags: UpFlags, config: FlagValues | undefined): Promise<void> {
+  const started = performance.now();
+  if (flags.memory && !flags.kubeconfig)
+    throw new UserError("--detach with --memory requires --kubeconfig FILE, for `mockube down --kubeconfig FILE`");
+  const progress = await spinner(flags.json);
+  const result = await startDetached(flags.memory ? undefined : path.resolve(flags.state), config, progress.fail);
+  if (typeof result === "number") process.exitCode = result;
+  else printReport(result, flags, progress, started);
+}
+
+function printReport(
+  { status, summary, wasRunning }: StartReport,
+  { json }: UpFlags,
+  progress?: Spinner,
+  started = 0,
+): void {
+  const seconds = ((performance.now() - started) / 1000).toFixed(2);
+  if (json) printJson(JSON.stringify(status));
+  else {
+    if (!wasRunning) progress?.done(`mockube is ready (Kubernetes ${status.kubernetesVersion}, ${seconds} s)`);
+    print(...summary);
+  }
+}
+
+async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
+  const { flags } = plan;
+  const started = performance.now();
+  // listen early, so that Ctrl-C during startup also stops the cluster cleanly
+  const signalled = untilSignal();
+  const parent = process.ppid;
+  const orphaned = new Promise<false>((resolve) => flags.endWithParent && whenOrphaned(() => resolve(false), parent));
+  const brokenPipe = untilBrokenPipe();
+  const unsupportedNode = unsupportedNodeMessage(process.versions.node);
+  if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
+  const options = await toClusterOptions(flags, warn);
+  if (flags.memory) warn(...ignoredInMemory(plan));
+  const requiredFolders = [
+    !flags.memory && flags.state,
+    flags.exportOnExit,
+    flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig)),
+  ];
+  const createdFolders: string[] = [];
+  for (const folder of requiredFolders) if (folder) createdFolders.unshift(...(await makeFolder(path.resolve(folder))));
+  const audit = await openAuditLog(flags, warn);
+  const progress = await spinner(flags.json);
+  // loaded here, so that --help does not wait for it
+  const { startCluster } = await import("../../cluster/index.js");
+  const notices: string[] = [];
+  let cluster: Cluster;
+  let page: ClusterPage | undefined;
+  const ready = createDeferred();
+  const stopRequest = createDeferred();
+  let stateLoss: Error | undefined;
+  let status: ClusterStatus;
+  let exported: Promise<void> | undefined;
+  const exportOnce = (): Promise<void> => (exported ??= exportOnExit(cluster, flags));
+  const lifecycle: ClusterOptions["lifecycle"] = {
+    status: () => ready.promise.then(() => status),
+    async stop() {
+      await ready.promise;
+      // Export before responding, so that `mockube down` can report a failure while the objects still exist.
+      await exportOnce().catch((error: unknown) => {
+        exported = undefined;
+        throw error;
+      });
+      setImmediate(stopRequest.fulfill);
+    },
+  };
+  const pageAddress = { host: flags.pageHost, port: flags.pagePort };
+  try {
+    if (flags.page) await assertPortFree(pageAddress);
+    limitHeapGrowth();
+    cluster = await startCluster({
+      ...options,
+      dns: { ...options.dns, print: (level, line) => printStderr(`[${level.toUpperCase()}] ${line}`) },
+      shortestStopMs: SHORTEST_STOP_MS,
+      audit: audit.settings,
+      requests: false,
+      page: () => page?.url,
+      lifecycle,
+      log: await createLog(flags.logLevel),
+      onProgress: progress.step,
+      onNotice: (notice) => notices.push(notice),
+      onStateLost(error) {
+        stateLoss = error;
+        stopRequest.fulfill();
+      },
+    });
+  } catch (error) {
+    progress.fail();
+    warn(...notices);
+    await removeEmpty(createdFolders);
+    await audit.close();
+    throw error;
+  }
+  try {
+    if (!flags.memory) recordOptions(plan);
+    if (flags.internalKubeconfig && flags.san) {
+      const { writeInternalKubeconfig } = await import("../internal-kubeconfig.js");
+      await writeInternalKubeconfig(flags.internalKubeconfig, cluster.kubeconfig, flags.san[0]);
+    }
+    if (flags.page) page = await openPage(cluster, pageAddress);
+  } catch (error) {
+    progress.fail();
+    await cluster.stop();
+    throw error;
+  }
+  status = buildStatus(cluster, plan, page, launcher?.log);
+  if (!flags.memory || launcher) registerCluster(status);
+  ready.fulfill();
+  const report = { status, summary: await summary(cluster, plan, status) };
+  if (!launcher) printReport(report, flags, progress, started);
+  warn(...notices, ...anonymousAccessWarning(flags));
+  warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));
+  if (flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
+  if (createControllerFilter(options.controllers ?? true)("persistentvolume"))
+    watchForMissingDefaultClass(cluster.informers, "up", warn);
+  if (launcher && flags.memory && status.context !== "mockube") await warnOfOtherClusters(flags);
+  launcher?.report(report);
+  releaseMemoryWhenIdle();
+  probePipe();
+  const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
+  if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) printStderr("", "Stopping");
+  try {
+    if (stateLoss) throw stateLoss;
+    await exportOnce();
+  } finally {
+    page?.close();
+    await cluster.stop();
+    await audit.close();
+  }
+  // keeps the registry from growing with temporary state folders
+  pruneRegistry();
+  if (!launcher || !flags.memory) return;
+  unregisterCluster(status);
+  // the log of a cluster in memory is a temporary file
+  await rm(launcher.log, { force: true });
+}
+
+/** A cluster must start on a full disk, so that its user can delete objects. */
+function recordOptions({ flags, record }: UpPlan): void {
+  try {
+    writeUpOptions(flags.state, record);
+  } catch (error) {
+    if (flags.name) warn(`the options of ${flags.name} were not saved: ${(error as Error).message}`);
+  }
+}
+
+async function warnOfOtherClusters(flags: UpFlags): Promise<void> {
+  const { findInMemory } = await import("../lifecycle/find.js");
+  for (const { context, status } of await findInMemory(flags.kubeconfig ?? "", (pid) => pid !== process.pid))
+    if (status.log)
+      warn(`the cluster of context ${context} is still running: repeat \`${downCommandLine(flags)}\` to stop it too`);
+}

@@ -1,0 +1,91 @@
+/** Decides the options of a start, from the command line, a config file and what the state folder has recorded. */
+import path from "node:path";
+import { fileURLToPath } from "node:url";
+import { isDeepStrictEqual } from "node:util";
+import { type DefaultedFlags, FLAG_DEFAULTS, FLAGS } from "../../cluster/options/flags/definitions.js";
+import type { FlagKey, FlagValues } from "../../cluster/options/flags/types.js";
+import {
+  filterFlags,
+  flagKeys,
+  flagName,
+  overrideFlags,
+  resolveFlagPaths,
+} from "../../cluster/options/flags/values.js";
+import type { UpOptionsRecord } from "../../cluster/state/up-options.js";
+import { quote } from "../../testing/process/shell-quote.js";
+
+export type UpFlags = DefaultedFlags & { readonly state: string };
+
+export interface UpRequest {
+  readonly commandLine: FlagValues;
+  readonly config?: FlagValues;
+  readonly state: string;
+  readonly name?: string;
+  /** Whether the state folder already has a cluster. */
+  readonly exists: boolean;
+  readonly previous?: UpOptionsRecord;
+}
+
+export interface UpPlan {
+  readonly flags: UpFlags;
+  /** The options from the command line and the config file. */
+  readonly specified: FlagValues;
+  /** The saved options of a named cluster that this start uses. */
+  readonly resumed: FlagValues;
+  /** The options of the last start that this one omits. */
+  readonly dropped: FlagValues;
+  /** The specified options that differ from those of the last start. */
+  readonly changed: FlagValues;
+  /** Whether the options are known to be those of the last start. */
+  readonly isUnchanged: boolean;
+  readonly record: UpOptionsRecord;
+}
+
+const FREE_PORTS = { port: 0, dnsPort: 0, pagePort: 0 } as const;
+
+const recordable = (values: FlagValues): FlagValues =>
+  resolveFlagPaths(
+    filterFlags(values, (key) => !FLAGS[key].isTransient),
+    path.resolve,
+  );
+
+/** A named cluster saves its options when it is created, and again whenever it is started with a config file. */
+export function planUp({ commandLine, config, state, name, exists, previous }: UpRequest): UpPlan {
+  // a snapshot only creates a cluster, and the same file must also resume it
+  const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));
+  const specified = overrideFlags(fromFile, commandLine);
+  const saved = name === undefined || config ? undefined : previous?.saved;
+  const options = overrideFlags(recordable(saved ?? {}), specified);
+  const defaults: DefaultedFlags = { ...FLAG_DEFAULTS, ...(name === undefined ? {} : FREE_PORTS) };
+  const current = recordable(options);
+  const last = previous?.lastStart ?? current;
+  const differs = (key: FlagKey): boolean =>
+    !isDeepStrictEqual(last[key] ?? defaults[key] ?? false, current[key] ?? defaults[key] ?? false);
+  return {
+    flags: { ...defaults, ...options, state, name },
+    specified,
+    resumed: filterFlags(current, (key) => !(key in specified)),
+    dropped: filterFlags(last, (key) => !(key in specified) && differs(key)),
+    changed: filterFlags(current, (key) => key in specified && differs(key)),
+    isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differs),
+    record: { lastStart: current, saved: name === undefined ? undefined : (saved ?? current) },
+  };
+}
+
+/** The lists and maps whose flags cannot be repeated. */
+const COMMA_SEPARATED: readonly FlagKey[] = ["controllers", "dnsExtra"];
+
+function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {
+  if (typeof value === "boolean") return [`--${value ? "" : "no-"}${flagName(key)}`];
+  const items =
+    typeof value === "object" && !Array.isArray(value)
+      ? Object.entries(value).map(([name, item]) => `${name}=${key === "image" ? fileURLToPath(item) : item}`)
+      : [value].flat().map(String);
+  return (COMMA_SEPARATED.includes(key) ? [items.join(",")] : items).map((item) => `--${flagName(key)} ${quote(item)}`);
+}
+
+/** Formats options as a command line. Returns "" if there are none. */
+export const formatFlags = (values: FlagValues): string =>
+  flagKeys(values)
+    .flatMap((key) => formatFlag(key, values[key]))
+    .join(" ");

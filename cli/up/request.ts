@@ -1,0 +1,38 @@
+/** Reads the inputs of `planUp`. */
+import { existsSync } from "node:fs";
+import path from "node:path";
+import type { Command } from "commander";
+import { clusterNameOf, namedClusterFolder } from "../../client/named-clusters.js";
+import { UserError } from "../../client/user-error.js";
+import type { FlagValues } from "../../cluster/options/flags/types.js";
+import { overrideFlags } from "../../cluster/options/flags/values.js";
+import { hasCluster, readUpOptions, UP_OPTIONS_FILE } from "../../cluster/state/up-options.js";
+import { commandLineFlags } from "../cluster-flags.js";
+import { DEFAULT_STATE } from "../flags.js";
+import type { Launcher } from "../lifecycle/detach.js";
+import type { UpRequest } from "./plan.js";
+
+async function readConfig(file: string | undefined): Promise<FlagValues | undefined> {
+  return file === undefined
+    ? undefined
+    : (await import("../../cluster/options/config-file/read.js")).readConfigFile(file);
+}
+
+export async function readUpRequest(command: Command, launcher: Launcher | undefined): Promise<UpRequest> {
+  const commandLine = commandLineFlags(command);
+  const config = launcher?.config ?? (await readConfig(command.opts().config));
+  const flags = overrideFlags(config ?? {}, commandLine);
+  const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE) : namedClusterFolder(flags.name);
+  if (flags.memory) return { commandLine, config, state, exists: false };
+  const name = clusterNameOf(state);
+  const exists = hasCluster(state);
+  const file = path.join(state, UP_OPTIONS_FILE);
+  // checked before reading, because a concurrent start may create the file in between
+  const needsRecord = name !== undefined && !config && exists && existsSync(file);
+  const previous = readUpOptions(state);
+  if (needsRecord && !previous)
+    throw new UserError(
+      `cannot read the saved options of ${name} from ${file}: fix or delete that file, or pass --config`,
+    );
+  return { commandLine, config, state, name, exists, previous };
+}

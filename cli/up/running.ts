@@ -1,0 +1,65 @@
+/** Implements `mockube up --if-not-running`. */
+import path from "node:path";
+import { useContext } from "../../client/kubeconfig/contexts.js";
+import { writeKubeconfig } from "../../client/kubeconfig/index.js";
+import { UserError } from "../../client/user-error.js";
+import { readAdminConnection } from "../../cluster/state/admin-connection.js";
+import { rememberKubeconfigs } from "../../cluster/state/kubeconfig-list.js";
+import { resolveRelease } from "../../cluster/state/version-file.js";
+import { findInFolder, findInMemory, isFolderInUse } from "../lifecycle/find.js";
+import { describeStatus } from "../lifecycle/status.js";
+import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
+import { LIFECYCLE_TIMEOUT_MS, waitUntil } from "../lifecycle/wait.js";
+import { warn } from "../print.js";
+import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
+import { downCommandLine } from "./summary.js";
+
+/**
+ * Returns the report of the cluster if it is running, after waiting for one that is starting or stopping. `wasLocked`
+ * says that another process holds the state folder, even if it has not recorded that yet.
+ */
+export async function reportIfRunning({ flags, changed }: UpPlan, wasLocked = false): Promise<StartReport | undefined> {
+  const status = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags, wasLocked);
+  if (!status) return undefined;
+  const { kubernetesVersion, featureGates } = flags;
+  const hasOtherVersion = kubernetesVersion !== undefined && kubernetesVersion !== status.kubernetesVersion;
+  const hasOtherGates =
+    !flags.memory && !hasOtherVersion && resolveRelease(flags.state, { featureGates }) !== resolveRelease(flags.state);
+  const unapplied = formatFlags({
+    ...changed,
+    ...(hasOtherVersion && { kubernetesVersion }),
+    ...(hasOtherGates && { featureGates }),
+  });
+  if (unapplied)
+    warn(
+      `the running cluster was started without ${unapplied}: to change that, run \`${downCommandLine(flags)}\` first`,
+    );
+  return { status, summary: describeStatus(status), wasRunning: true };
+}
+
+async function reuseInMemory({ kubeconfig }: UpFlags): Promise<ClusterStatus | undefined> {
+  if (!kubeconfig)
+    throw new UserError("--if-not-running with --memory requires --kubeconfig FILE, to find the cluster");
+  const [cluster] = await findInMemory(kubeconfig);
+  if (cluster) await useContext(kubeconfig, cluster.context);
+  return cluster?.status;
+}
+
+async function reuseInFolder(flags: UpFlags, wasLocked: boolean): Promise<ClusterStatus | undefined> {
+  const state = path.resolve(flags.state);
+  let { status } = await findInFolder(state);
+  const isSettled = (): boolean =>
+    status.status === "running" ||
+    (["stopped", "absent"].includes(status.status) && !(wasLocked && isFolderInUse(state)));
+  await waitUntil(async () => {
+    if (!isSettled()) ({ status } = await findInFolder(state));
+    return isSettled();
+  }, LIFECYCLE_TIMEOUT_MS);
+  if (status.status !== "running") return undefined;
+  if (!flags.kubeconfig) return status;
+  // As after a start, the file must point to this cluster, or the tests that follow would run against another one.
+  const kubeconfig = path.resolve(flags.kubeconfig);
+  await rememberKubeconfigs(state, [kubeconfig]);
+  const { context } = await writeKubeconfig(kubeconfig, await readAdminConnection(state), state);
+  return { ...status, kubeconfig, context };
+}

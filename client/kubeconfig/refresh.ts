@@ -1,0 +1,39 @@
+import { isSameFolder } from "../local-machine.js";
+import { openKubeconfig } from "./document.js";
+import { findByName, itemFields, readOwnerExtension } from "./entries.js";
+import { type AdminConnection, clusterFields } from "./render.js";
+
+const hostOf = (url: unknown): string | undefined =>
+  URL.canParse(String(url)) ? new URL(String(url)).hostname : undefined;
+
+/**
+ * Updates the address of a restarted cluster in the text of a kubeconfig. An entry no longer belongs to the cluster if
+ * it has another CA, or if the user has pointed it to another host, such as a tunnel. Throws KubeconfigError.
+ */
+export function refreshServer(
+  text: string,
+  connection: AdminConnection,
+  state: string,
+  previousServer?: string,
+): string {
+  const document = openKubeconfig(text);
+  const { clusters, contexts } = document.config();
+  const { server, "certificate-authority-data": ca } = clusterFields(connection);
+  const ownHosts = [server, previousServer].map(hostOf);
+  let isChanged = false;
+  for (const context of contexts) {
+    const owner = readOwnerExtension(context)?.state;
+    if (owner === undefined || !isSameFolder(owner, state)) continue;
+    const name = String(itemFields(context, "context").cluster);
+    const fields = itemFields(findByName(clusters, name), "cluster");
+    if (
+      fields["certificate-authority-data"] !== ca ||
+      fields.server === server ||
+      !ownHosts.includes(hostOf(fields.server))
+    )
+      continue;
+    document.setServer(name, server);
+    isChanged = true;
+  }
+  return isChanged ? document.text() : text;
+}

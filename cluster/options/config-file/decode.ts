@@ -1,0 +1,127 @@
+/** Validates the content of a config file, and converts it to flag values. */
+import { didYouMean } from "../../../api/kinds/nearest.js";
+import { createControllerFilter } from "../controller-names.js";
+import { FLAGS } from "../flags/definitions.js";
+import type { FlagKey, FlagValues, ValueSchema } from "../flags/types.js";
+import { resolveConfigPath } from "../flags/value-types.js";
+import { activeKeys, areInConflict, isFlagKey, resolveFlagPaths } from "../flags/values.js";
+import { validateNodePools } from "../node-pools.js";
+import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../rules.js";
+
+/** Keys and list indexes from the top of the file. */
+export type ConfigPath = readonly string[];
+type ReportConfigProblem = (at: ConfigPath, message: string) => void;
+
+/** The keys for what the library and kind call by another name. */
+const KEY_SUGGESTIONS = new Map<string, FlagKey>([
+  ["admission", "enableAdmissionPlugins"],
+  ["apiServerPort", "port"],
+  ["audit", "auditLogPath"],
+  ["control", "controlPort"],
+  ["dns", "dnsPort"],
+  ["env", "environment"],
+  ["etcd", "etcdPort"],
+  ["programs", "image"],
+  ["serviceSubnet", "serviceClusterIpRange"],
+  ["tokens", "tokenAuthFile"],
+  ["version", "kubernetesVersion"],
+]);
+
+function describeUnknownKey(key: string): string {
+  const camelCase = key.replace(/^-+/, "").replace(/[-_](.)/g, (_, letter: string) => letter.toUpperCase());
+  const negated = camelCase.replace(/^no([A-Z])/, (_, letter: string) => letter.toLowerCase());
+  const suggestion =
+    negated !== camelCase && isFlagKey(negated)
+      ? ` Did you mean "${negated}: false"?`
+      : didYouMean(KEY_SUGGESTIONS.get(key) ?? camelCase, Object.keys(FLAGS));
+  return `unknown key ${formatOptionValue(key)}.${suggestion || " The keys are the flags of `mockube up --help` in camelCase."}`;
+}
+
+const SCHEMA_TYPES: Readonly<Record<ValueSchema["type"], { expected: string; isValid(value: unknown): boolean }>> = {
+  boolean: { expected: "true or false", isValid: (value) => typeof value === "boolean" },
+  integer: { expected: "a whole number", isValid: Number.isInteger },
+  string: { expected: "a non-empty string", isValid: isNonEmptyString },
+  array: { expected: "a list", isValid: Array.isArray },
+  object: { expected: "a map of names to values", isValid: isObject },
+};
+
+function suggestValue(schema: ValueSchema, value: unknown): string {
+  if (value === null) return " Add a value, or remove the line.";
+  if (typeof value === "object" || value === "") return "";
+  const text = String(value);
+  if (schema.enum) return didYouMean(text, schema.enum);
+  if (schema.type === "string") return " Put it in quotes.";
+  if (schema.type === "array") return ` Did you mean [${text}]?`;
+  if (schema.type === "object") return text.includes("=") ? ` Did you mean { ${text.replaceAll("=", ": ")} }?` : "";
+  if (schema.type === "integer") return /^\d+$/.test(text) ? " Remove the quotes." : "";
+  if (/^(true|yes|on|1)$/i.test(text)) return " Did you mean true?";
+  return /^(false|no|off|0)$/i.test(text) ? " Did you mean false?" : "";
+}
+
+const MAX_LISTED_CHOICES = 10;
+
+function assertType(schema: ValueSchema, value: unknown): void {
+  const { expected, isValid } = SCHEMA_TYPES[schema.type];
+  if (isValid(value) && (schema.enum?.includes(String(value)) ?? true)) return;
+  const choices = schema.enum && (schema.enum.length > MAX_LISTED_CHOICES ? "a known name" : joinWithOr(schema.enum));
+  throw new Error(`must be ${choices ?? expected}, not ${formatOptionValue(value)}.${suggestValue(schema, value)}`);
+}
+
+function decodeValue(key: FlagKey, value: unknown, folder: string, report: ReportConfigProblem): unknown {
+  const { schema, parse } = FLAGS[key].type;
+  const attempt = (at: ConfigPath, decode: () => unknown): unknown => {
+    try {
+      return decode();
+    } catch (error) {
+      return report(at, `${key}: ${(error as Error).message}`);
+    }
+  };
+  const itemSchema = schema.items ?? schema.additionalProperties;
+  // a list or map whose entries are all commented out
+  if (itemSchema && value === null) return undefined;
+  return attempt([key], () => {
+    assertType(schema, value);
+    if (!parse) return value;
+    if (!itemSchema) return parse(String(value));
+    const items = Object.entries(value as object).map(([name, item]) =>
+      attempt([key, name], () => {
+        assertType(itemSchema, item);
+        if (key === "controllers" && item !== "none") createControllerFilter([item]);
+        return parse(schema.items ? item : `${name}=${item}`, undefined, folder);
+      }),
+    );
+    return schema.items ? items.flat() : Object.assign({}, ...items);
+  });
+}
+
+/** Each message of the validator starts with a path such as `nodePools[1].count`, and may quote an unknown field. */
+function decodeNodePools(pools: unknown, report: ReportConfigProblem): unknown {
+  for (const message of validateNodePools(pools))
+    report(/^[^ :]*/.exec(message.replace(" has no field ", "."))?.[0].match(/[^[\]."]+/g) ?? [], message);
+  return pools;
+}
+
+/** Paths are resolved against `folder`. The result is only meaningful if nothing was reported. */
+export function decodeConfig(content: object, folder: string, report: ReportConfigProblem): FlagValues {
+  if ("apiVersion" in content) {
+    const isKind = String(content.apiVersion).startsWith("kind.");
+    const advice = isKind
+      ? "To convert kind's configuration, see docs/moving-from-kind.md"
+      : "To load manifests, use --from";
+    report(["apiVersion"], `a mockube config file has no apiVersion. ${advice}`);
+    return {};
+  }
+  const entries: [FlagKey, unknown][] = [];
+  for (const [key, value] of Object.entries(content)) {
+    if (key === "nodePools" && typeof value !== "string") entries.push([key, decodeNodePools(value, report)]);
+    else if (isFlagKey(key)) entries.push([key, decodeValue(key, value, folder, report)]);
+    else if (key !== "$schema") report([key], describeUnknownKey(key));
+  }
+  const values: FlagValues = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+  const keys = activeKeys(values);
+  for (const [i, key] of keys.entries()) {
+    const other = keys.slice(0, i).find((earlier) => areInConflict(key, earlier));
+    if (other) report([key], `${key} cannot be used with ${other}. Remove one of them.`);
+  }
+  return resolveFlagPaths(values, (file) => resolveConfigPath(folder, file));
+}

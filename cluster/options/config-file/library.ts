@@ -1,0 +1,41 @@
+/** Implements the library's `config` option. */
+import { openAuditLog } from "../../audit/flags.js";
+import type { ShutdownStack } from "../../shutdown-stack.js";
+import { hasCluster } from "../../state/up-options.js";
+import { toClusterOptions } from "../flags/cluster-options.js";
+import { FLAG_DEFAULTS } from "../flags/definitions.js";
+import type { ClusterOptions } from "../index.js";
+import { isObject } from "../rules.js";
+import { validateClusterOptions } from "../validate.js";
+import { readConfigFileFor } from "./read.js";
+
+/** The options whose members are overridden one by one. */
+const MERGED_OPTIONS = ["admission", "dns", "featureGates", "programs", "publishIngress", "services"] as const;
+
+const withoutUndefined = (values: object = {}): object =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
+
+/** Returns the settings of the file, overridden by `options`. `shutdown` closes the audit log that the file names. */
+export async function applyConfigFile(
+  file: string,
+  options: ClusterOptions,
+  shutdown: ShutdownStack,
+): Promise<ClusterOptions> {
+  const warn = options.onNotice ?? ((notice: string) => options.log?.warn({}, notice));
+  const flags = await readConfigFileFor("library", file, warn);
+  const base = validateClusterOptions(await toClusterOptions(flags, warn));
+  const audit = options.audit ? undefined : await openAuditLog({ ...FLAG_DEFAULTS, ...flags }, warn);
+  if (audit) shutdown.add(audit.close);
+  const merged = MERGED_OPTIONS.filter((key) => isObject(options[key])).map((key) => [
+    key,
+    { ...base[key], ...withoutUndefined(options[key]) },
+  ]);
+  return {
+    ...base,
+    audit: audit?.settings,
+    nodePools: options.nodes === undefined ? base.nodePools : undefined,
+    fromSnapshot: hasCluster(options.state ?? base.state) ? undefined : base.fromSnapshot,
+    ...withoutUndefined(options),
+    ...Object.fromEntries(merged),
+  };
+}

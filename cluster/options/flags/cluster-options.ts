@@ -1,0 +1,48 @@
+/** Converts flag values to the options of `startCluster`, and reads the files that they name. */
+import { UserError } from "../../../client/user-error.js";
+import { readTokenFile } from "../../../server/auth/token-file.js";
+import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
+import { admissionSettings } from "../admission-config.js";
+import type { ClusterOptions } from "../index.js";
+import { readTextFile } from "../text-file.js";
+import { createPrograms } from "./image-modules.js";
+import { DIRECT_FLAGS, type FlagValues } from "./types.js";
+
+const listenOn = (port: number | undefined): { port: number } | undefined =>
+  port === undefined ? undefined : { port };
+
+/** The audit log is not included, because the caller has to close it. */
+export async function toClusterOptions(flags: FlagValues, warn: (line: string) => void): Promise<ClusterOptions> {
+  const { nodePools, tokenAuthFile } = flags;
+  const grpc = listenOn(flags.grpcPort);
+  const ingress = listenOn(flags.publishIngress);
+  if (flags.grpcPlaintext && !grpc) throw new UserError("--grpc-plaintext requires --grpc-port");
+  if (flags.publishIngressTls !== undefined && !ingress)
+    throw new UserError("--publish-ingress-tls requires --publish-ingress");
+  const plugins = { enable: flags.enableAdmissionPlugins, disable: flags.disableAdmissionPlugins };
+  const pluginErrors = validatePluginFlags(plugins);
+  if (pluginErrors.length > 0) throw new UserError(pluginErrors);
+  return {
+    ...Object.fromEntries(DIRECT_FLAGS.map((key) => [key, flags[key]])),
+    state: flags.memory ? undefined : flags.state,
+    nodePools:
+      typeof nodePools === "string" ? await (await import("../node-pools.js")).readNodePools(nodePools) : nodePools,
+    controllers: flags.controllers?.[0] === "none" ? false : flags.controllers,
+    programs: createPrograms(flags),
+    control: listenOn(flags.controlPort),
+    etcd: listenOn(flags.etcdPort),
+    dns: {
+      corefile: flags.corefile,
+      pods: flags.dnsPods,
+      upstream: flags.dnsUpstream,
+      extra: flags.dnsExtra,
+      grpc: grpc && { ...grpc, plaintext: flags.grpcPlaintext },
+    },
+    serviceClusterIPRange: flags.serviceClusterIpRange,
+    publishNodePorts: flags.publishNodeports && warn,
+    publishIngress: ingress && { ...ingress, tlsPort: flags.publishIngressTls },
+    tokens: tokenAuthFile ? readTokenFile(await readTextFile(tokenAuthFile), tokenAuthFile) : undefined,
+    admission: await admissionSettings(flags.admissionControlConfigFile, warn, plugins),
+    services: flags.service,
+  };
+}

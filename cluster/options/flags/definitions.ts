@@ -1,0 +1,455 @@
+/**
+ * The flags of `mockube up` and `mockube exec`. Their command lines, the keys of a config file and its JSON Schema are
+ * all derived from these definitions.
+ */
+import { DEFAULT_RELEASE, KUBERNETES_VERSIONS, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
+import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
+import { CONTAINER_MODES } from "../../../kubelet/programs/types.js";
+import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "../index.js";
+import type { FlagDefinition, FlagKey, FlagValues } from "./types.js";
+import * as types from "./value-types.js";
+
+type FlagGroup = Readonly<Partial<Record<FlagKey, FlagDefinition>>>;
+
+const NOT_EXEC = { ignoredBy: ["exec"] } as const;
+const UP_ONLY = { ignoredBy: ["exec", "library"] } as const;
+const INVOCATION = { ...UP_ONLY, isTransient: true } as const;
+
+const PROCESS = {
+  detach: {
+    type: types.boolean,
+    description: "run in the background, and return when the cluster is ready; the log is in the state folder",
+    ...INVOCATION,
+    short: "-d",
+  },
+  ifNotRunning: {
+    type: types.boolean,
+    description: "succeed without starting anything if the cluster is already running",
+    ...INVOCATION,
+  },
+  json: { type: types.boolean, description: "print the cluster's addresses and files as JSON", ...INVOCATION },
+  endWithParent: {
+    type: types.boolean,
+    description: "stop when the parent process exits or is killed; useful when tests start mockube",
+    ...INVOCATION,
+    conflicts: ["detach"],
+  },
+} satisfies FlagGroup;
+
+const STATE_AND_DATA = {
+  name: {
+    type: types.clusterName,
+    argument: "name",
+    description:
+      "name of the cluster, instead of --state; a named cluster gets free ports and its own context, and resumes with its options",
+    ...INVOCATION,
+    conflicts: ["state", "memory"],
+  },
+  state: {
+    type: types.filePath,
+    argument: "dir",
+    description: "state folder, where the cluster is stored",
+    ...NOT_EXEC,
+    isTransient: true,
+  },
+  memory: {
+    type: types.boolean,
+    description: "keep the cluster in memory and discard it on exit",
+    ...NOT_EXEC,
+    isTransient: true,
+  },
+  fsync: {
+    type: types.boolean,
+    description: "flush every write to disk: slower, but no write is lost in a power failure",
+    ...NOT_EXEC,
+  },
+  from: {
+    type: types.filePath,
+    argument: "dir",
+    description: "load objects from this folder or file at startup: your manifests, or the output of `mockube export`",
+  },
+  exportOnExit: {
+    type: types.filePath,
+    argument: "dir",
+    description: "export the cluster's objects to this folder on exit, as `mockube export` does",
+    ignoredBy: ["library"],
+  },
+  fromSnapshot: {
+    type: types.filePath,
+    argument: "file",
+    description: "create the cluster from a file written by `etcdctl snapshot save`",
+    isTransient: true,
+  },
+} satisfies FlagGroup;
+
+const CLUSTER = {
+  kubernetesVersion: {
+    type: types.kubernetesVersion,
+    argument: "version",
+    description: `Kubernetes version, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST_VERSION} (default: ${DEFAULT_RELEASE.version})`,
+    isTransient: true,
+  },
+  featureGates: {
+    type: types.featureGates,
+    argument: "list",
+    description: "feature gates to switch, such as MaxUnavailableStatefulSet=true",
+    isTransient: true,
+  },
+  environment: {
+    type: types.choice(ENVIRONMENTS),
+    argument: "name",
+    description: "platform to imitate: sets the StorageClasses, CSI drivers and load balancers",
+  },
+  nodes: {
+    type: types.integer(5000),
+    argument: "count",
+    description: "number of simulated nodes in a new cluster, spread over three zones",
+    isTransient: true,
+  },
+  nodePools: {
+    type: types.filePath,
+    argument: "file",
+    description: "YAML file with the node pools of a new cluster, instead of --nodes",
+    isTransient: true,
+    conflicts: ["nodes"],
+  },
+  authorization: {
+    type: types.choice(AUTHORIZATION_MODES),
+    argument: "mode",
+    description: "authorization mode of the API server",
+  },
+  anonymousAuth: { type: types.boolean, description: "refuse requests without credentials, including health checks" },
+  controllers: {
+    type: types.nameList,
+    argument: "names",
+    description:
+      "comma-separated controllers to run, named as in kube-controller-manager; none runs only the API server (default: all)",
+  },
+} satisfies FlagGroup;
+
+const SIMULATION = {
+  pace: { type: types.choice(PACES), argument: "name", description: "how fast simulated pods start and stop" },
+  images: {
+    type: types.choice(IMAGE_MODES),
+    argument: "which",
+    description:
+      "known: pulling a tag of a well-known image that was never published fails. any: every image exists and runs",
+  },
+  containers: {
+    type: types.choice(CONTAINER_MODES),
+    argument: "mode",
+    description: "opaque: run no built-in programs, so servers become ready, and init containers and Jobs succeed",
+  },
+  placeholderSecrets: {
+    type: types.boolean,
+    description: "create a placeholder for a missing Secret that a skipped container had permission to create",
+  },
+  strict: {
+    type: types.boolean,
+    description: "make a container fail if mockube does not simulate its command, instead of skipping the command",
+  },
+  clock: {
+    type: types.choice(["real", "manual", "skipping"]),
+    argument: "kind",
+    description:
+      "manual: time moves only with `mockube clock`. skipping: time jumps to the next timer whenever the cluster is idle",
+  },
+  image: {
+    type: types.imageModules,
+    argument: "name=file",
+    description: "run this JavaScript module in containers that use the image; can be repeated",
+  },
+} satisfies FlagGroup;
+
+const API_SERVER = {
+  host: {
+    type: types.host,
+    argument: "address",
+    description: "address or host name to listen on; 0.0.0.0 listens on all interfaces",
+    ...NOT_EXEC,
+  },
+  port: { type: types.port, argument: "port", description: "port of the API server; 0 picks a free port", ...NOT_EXEC },
+  san: {
+    type: types.repeated(types.parseHostName),
+    argument: "name",
+    description:
+      "extra host name or address for the server certificate, for clients on other machines; can be repeated",
+    ...NOT_EXEC,
+  },
+  kubeconfig: {
+    type: types.filePath,
+    argument: "file",
+    description: "add the cluster to this kubeconfig, keeping its other entries (default: a file in the state folder)",
+    ...NOT_EXEC,
+    isTransient: true,
+  },
+  internalKubeconfig: {
+    type: types.filePath,
+    argument: "file",
+    description:
+      "write a world-readable copy of the kubeconfig for other containers, with the first --san as the server's host",
+    ...UP_ONLY,
+  },
+  controlPort: {
+    type: types.port,
+    argument: "port",
+    description: "serve the control API over gRPC on this port; 0 picks a free port",
+    ...NOT_EXEC,
+  },
+  etcdPort: {
+    type: types.port,
+    argument: "port",
+    description: "serve the etcd API on this port, for etcdctl; 0 picks a free port",
+    ...NOT_EXEC,
+  },
+} satisfies FlagGroup;
+
+const DNS = {
+  dnsPort: {
+    type: types.port,
+    argument: "port",
+    description: "port of the DNS server (UDP and TCP); 0 picks a free port",
+    ...NOT_EXEC,
+  },
+  corefile: {
+    type: types.filePath,
+    argument: "file",
+    description: "Corefile for the DNS server (default: the ConfigMap kube-system/coredns)",
+  },
+  dnsPods: {
+    type: types.choice(PODS_MODES),
+    argument: "mode",
+    description: "which pod names resolve: all, only those of existing pods, or none; overrides the Corefile",
+  },
+  grpcPort: {
+    type: types.port,
+    argument: "port",
+    description: "serve DNS over gRPC (CoreDNS's DnsService) on this port; 0 picks a free port",
+    ...NOT_EXEC,
+  },
+  grpcPlaintext: { type: types.boolean, description: "serve DNS over gRPC without TLS", ...NOT_EXEC },
+  dnsUpstream: {
+    type: types.string,
+    argument: "address",
+    description: "DNS server to forward external names to (default: such queries are refused)",
+  },
+  dnsExtra: {
+    type: types.extraDnsPorts,
+    argument: "mode=port,...",
+    description: "extra DNS ports, each with its own --dns-pods mode",
+    ...NOT_EXEC,
+  },
+} satisfies FlagGroup;
+
+const SERVICES_AND_INGRESSES = {
+  serviceClusterIpRange: {
+    type: types.serviceRange,
+    argument: "cidr",
+    description: "IPv4 range for the cluster IPs of Services (default: 10.96.0.0/16)",
+  },
+  publishNodeports: { type: types.boolean, description: "open the node ports of Services on 127.0.0.1" },
+  publishIngress: {
+    type: types.port,
+    argument: "port",
+    description: "serve Ingresses on this port of 127.0.0.1; 0 picks a free port",
+  },
+  publishIngressTls: {
+    type: types.port,
+    argument: "port",
+    description: "also serve Ingresses over HTTPS on this port, with their TLS Secrets",
+  },
+} satisfies FlagGroup;
+
+const WEB_UI = {
+  pagePort: {
+    type: types.port,
+    argument: "port",
+    description: "port of the web UI (default: 6480, or a free port)",
+    ...UP_ONLY,
+  },
+  pageHost: {
+    type: types.host,
+    argument: "address",
+    description: "address to serve the web UI on, without TLS",
+    ...UP_ONLY,
+  },
+  page: { type: types.boolean, description: "do not serve the web UI", ...UP_ONLY },
+} satisfies FlagGroup;
+
+const AUTHENTICATION = {
+  clientCaFile: {
+    type: types.filePath,
+    argument: "file",
+    description: "also accept client certificates signed by the CAs in this PEM file",
+  },
+  tokenAuthFile: {
+    type: types.filePath,
+    argument: "file",
+    description: 'file of static tokens; each line is TOKEN,NAME,UID or TOKEN,NAME,UID,"GROUP,GROUP"',
+  },
+  serviceAccountIssuer: {
+    type: types.repeated(),
+    argument: "name",
+    description: "issuer of service account tokens; if repeated, the first issues tokens and all are accepted",
+  },
+  serviceAccountKeyFile: {
+    type: types.filePaths,
+    argument: "file",
+    description: "PEM file with keys that verify service account tokens; can be repeated",
+  },
+  serviceAccountSigningKeyFile: {
+    type: types.filePath,
+    argument: "file",
+    description: "PEM file with the private key that signs service account tokens (default: the cluster's own key)",
+  },
+  serviceAccountJwksUri: {
+    type: types.string,
+    argument: "url",
+    description: "URL of the public keys in the OpenID discovery document (default: this server)",
+  },
+  apiAudiences: {
+    type: types.repeated((text) => text.split(",")),
+    argument: "names",
+    description: "comma-separated audiences accepted in service account tokens (default: the issuers)",
+  },
+} satisfies FlagGroup;
+
+const ADMISSION = {
+  enableAdmissionPlugins: {
+    type: types.admissionPlugins,
+    argument: "names",
+    description: "comma-separated admission plugins to enable in addition to the default ones",
+  },
+  disableAdmissionPlugins: {
+    type: types.admissionPlugins,
+    argument: "names",
+    description: "comma-separated admission plugins to disable",
+  },
+  admissionControlConfigFile: {
+    type: types.filePath,
+    argument: "file",
+    description: "AdmissionConfiguration with Pod Security defaults and exemptions",
+  },
+  service: {
+    type: types.serviceAddresses,
+    argument: "name.namespace=host:port",
+    description: "send webhook calls for this Service to a program outside the cluster; can be repeated",
+  },
+  webhooks: {
+    type: types.choice(WEBHOOKS_MODES),
+    argument: "mode",
+    description:
+      "how to treat webhooks served by simulated pods, which cannot respond. lenient: allow the request with a warning. strict: treat the webhook as unreachable",
+  },
+} satisfies FlagGroup;
+
+const AUDIT_LOG = {
+  auditLogPath: {
+    type: types.filePath,
+    argument: "file",
+    description: "log API requests to this file as JSON lines; - means stdout",
+  },
+  auditPolicyFile: {
+    type: types.filePath,
+    argument: "file",
+    description:
+      "audit policy that selects requests and their level of detail (default: the metadata of every request)",
+  },
+  auditLogFormat: {
+    type: types.choice(["json", "legacy"]),
+    argument: "format",
+    description: "format of the audit log",
+    isHidden: true,
+  },
+  auditLogMode: {
+    type: types.choice(["batch", "blocking"]),
+    argument: "mode",
+    description: "whether audit events are buffered",
+    isHidden: true,
+  },
+  auditLogMaxsize: {
+    type: types.integer(1_000_000),
+    argument: "megabytes",
+    description: "size in megabytes at which the audit log is rotated",
+    isHidden: true,
+  },
+  auditLogMaxbackup: {
+    type: types.integer(1_000_000),
+    argument: "files",
+    description: "number of rotated audit logs to keep",
+    isHidden: true,
+  },
+  auditLogMaxage: {
+    type: types.integer(1_000_000),
+    argument: "days",
+    description: "number of days to keep rotated audit logs",
+    isHidden: true,
+  },
+} satisfies FlagGroup;
+
+const OTHER_OPTIONS = {
+  logLevel: {
+    type: types.choice(["silent", "error", "warn", "info", "debug"]),
+    argument: "level",
+    description: "log to stderr as JSON lines",
+    ...UP_ONLY,
+  },
+} satisfies FlagGroup;
+
+/** The flags by their headings in the help. */
+export const FLAG_GROUPS: Readonly<Record<string, FlagGroup>> = {
+  "Process:": PROCESS,
+  "State and data:": STATE_AND_DATA,
+  "Cluster:": CLUSTER,
+  "Simulation:": SIMULATION,
+  "API server:": API_SERVER,
+  "DNS:": DNS,
+  "Services and Ingresses:": SERVICES_AND_INGRESSES,
+  "Web UI:": WEB_UI,
+  "Authentication:": AUTHENTICATION,
+  "Admission:": ADMISSION,
+  "Audit log:": AUDIT_LOG,
+  "Other options:": OTHER_OPTIONS,
+};
+
+export const FLAGS: Readonly<Record<FlagKey, FlagDefinition>> = {
+  ...PROCESS,
+  ...STATE_AND_DATA,
+  ...CLUSTER,
+  ...SIMULATION,
+  ...API_SERVER,
+  ...DNS,
+  ...SERVICES_AND_INGRESSES,
+  ...WEB_UI,
+  ...AUTHENTICATION,
+  ...ADMISSION,
+  ...AUDIT_LOG,
+  ...OTHER_OPTIONS,
+};
+
+/** The defaults of `mockube up`. */
+export const FLAG_DEFAULTS = {
+  environment: "eks",
+  nodes: 3,
+  authorization: "RBAC",
+  anonymousAuth: true,
+  pace: "brisk",
+  images: "known",
+  containers: "simulated",
+  clock: "real",
+  host: "127.0.0.1",
+  port: 6443,
+  dnsPort: 10053,
+  page: true,
+  pageHost: "127.0.0.1",
+  webhooks: "lenient",
+  auditLogFormat: "json",
+  auditLogMode: "batch",
+  auditLogMaxsize: 100,
+  auditLogMaxbackup: 100,
+  auditLogMaxage: 366,
+  logLevel: "silent",
+} as const satisfies FlagValues;
+
+/** Flag values after the defaults were applied. */
+export type DefaultedFlags = FlagValues & Required<Pick<FlagValues, keyof typeof FLAG_DEFAULTS>>;

@@ -1,0 +1,112 @@
+import type { NodePool } from "../../../kubelet/index.js";
+import type { AuditFlags } from "../../audit/flags.js";
+import type { ClusterOptions, DnsSettings } from "../index.js";
+
+/** The flags that have the name and the value of a library option. */
+export const DIRECT_FLAGS = [
+  "anonymousAuth",
+  "apiAudiences",
+  "authorization",
+  "clientCaFile",
+  "clock",
+  "containers",
+  "dnsPort",
+  "environment",
+  "featureGates",
+  "from",
+  "fromSnapshot",
+  "fsync",
+  "host",
+  "images",
+  "kubeconfig",
+  "kubernetesVersion",
+  "nodes",
+  "pace",
+  "placeholderSecrets",
+  "port",
+  "san",
+  "serviceAccountIssuer",
+  "serviceAccountJwksUri",
+  "serviceAccountKeyFile",
+  "serviceAccountSigningKeyFile",
+  "strict",
+  "webhooks",
+] as const satisfies readonly (keyof ClusterOptions)[];
+
+/** The parsed flags of `mockube up`, which are also the keys of a config file. */
+export interface FlagValues extends Pick<ClusterOptions, (typeof DIRECT_FLAGS)[number]>, Partial<AuditFlags> {
+  readonly detach?: boolean;
+  readonly ifNotRunning?: boolean;
+  readonly json?: boolean;
+  readonly endWithParent?: boolean;
+  readonly name?: string;
+  readonly state?: string;
+  readonly memory?: boolean;
+  readonly exportOnExit?: string;
+  /** A file, or the pools themselves in a config file. */
+  readonly nodePools?: string | readonly NodePool[];
+  readonly controllers?: readonly string[];
+  /** URLs of modules by image name. */
+  readonly image?: Readonly<Record<string, string>>;
+  readonly internalKubeconfig?: string;
+  readonly controlPort?: number;
+  readonly etcdPort?: number;
+  readonly corefile?: string;
+  readonly dnsPods?: DnsSettings["pods"];
+  readonly dnsUpstream?: string;
+  readonly dnsExtra?: DnsSettings["extra"];
+  readonly grpcPort?: number;
+  readonly grpcPlaintext?: boolean;
+  readonly serviceClusterIpRange?: string;
+  readonly publishNodeports?: boolean;
+  readonly publishIngress?: number;
+  readonly publishIngressTls?: number;
+  readonly page?: boolean;
+  readonly pagePort?: number;
+  readonly pageHost?: string;
+  readonly tokenAuthFile?: string;
+  readonly enableAdmissionPlugins?: readonly string[];
+  readonly disableAdmissionPlugins?: readonly string[];
+  readonly admissionControlConfigFile?: string;
+  readonly service?: ClusterOptions["services"];
+  readonly logLevel?: string;
+}
+
+export type FlagKey = keyof FlagValues;
+
+/** The subset of JSON Schema that describes a value in a config file. */
+export interface ValueSchema {
+  readonly type: "boolean" | "integer" | "string" | "array" | "object";
+  readonly enum?: readonly string[];
+  readonly pattern?: string;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly items?: ValueSchema;
+  readonly additionalProperties?: ValueSchema;
+}
+
+export interface FlagValueType {
+  readonly schema: ValueSchema;
+  /** Whether the value is a path or a list of paths. */
+  readonly isPath?: boolean;
+  /**
+   * Parses an argument of the flag, or throws an error that says what is expected. A config file passes each list item,
+   * and each map entry as `KEY=VALUE`, with the folder of the file.
+   */
+  parse?(text: string, previous?: unknown, folder?: string): unknown;
+}
+
+export interface FlagDefinition {
+  readonly type: FlagValueType;
+  /** The name of the argument in the help. Boolean flags have none. */
+  readonly argument?: string;
+  /** For a boolean that defaults to true, this describes the `--no-` form. */
+  readonly description: string;
+  readonly short?: string;
+  readonly isHidden?: boolean;
+  readonly conflicts?: readonly FlagKey[];
+  /** What has no use for the flag, and ignores it in a config file. */
+  readonly ignoredBy?: readonly ("exec" | "library")[];
+  /** Set if a restart does not need the flag: it concerns one invocation, or the cluster stores its effect. */
+  readonly isTransient?: boolean;
+}

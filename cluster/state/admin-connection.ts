@@ -1,0 +1,13 @@
+import path from "node:path";
+import { readContexts } from "../../client/kubeconfig/contexts.js";
+import type { AdminConnection } from "../../client/kubeconfig/index.js";
+import { readKubeconfig } from "../../client/kubeconfig/server-access.js";
+import { isSameFolder } from "../../client/local-machine.js";
+
+/** Reads the administrator's connection from a state folder's kubeconfig, whose current context may be another user's. */
+export async function readAdminConnection(folder: string): Promise<AdminConnection> {
+  const file = path.join(folder, "kubeconfig");
+  const own = readContexts(file).contexts.find(({ owner }) => owner?.state && isSameFolder(owner.state, folder));
+  const { url, ca = "", token = "" } = await readKubeconfig(file, own?.name);
+  return { server: url, ca: String(ca), token };
+}

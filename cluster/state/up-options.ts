@@ -1,0 +1,44 @@
+/** Records the options of `mockube up` in the state folder. */
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import type { FlagValues } from "../options/flags/types.js";
+import { isObject } from "../options/rules.js";
+
+export const UP_OPTIONS_FILE = "up-options.json";
+
+/** Only options that were specified, with absolute paths. */
+export interface UpOptionsRecord {
+  readonly lastStart: FlagValues;
+  /** The options that a named cluster resumes with. */
+  readonly saved?: FlagValues;
+}
+
+export const hasCluster = (folder: string | undefined): boolean =>
+  folder !== undefined && existsSync(path.join(folder, "store.db"));
+
+/** Returns undefined if the folder has no cluster, or if the record is missing or damaged. */
+export function readUpOptions(folder: string): UpOptionsRecord | undefined {
+  if (!hasCluster(folder)) return undefined;
+  try {
+    const record: UpOptionsRecord = JSON.parse(readFileSync(path.join(folder, UP_OPTIONS_FILE), "utf8"));
+    return isObject(record.lastStart) && isObject(record.saved ?? {}) ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Call this only while this process holds the lock on the store. */
+export function writeUpOptions(folder: string, record: UpOptionsRecord): void {
+  const file = path.join(folder, UP_OPTIONS_FILE);
+  try {
+    // flushing is slow, and only a named cluster depends on the record
+    writeFileSync(`${file}.new`, `${JSON.stringify(record, undefined, 2)}\n`, {
+      flush: record.saved !== undefined,
+      mode: 0o600,
+    });
+    renameSync(`${file}.new`, file);
+  } catch (error) {
+    rmSync(`${file}.new`, { force: true });
+    throw error;
+  }
+}
