@@ -4,13 +4,13 @@ COPY . .
 RUN npm ci && npm prune --omit=dev --ignore-scripts
 
 FROM node:24-bookworm-slim
-ENV NODE_ENV=production
+ENV NODE_ENV=production MOCKUBE_STATE=/state
 WORKDIR /app
 COPY --from=build /app/package.json ./
 COPY --from=build /app/node_modules node_modules
 COPY --from=build /app/dist dist
 COPY --from=build /app/labs/lessons labs/lessons
-RUN ln -s /app/dist/cli/main.js /usr/local/bin/mockube && install -d -o node -g node /state
+RUN ln -s /app/dist/cli/main.js /usr/local/bin/mockube && install -d -o node -g node /state /shared
 USER node
 VOLUME /state
 EXPOSE 6443 6480 10053/tcp 10053/udp

@@ -50,6 +50,7 @@ export const SYSTEM_TESTS = [
   "test/cli/kubeconfig.test.ts",
   "test/cli/lifecycle.test.ts",
   "test/cli/messages.test.ts",
+  "test/cli/named-clusters.test.ts",
   "test/cli/node.test.ts",
   "test/cli/nodes.test.ts",
   "test/cli/snapshot.test.ts",

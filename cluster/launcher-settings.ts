@@ -1,4 +1,4 @@
-/** Settings that only the envtest launcher passes to `startCluster`. They are not part of the library's API. */
+/** Settings that only envtest and worker threads pass to `startCluster`. They are not part of the library's API. */
 import type { PortRange } from "../server/pipeline/resources/node-ports.js";
 import type { ClusterOptions } from "./options/index.js";
 
@@ -6,6 +6,8 @@ export const LAUNCHER_SETTINGS = Symbol("launcher settings");
 
 interface LauncherSettings {
   readonly nodePorts?: PortRange;
+  /** Set if the launcher itself writes the kubeconfig that a config file names. */
+  readonly writesKubeconfig?: boolean;
   /** Sent once, as `Warning` headers. */
   readonly warnings?: readonly string[];
 }

@@ -3,7 +3,7 @@
  * file, so concurrent commands need no lock. Errors are ignored, because a cluster must work without a home folder.
  */
 import { createHash } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
 import { isProcessRunning } from "../../client/local-machine.js";
@@ -64,7 +64,13 @@ export const pruneRegistry = (): ClusterLocation[] =>
       }) ?? [],
   );
 
-/** Forgets a cluster that no longer exists. */
+/** Forgets a cluster that no longer exists, and removes the folders that only held its entry. */
 export function unregisterCluster(location: ClusterLocation): void {
-  ignoringErrors(() => rmSync(entryFile(location)));
+  ignoringErrors(() => {
+    rmSync(entryFile(location));
+    for (const folder of [registryFolder(), namedClustersFolder(), mockubeHome()]) {
+      // on Windows, `rmdir` would remove a user's symlink
+      if (lstatSync(folder).isDirectory()) rmdirSync(folder);
+    }
+  });
 }

@@ -111,8 +111,6 @@ const TRUTHY_VALUES: readonly unknown[] = [1, "1", "true", "yes", "on", "all"];
 
 /** The type requires a rule for each option. */
 const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
-  // released versions ignored an option with this name, such as the config object of a test runner
-  config: { ...file, isTolerated: anyValue, treatAsUnset: true },
   state: { expected: "a folder path", isValid: (value) => typeof value === "string" },
   fsync: flag,
   host: {
@@ -231,6 +229,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   serviceAccountSigningKeyFile: file,
   serviceAccountJwksUri: { expected: "a URL", isValid: isNonEmptyString },
   apiAudiences: stringList("audiences"),
+  // released versions ignored an option with this name, such as the config object of a test runner
+  config: { ...file, isTolerated: anyValue, treatAsUnset: true },
 };
 
 /**

@@ -1,8 +1,10 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
+
 import type { Cluster } from "../cluster.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import type { Fault } from "../faults/index.js";
 import type { UserOptions } from "../identity/users.js";
+import { LAUNCHER_SETTINGS, type LauncherOptions } from "../launcher-settings.js";
 import type { ClusterOptions } from "../options/index.js";
 import { startCluster } from "../start.js";
 import {
@@ -137,7 +139,13 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       port.postMessage({ callbackId, invocationId: id, object: JSON.stringify(object) } satisfies CallbackRequest);
     });
   const runOperation = ({ cluster, operation, args }: ThreadCall): unknown => {
-    if (operation === "start") return startCluster(args[0] as ClusterOptions).then(registerCluster);
+    if (operation === "start") {
+      const options: LauncherOptions = {
+        ...(args[0] as ClusterOptions),
+        [LAUNCHER_SETTINGS]: { writesKubeconfig: true },
+      };
+      return startCluster(options).then(registerCluster);
+    }
     const hosted = clusters.get(cluster);
     if (!hosted) throw new Error("this cluster has stopped");
     return operations[operation](

@@ -38,15 +38,18 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   const caller = new Error();
   Error.captureStackTrace(caller, startClusterInThread);
   validateOptionsStrictly("startClusterInThread", options, UNSUPPORTED_OPTIONS);
-  const { kubeconfig, ...threadOptions } = options;
+  const { kubeconfig, ...threadOptions } = options.config
+    ? await (await import("../options/config-file/library.js")).withConfigLocations(options.config, options)
+    : options;
+  const { state } = threadOptions;
   const thread = new WorkerThread();
   try {
     const description = await thread.call<ClusterDescription>(caller, 0, "start", threadOptions);
-    const [file] = kubeconfigDestinations(options);
+    const [file] = kubeconfigDestinations({ kubeconfig, state });
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
     // written from the main thread, which tracks the running clusters of the process
     const { url: server, ca, token } = description;
-    const context = await writeKubeconfig(file, { server, ca, token }, options.state && path.resolve(options.state));
+    const context = await writeKubeconfig(file, { server, ca, token }, state && path.resolve(state));
     return createThreadClusterProxy(thread, { ...description, context }, () => forgetKubeconfig(server), file);
   } catch (error) {
     await thread.end();

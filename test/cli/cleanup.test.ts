@@ -102,7 +102,7 @@ describe("commands", () => {
       /^mockube: the command failed\. Its cluster is in (\S+); to open it: mockube (.*)\n$/.exec(stderr) ?? [];
     expect([code, left()]).toEqual([4, [path.basename(folder)]]);
     const again = mockube([...words.split(" "), "--port", "0", "--dns-port", "0"], { env: env() });
-    await again.shows(/as it was, 0 nodes/);
+    await again.shows(/resumed, 0 nodes/);
     again.kill("SIGTERM");
     expect((await again.ended).code).toBe(0);
     rmSync(folder, { recursive: true });

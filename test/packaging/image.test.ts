@@ -71,7 +71,11 @@ if (process.getuid?.() === 0)
       const env = {
         PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         HOME: "/home/node",
-        ...Object.fromEntries([said("ENV").split("=")]),
+        ...Object.fromEntries(
+          said("ENV")
+            .split(" ")
+            .map((variable) => variable.split("=")),
+        ),
       };
       for (const [instruction, words] of instructions) {
         if (instruction === "COPY") {
@@ -111,6 +115,11 @@ if (process.getuid?.() === 0)
       );
       expect(spawnSync("chroot", [...enter, "/usr/bin/env", node, ...args], { env }).status).toBe(0);
       expect(readFileSync(path.join(root, "state/kubeconfig"), "utf8")).toContain(`:${port}`);
+      // commands in the container need no --state
+      expect(
+        execFileSync("chroot", [...enter, "/usr/bin/env", "mockube", "status"], { env, encoding: "utf8" }),
+      ).toContain(`:${port}`);
+      expect(statSync(path.join(root, "shared")).uid).toBe(1000);
       const [, page, token] = /(http:\/\/127\.0\.0\.2:\d+)\/#(\S+)/.exec(told) ?? [];
       const nodes = async (authorization: string): Promise<number> =>
         (await fetch(`${page}/api/v1/nodes`, { headers: { authorization } })).status;

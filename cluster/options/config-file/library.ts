@@ -1,5 +1,7 @@
 /** Implements the library's `config` option. */
+
 import { openAuditLog } from "../../audit/flags.js";
+import { launcherSettings } from "../../launcher-settings.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import { hasCluster } from "../../state/up-options.js";
 import { toClusterOptions } from "../flags/cluster-options.js";
@@ -7,7 +9,7 @@ import { FLAG_DEFAULTS } from "../flags/definitions.js";
 import type { ClusterOptions } from "../index.js";
 import { isObject } from "../rules.js";
 import { validateClusterOptions } from "../validate.js";
-import { readConfigFileFor } from "./read.js";
+import { readConfigFile, readConfigFileFor } from "./read.js";
 
 /** The options whose members are overridden one by one. */
 const MERGED_OPTIONS = ["admission", "dns", "featureGates", "programs", "publishIngress", "services"] as const;
@@ -32,10 +34,17 @@ export async function applyConfigFile(
   ]);
   return {
     ...base,
+    kubeconfig: launcherSettings(options).writesKubeconfig ? undefined : base.kubeconfig,
     audit: audit?.settings,
     nodePools: options.nodes === undefined ? base.nodePools : undefined,
     fromSnapshot: hasCluster(options.state ?? base.state) ? undefined : base.fromSnapshot,
     ...withoutUndefined(options),
     ...Object.fromEntries(merged),
   };
+}
+
+/** Adds the file's state folder and kubeconfig to the options, for a launcher that writes the kubeconfig itself. */
+export async function withConfigLocations(file: string, options: ClusterOptions): Promise<ClusterOptions> {
+  const { state, memory, kubeconfig } = await readConfigFile(file);
+  return { state: memory ? undefined : state, kubeconfig, ...withoutUndefined(options) };
 }
