@@ -20,7 +20,7 @@ import { issueClientCertificate } from "./identity/users.js";
 import { launcherSettings } from "./launcher-settings.js";
 import { parseServiceOverrides } from "./network/service-overrides.js";
 import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
-import type { ClusterOptions } from "./options/index.js";
+import { type ClusterOptions, platformOf } from "./options/index.js";
 import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
 import { resolveRelease } from "./state/version-file.js";
 
@@ -74,7 +74,7 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
     options,
     log: options.log ?? silentLog,
     release: resolveRelease(options.state, options),
-    environment: options.environment ?? "eks",
+    environment: platformOf(options.environment),
     host,
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
     ranges,

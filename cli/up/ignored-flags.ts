@@ -1,5 +1,6 @@
 import { NODES, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import type { Cluster, NodePool } from "../../cluster/index.js";
+import { platformOf } from "../../cluster/options/index.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
 import { POOL } from "../../kubelet/node/pools.js";
 import { formatStateFlag } from "../flags.js";
@@ -36,7 +37,7 @@ export async function ignoredByExistingCluster(
   }
   if (isSetForExisting("environment")) {
     const { items } = await client.resource(STORAGE_CLASSES).list("");
-    const expected = storageClassesFor(flags.environment);
+    const expected = storageClassesFor(platformOf(flags.environment));
     const allExist = expected.every((storageClass) =>
       items.some(
         (item) => item.metadata.name === storageClass.metadata.name && item.provisioner === storageClass.provisioner,

@@ -12,7 +12,14 @@ import {
   readOwnerExtension,
 } from "./entries.js";
 import { KubeconfigError } from "./error.js";
-import { type AdminConnection, clusterFields, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
+import {
+  type AdminConnection,
+  adminFields,
+  clusterFields,
+  type KubeconfigOwner,
+  NAME,
+  type OwnerExtension,
+} from "./render.js";
 import { isUserOf } from "./user.js";
 
 /** A cluster's context in a kubeconfig file, and the context that was current before it was added. */
@@ -43,7 +50,7 @@ export function putCluster(
   // users of an earlier cluster with this name are removed
   if (!same && old) removeUsers(document, userContexts(config, [old]));
   document.put("clusters", cluster, "cluster", fields);
-  document.put("users", user, "user", { token: connection.token });
+  document.put("users", user, "user", adminFields(connection));
   document.put("contexts", context, "context", {
     ...(same ? itemFields(old, "context") : {}),
     cluster,

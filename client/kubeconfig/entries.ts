@@ -84,7 +84,10 @@ function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClus
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
   const user = findByName(config.users, adminUserName(name));
-  if (user && Object.keys(itemFields(user, "user")).some((field) => field !== "token")) return false;
+  // a client certificate is ours only if mockube wrote the context too
+  const isOurs = config.contexts.some((item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item));
+  const ownFields = isOurs ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
+  if (user && Object.keys(itemFields(user, "user")).some((field) => !ownFields.includes(field))) return false;
   return config.contexts.every((context) => {
     const names = ownedEntryNames(context);
     if (context.name !== name && names?.cluster !== name) return true;

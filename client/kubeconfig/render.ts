@@ -7,6 +7,8 @@ export interface AdminConnection {
   /** The certificate authority in PEM. */
   readonly ca: string;
   readonly token: string;
+  /** If set, kubeconfigs contain this client certificate instead of the token. */
+  readonly certificate?: Pick<UserCertificate, "cert" | "key">;
 }
 
 /** The owner of the entries. It is stored in mockube's context as an extension, which kubectl preserves. */
@@ -35,10 +37,14 @@ export const clusterFields = ({ server, ca }: AdminConnection) => ({
   "certificate-authority-data": base64(ca),
 });
 
+export const adminFields = ({ token, certificate }: AdminConnection): Record<string, string> =>
+  certificate ? userFields(certificate) : { token };
+
 /** Returns a kubeconfig with one cluster, one user, and one context, which is the current one. */
 export function renderKubeconfig(connection: AdminConnection, extension?: OwnerExtension): string {
   const { server, "certificate-authority-data": ca } = clusterFields(connection);
   const name = preferredContextName(extension?.state);
+  const credentials = Object.entries(adminFields(connection)).map(([field, value]) => `    ${field}: ${value}`);
   return `apiVersion: v1
 kind: Config
 clusters:
@@ -49,7 +55,7 @@ clusters:
 users:
 - name: ${adminUserName(name)}
   user:
-    token: ${connection.token}
+${credentials.join("\n")}
 contexts:
 - name: ${name}
   context:
@@ -82,7 +88,7 @@ export interface UserCertificate {
   readonly key: string;
 }
 
-export const userFields = ({ cert, key }: UserCertificate) => ({
+export const userFields = ({ cert, key }: Pick<UserCertificate, "cert" | "key">) => ({
   "client-certificate-data": base64(cert),
   "client-key-data": base64(key),
 });

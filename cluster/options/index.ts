@@ -88,8 +88,11 @@ export interface ClusterOptions extends ServiceAccountOptions {
   readonly featureGates?: Readonly<Record<string, boolean>>;
   /** DNS server settings. */
   readonly dns?: DnsSettings;
-  /** The platform to imitate, which sets the StorageClasses, CSI drivers and load balancers. Default: `"eks"`. */
-  readonly environment?: Environment;
+  /**
+   * The platform to imitate, which sets the StorageClasses, CSI drivers and load balancers. `"kind-full"` is `"kind"`
+   * with pods in kube-system, a client certificate in the kubeconfig, and no metrics API. Default: `"eks"`.
+   */
+  readonly environment?: Environment | "kind-full";
   /** The number of simulated nodes in a new cluster, spread over three zones. Default: 3. */
   readonly nodes?: number;
   /**
@@ -239,7 +242,20 @@ export interface ClusterOptions extends ServiceAccountOptions {
 }
 
 /** The values of the `environment` option. */
-export const ENVIRONMENTS: readonly Environment[] = ["eks", "gke", "aks", "kind", "minikube", "k3s", "none"];
+export const ENVIRONMENTS: readonly (Environment | "kind-full")[] = [
+  "eks",
+  "gke",
+  "aks",
+  "kind",
+  "kind-full",
+  "minikube",
+  "k3s",
+  "none",
+];
+
+/** Returns the platform whose storage and load balancers an environment has. */
+export const platformOf = (environment: ClusterOptions["environment"]): Environment =>
+  environment === "kind-full" ? "kind" : (environment ?? "eks");
 /** The values of the `pace` option. */
 export const PACES: readonly Pace[] = ["instant", "brisk", "real"];
 /** The values of the `images` option. */

@@ -8,6 +8,11 @@ import { isSameFolder } from "../../client/local-machine.js";
 export async function readAdminConnection(folder: string): Promise<AdminConnection> {
   const file = path.join(folder, "kubeconfig");
   const own = readContexts(file).contexts.find(({ owner }) => owner?.state && isSameFolder(owner.state, folder));
-  const { url, ca = "", token = "" } = await readKubeconfig(file, own?.name);
-  return { server: url, ca: String(ca), token };
+  const { url, ca = "", token = "", cert, key } = await readKubeconfig(file, own?.name);
+  return {
+    server: url,
+    ca: String(ca),
+    token,
+    certificate: cert && key ? { cert: String(cert), key: String(key) } : undefined,
+  };
 }
