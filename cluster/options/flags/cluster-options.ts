@@ -1,4 +1,5 @@
 /** Converts flag values to the options of `startCluster`, and reads the files that they name. */
+import { getRelease } from "../../../api/kinds/releases/index.js";
 import { UserError } from "../../../client/user-error.js";
 import { readTokenFile } from "../../../server/auth/token-file.js";
 import { validatePluginFlags } from "../../../server/pipeline/admission/plugin-flags.js";
@@ -20,7 +21,7 @@ export async function toClusterOptions(flags: FlagValues, warn: (line: string) =
   if (flags.publishIngressTls !== undefined && !ingress)
     throw new UserError("--publish-ingress-tls requires --publish-ingress");
   const plugins = { enable: flags.enableAdmissionPlugins, disable: flags.disableAdmissionPlugins };
-  const pluginErrors = validatePluginFlags(plugins);
+  const pluginErrors = validatePluginFlags(plugins, getRelease(flags.kubernetesVersion));
   if (pluginErrors.length > 0) throw new UserError(pluginErrors);
   return {
     ...Object.fromEntries(DIRECT_FLAGS.map((key) => [key, flags[key]])),
