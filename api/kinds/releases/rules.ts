@@ -62,6 +62,22 @@ function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
 const isClaimTemplateHealth = (path: FieldSteps): boolean =>
   path[1] === "volumeClaimTemplates" && path.at(-1) === "healthStatus";
 
+const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
+  volumes: ["secret", "configMap", "downwardAPI", "projected"],
+  sources: ["secret", "downwardAPI", "configMap", "serviceAccountToken", "clusterTrustBundle", "podCertificate"],
+};
+
+/**
+ * In an invalid volume or projection with several sources, only the first loses its file owners, so errors print the
+ * others. Source: dropDisabledAtomicWriteVolumeUserFields.
+ */
+const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
+  (path.at(-1) === "user" || path.at(-1) === "defaultUser") &&
+  path.some((step, index) => {
+    const first = SOURCE_ORDER[step]?.find((source) => valueAt(object, [...path.slice(0, index + 2), source]));
+    return first !== undefined && first !== path[index + 2];
+  });
+
 /** Returns the fields to drop. A feature that the stored object uses stays available for it, even if its gate is off. */
 function selectDisabledFields({ disabledFields, features }: Release, schema: KindSchema, old?: ApiObject): FieldNames {
   const isInUse = (names: FieldNames): boolean => findFields(names, schema, old).length > 0;
@@ -78,7 +94,7 @@ export function dropDisabledFields(release: Release, { schema }: Kind, object: A
   const disabled = selectDisabledFields(release, schema, old);
   const pruned = withoutDependents(release, disabled, schema, withoutUnknownFields(release, schema, object));
   const paths = findFields(disabled, schema, pruned)
-    .filter((path) => !isClaimTemplateHealth(path))
+    .filter((path) => !isClaimTemplateHealth(path) && !isUserOfExtraSource(pruned, path))
     .map((path) => widenToLifecycle(pruned, path));
   const hadContent = paths.some((path) => !isEmptyCollection(valueAt(pruned, path)));
   const result = replaceFields(pruned, paths);

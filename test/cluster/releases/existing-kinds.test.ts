@@ -164,6 +164,13 @@ const CASES: Readonly<Record<string, readonly [TestRequest, before: RegExp, afte
     /^422(?!.*DeprecatedServiceAccount)/,
     /\+ "DeprecatedServiceAccount": "b"/,
   ],
+  "the file owner of a volume's second source": [
+    tryPatch(`${CORE}/pods/a`, {
+      spec: { volumes: [{ name: "a", secret: { defaultUser: 1 }, configMap: { defaultUser: 2 } }] },
+    }),
+    /^422(?!.*DefaultUser)/,
+    /"DefaultUser": null.*"DefaultUser": 2/,
+  ],
   "pod-level limits": [
     tryCreate(`${CORE}/pods`, pod({ resources: { requests: { cpu: "2" } } })),
     /"resources":{"requests":{"cpu":"2"}}.*Burstable/,
