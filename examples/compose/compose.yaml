@@ -9,8 +9,6 @@ services:
       - --internal-kubeconfig=/shared/kubeconfig
       # resolvers only use port 53
       - --dns-port=53
-      # Docker's resolver, for names outside the cluster
-      - --dns-upstream=127.0.0.11
       - --from=/manifests/web.yaml
     sysctls:
       # the image does not run as root

@@ -72,6 +72,7 @@ describe("readConfigFile", () => {
     ["name: a\nstate: b", "line 2: state cannot be used with name"],
     ["nodes: 1\nnodes: 2", "line 2: invalid YAML: Map keys must be unique"],
     ["nodes: 1\n---\npace: real", "line 3: a second document"],
+    ["pace: real\nnodes:\u00a01", "line 2: replace the non-breaking space"],
     ["nodes=1", "line 1: expected keys and values"],
     ["kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4", "moving-from-kind.md"],
   ])("rejects %j", async (content, message) => {
