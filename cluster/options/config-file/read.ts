@@ -34,10 +34,10 @@ export async function readConfigFile(name: string): Promise<FlagValues> {
   if (!source) return {};
   const lineCounter = new LineCounter();
   const locate = (offset = 0): string => `${file}, line ${source.line + lineCounter.linePos(offset).line - 1}`;
+  const document = parseDocument(source.text, { lineCounter, prettyErrors: false, merge: true, logLevel: "error" });
   // text copied from a web page has these where YAML needs a space
   const noBreakSpace = source.text.search(/^ *(?:-|[\w./-]+:)?\u00a0/m);
   if (noBreakSpace >= 0) throw new UserError(`${locate(noBreakSpace)}: replace the non-breaking space with a space`);
-  const document = parseDocument(source.text, { lineCounter, prettyErrors: false, merge: true, logLevel: "error" });
   const [syntaxError] = [...document.errors, ...document.warnings];
   if (syntaxError) throw new UserError(`${locate(syntaxError.pos[0])}: invalid YAML: ${syntaxError.message}`);
   if (!isMap(document.contents)) throw new UserError(`${locate()}: expected keys and values, such as "nodes: 3"`);
