@@ -214,10 +214,14 @@ export function createUserHandle(credential: UserCredential, kubeconfig: string)
 }
 
 /** Returns the address and the credentials for clients of a cluster. */
-export const adminConnection = ({ host, credentials }: SharedClusterConfig, port: number): AdminConnection => ({
+export const adminConnection = (
+  { host, credentials, adminCertificate }: SharedClusterConfig,
+  port: number,
+): AdminConnection => ({
   server: `https://${urlHost(host)}:${port}`,
   ca: credentials.certificates.ca.cert,
   token: credentials.token,
+  certificate: adminCertificate,
 });
 
 interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context" | "stop"> {

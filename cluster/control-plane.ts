@@ -1,4 +1,5 @@
 /** Assembles the control plane of a cluster or fork: API server, clients, informers and simulated pods. */
+
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -32,6 +33,7 @@ import { createStartupGates } from "./components/startup-gates.js";
 import { createChildForks } from "./copies/fork/child-forks.js";
 import { faultInjectingClient } from "./faults/fault-injecting-client.js";
 import { createFaults } from "./faults/index.js";
+import { adminCertificateAuthenticator } from "./identity/admin.js";
 import { certificateTime, credentialClock } from "./identity/credential-clock.js";
 import { trackTokens } from "./identity/service-accounts.js";
 import { issueClientCertificate } from "./identity/users.js";
@@ -76,7 +78,7 @@ function replicaScript(): string | undefined {
  * which certificates expire.
  */
 function createClusterAuthenticator(
-  { clientCas, credentials, log, options }: SharedClusterConfig,
+  { adminCertificate, clientCas, credentials, log, options }: SharedClusterConfig,
   { clock, store }: ControlPlaneOptions,
   { audiences, authenticate }: ServiceAccountTokens,
   now: () => number,
@@ -84,7 +86,10 @@ function createClusterAuthenticator(
   return createAuthenticator({
     audiences,
     anonymous: options.anonymousAuth,
-    requests: [clientCertificateAuthenticator(clientCas, now)],
+    requests: [
+      ...(adminCertificate ? [adminCertificateAuthenticator(adminCertificate, clientCas)] : []),
+      clientCertificateAuthenticator(clientCas, now),
+    ],
     tokens: [
       staticTokenAuthenticator(new Map([...(options.tokens ?? []), [credentials.token, ADMIN]]), audiences),
       authenticate,
@@ -132,7 +137,7 @@ function createClusterApiServer(
     },
     replica: replicaScript(),
     usage: runs("kubelet") ? usage : undefined,
-    roles: runs("kubelet") && config.environment !== "none" ? [metricsReaderRole] : undefined,
+    roles: runs("kubelet") && config.environment !== "none" && !config.isKubeadm ? [metricsReaderRole] : undefined,
     frontProxy: config.frontProxy,
     ranges,
     controllers: runs("clusterrole-aggregation-controller"),

@@ -13,6 +13,7 @@ import { DEFAULT_RANGES, type ServiceRanges } from "../server/pipeline/resources
 import type { ProgramAddress } from "../server/webhooks/programs.js";
 import { API_ADDRESS } from "./components/bootstrap.js";
 import { PortHistory } from "./copies/fork/ports.js";
+import { issueAdminCertificate } from "./identity/admin.js";
 import { normalizeHost, type ServerNames, serverNames } from "./identity/certificate-names.js";
 import { createClientCaProvider, FRONT_PROXY_USER } from "./identity/client-ca.js";
 import { tokenSettings } from "./identity/service-accounts.js";
@@ -30,6 +31,8 @@ interface ClusterSettings {
   readonly log: Logger;
   readonly release: Release;
   readonly environment: Environment;
+  /** Whether the cluster has kubeadm's add-ons and administrator, and no built-in metrics-server. */
+  readonly isKubeadm: boolean;
   /** The address at which the API server listens. */
   readonly host: string;
   /** The subject alternative names of the server certificate. */
@@ -43,6 +46,8 @@ interface ClusterSettings {
 /** The settings together with the cluster's credentials. */
 export interface SharedClusterConfig extends ClusterSettings {
   readonly credentials: Credentials;
+  /** The client certificate for the administrator's kubeconfig. Undefined if that has the token. */
+  readonly adminCertificate: KeyAndCert | undefined;
   /** Whether the cluster has its own certificate authority, and can make certificates for users. */
   readonly hasOwnCa: boolean;
   /** The certificate authorities for client certificates. */
@@ -75,6 +80,7 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
     log: options.log ?? silentLog,
     release: resolveRelease(options.state, options),
     environment: platformOf(options.environment),
+    isKubeadm: options.environment === "kind-full",
     host,
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
     ranges,
@@ -113,6 +119,7 @@ export async function withCredentials(
   };
   const security = {
     credentials,
+    adminCertificate: settings.isKubeadm && !provided ? issueAdminCertificate(credentials.certificates.ca) : undefined,
     hasOwnCa: !provided,
     clientCas,
     tokens,

@@ -1,4 +1,5 @@
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/index.js";
 import type { TypedResource } from "../../api/kinds/resources.js";
 import { ENDPOINT_SLICES, ENDPOINTS } from "../../api/kinds/resources.js";
 import { SYSTEM_PRIORITY_CLASSES } from "../../api/kinds/scheduling/priorityclass/index.js";
@@ -14,6 +15,7 @@ import {
 import { defaultNodes, type NodePool, poolNodes } from "../../kubelet/index.js";
 import { serviceAddress } from "../../server/pipeline/resources/service-ips.js";
 import { publishClientCas } from "../identity/client-ca.js";
+import { ADMIN_BINDING, addonObjects } from "./addons.js";
 import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
@@ -26,6 +28,8 @@ interface BootstrapOptions {
   readonly nodes: number | readonly NodePool[];
   /** Whether the cluster has metrics about the resources that pods use. */
   readonly metrics: boolean;
+  /** If set, the cluster gets kubeadm's add-ons for this release, and the binding for its administrator. */
+  readonly kubeadm?: Release;
   /** Whether imported files replace this node, class or driver. */
   readonly isOverridden?: (kind: string, name: string) => boolean;
   /** The port of the API server, for the endpoints of default/kubernetes. */
@@ -95,6 +99,9 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     await Promise.all([
       createIfMissing("", "services", "kube-system", dnsService(options.clusterIPs)),
       createIfMissing("", "configmaps", "kube-system", dnsConfig(options.corefile)),
+      ...(options.kubeadm ? addonObjects(options.kubeadm) : []).map(({ group, resource, object }) =>
+        createIfMissing(group, resource, "kube-system", object),
+      ),
       ...(options.metrics
         ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => createIfMissing(group, resource, "", object))
         : []),
@@ -103,6 +110,8 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   await Promise.all(SYSTEM_NAMESPACES.map(namespace));
   await Promise.all([
     createIfMissing("", "services", "default", kubernetesService(options)),
+    // at every start, because the kubeconfig is useless without it
+    options.kubeadm && createIfMissing("rbac.authorization.k8s.io", "clusterrolebindings", "", ADMIN_BINDING),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
     ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) =>
@@ -136,7 +145,7 @@ const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): Service =
 export const dnsAddress = (clusterIPs: string): string => serviceAddress(clusterIPs, 10);
 
 /**
- * Builds the kube-dns Service. It has no pods, because mockube's built-in DNS server handles its queries. Source:
+ * Builds the kube-dns Service. It needs no pods, because mockube's built-in DNS server handles its queries. Source:
  * cmd/kubeadm/app/phases/addons/dns.
  */
 const dnsService = (clusterIPs: string): Service => ({

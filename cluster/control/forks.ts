@@ -58,7 +58,7 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       const { token, ca, controlPort, dnsPort } = fork.cluster;
       const id = `fork-${++lastId}`;
       const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
-      const kubeconfig = renderKubeconfig({ server: url, ca, token });
+      const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: plane.config.adminCertificate });
       const control = controlPort && formatHostPort(plane.config.host, controlPort);
       const dns = dnsPort === undefined ? undefined : formatHostPort(plane.config.host, dnsPort);
       const info: ForkInfo = { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };

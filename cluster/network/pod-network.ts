@@ -1,7 +1,10 @@
 /** The cluster's network as pods see it: services, policies, the API server and DNS. */
+
 import type { Duplex } from "node:stream";
+import { PODS } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
+import { isAddon } from "../../client/helpers/addons.js";
 import type { ContainersOptions } from "../../containers/runtime.js";
 import { type Addresses, createAddresses } from "../../kubelet/addresses.js";
 import { createPolicies, NAME_SERVER, type Policies } from "../../kubelet/policies/index.js";
@@ -89,18 +92,21 @@ export function createNetwork({
     };
     return components;
   };
+  const isUserPod = (address: string): boolean => {
+    const key = podAtAddress(address);
+    const pod = key && informers().informer(PODS).get(key.namespace, key.name);
+    return pod !== undefined && !isAddon(pod);
+  };
   return {
     options: {
       ask: async (message, from) =>
         getComponents().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
-        // the built-in DNS server answers, unless the Service has a simulated pod as an endpoint
+        // the built-in DNS server answers, unless the Service has one of the user's simulated pods as an endpoint
         const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
         const hasSimulatedEndpoint =
-          isClusterDns &&
-          typeof route === "object" &&
-          route.places.some(({ address }) => podAtAddress(address) !== undefined);
+          isClusterDns && typeof route === "object" && route.places.some(({ address }) => isUserPod(address));
         return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),

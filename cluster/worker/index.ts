@@ -1,5 +1,5 @@
 import path from "node:path";
-import { forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
+import { type AdminConnection, forgetKubeconfig, writeKubeconfig } from "../../client/kubeconfig/index.js";
 import { kubeconfigDestinations } from "../identity/kubeconfig-file.js";
 import type { ClusterOptions, DnsSettings } from "../options/index.js";
 import { validateOptionsStrictly } from "../options/validate.js";
@@ -49,7 +49,8 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
     // written from the main thread, which tracks the running clusters of the process
     const { url: server, ca, token } = description;
-    const context = await writeKubeconfig(file, { server, ca, token }, state && path.resolve(state));
+    const certificate = readRenderedCertificate(description.kubeconfig);
+    const context = await writeKubeconfig(file, { server, ca, token, certificate }, state && path.resolve(state));
     return createThreadClusterProxy(thread, { ...description, context }, () => forgetKubeconfig(server), file);
   } catch (error) {
     await thread.end();
@@ -57,4 +58,11 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
       throw new TypeError("startClusterInThread: functions and custom clocks cannot be passed to another thread");
     throw error;
   }
+}
+
+/** Extracts the client certificate from a cluster's own kubeconfig, which has each value on one line. */
+function readRenderedCertificate(kubeconfig: string): AdminConnection["certificate"] {
+  const values = [...kubeconfig.matchAll(/client-(?:certificate|key)-data: (\S+)/g)];
+  const [cert, key] = values.map(([, data]) => Buffer.from(data, "base64").toString());
+  return cert && key ? { cert, key } : undefined;
 }

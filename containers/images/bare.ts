@@ -1,8 +1,11 @@
 /** Images that contain only a program that mockube does not have: no shell, no commands. */
+
 import { executable, file, folder, nested } from "../files/layer.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
+import type { Program } from "../program.js";
 import { coredns } from "./coredns.js";
 import type { Image, ImageCatalogue } from "./image.js";
+import { trapStopSignals } from "./signals.js";
 import { simulated } from "./simulated.js";
 
 const files = {
@@ -33,7 +36,6 @@ const COMPONENTS = [
   "etcd",
   "kube-apiserver",
   "kube-controller-manager",
-  "kube-proxy",
   "kube-scheduler",
   "metrics-server/metrics-server",
 ];
@@ -45,8 +47,27 @@ const withCoredns: Image = {
   settings: "/etc/coredns",
 };
 
+const KUBE_PROXY = "/usr/local/bin/kube-proxy";
+/** Every node already has kube-proxy's default behaviour, so only flags would need simulating. */
+const isDefaultProxy = (command: readonly string[]): boolean => command.length === 1 && command[0] === KUBE_PROXY;
+
+const kubeProxy: Program = async (process) => {
+  if (!isDefaultProxy(process.args)) return simulated(process);
+  const stopped = trapStopSignals(process);
+  await process.stdout.write("Service routing is built into mockube's nodes, so this container is idle\n");
+  await stopped();
+  return 0;
+};
+
+function kubeProxyImage(): Image {
+  const image = bare("kube-proxy");
+  const bin = nested("usr/local/bin", folder({ "kube-proxy": executable(kubeProxy) }));
+  return { ...image, layer: folder({ ...image.layer.entries, ...bin.entries }), canRun: isDefaultProxy };
+}
+
 export const BARE: ImageCatalogue = {
   ...Object.fromEntries(COMPONENTS.map((path) => [path, () => bare(path.slice(path.lastIndexOf("/") + 1))])),
+  "kube-proxy": kubeProxyImage,
   "coredns/coredns": () => withCoredns,
 };
 

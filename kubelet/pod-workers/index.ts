@@ -3,6 +3,7 @@
 import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
+import { isAddon } from "../../client/helpers/addons.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
@@ -79,7 +80,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       runtime,
       now: ctx.clock.now(),
       behaviour,
-      pace,
+      // a cluster is ready when its add-ons are, so they must not wait for a slow pace or a manual clock
+      pace: isAddon(pod) ? "instant" : pace,
       shortestStopMs,
       images,
       volumes,

@@ -6,6 +6,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
 import { isServingTrustBundle } from "../../../controllers/certificates/trust-bundle-publisher.js";
+import { isAddon } from "../../../client/helpers/addons.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
@@ -104,6 +105,7 @@ export function isExcludedFromExport(object: ConventionalObject, lookup: Cluster
     isTransientKind(object) ||
     SYSTEM_OBJECTS[key]?.(object) === true ||
     isBootstrapPolicy(object) ||
+    isAddon(object) ||
     isControllerGenerated(object, lookup) ||
     // pods that have finished
     (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? ""))
