@@ -5,6 +5,7 @@
 
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Informer } from "../client.js";
+import { CollectedObjects } from "./collected-objects.js";
 import { type Phrase, phraseValuesEqual } from "./phrase.js";
 import type { Clock } from "./types.js";
 
@@ -66,6 +67,7 @@ export interface DecisionJournal {
   source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
   /** Returns the decisions about an object, or made while reconciling it, in component start order. */
   about(object: NamedObject): ControllerDecision[];
+  readonly collected: CollectedObjects;
 }
 
 /**
@@ -152,6 +154,7 @@ class ComponentNotes implements DecisionNotes {
 export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal {
   const sources: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
   return {
+    collected: new CollectedObjects(),
     notes(by, kind) {
       const notes = new ComponentNotes(clock, by, kind, maxKeys);
       sources.push((object) => notes.about(object));

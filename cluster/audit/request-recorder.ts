@@ -76,6 +76,7 @@ export function recordRequests(
       (controllers ? all : externalAudit).subscribe({
         ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
         readsLazily: true,
+        wantsDiagnosis: true,
       });
     recording = true;
   };

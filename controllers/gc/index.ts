@@ -16,6 +16,7 @@ import {
   syncWatchedResources,
   type WatchedResource,
 } from "../runtime/served-resources.js";
+import { explainLostOwner, isRoutineDependent } from "./causes.js";
 import { explainDeletion } from "./explanations.js";
 import { formatGraphKey, Graph, type GraphKey, parseGraphKey } from "./graph.js";
 import {
@@ -238,6 +239,14 @@ class GarbageCollector implements RunningController {
     await this.applyDecision(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
   }
 
+  private recordDeletion({ resource, namespace, name }: GraphKey, { metadata }: ApiObject): void {
+    const kind = this.monitors.get(resource)?.resource.kind ?? resource;
+    const ref = metadata.ownerReferences?.find((owner) => !isRoutineDependent(kind, owner));
+    if (!ref) return;
+    const candidates = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`)?.informer.list() ?? [];
+    this.ctx.journal.collected.add({ kind, namespace, name, ...explainLostOwner(ref, namespace, candidates) });
+  }
+
   private async applyDecision(
     graphKey: GraphKey,
     object: ApiObject,
@@ -257,7 +266,8 @@ class GarbageCollector implements RunningController {
         return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
       case "delete":
         if (decision.unblock) await this.unblock(graphKey);
-        return this.delete(graphKey, object, decision.policy);
+        await this.delete(graphKey, object, decision.policy);
+        return this.recordDeletion(graphKey, object);
       default:
     }
   }

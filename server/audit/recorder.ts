@@ -3,6 +3,7 @@ import type { Status as ResponseStatus } from "../../api/kinds/schema/api/meta.v
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import type { Status } from "../errors.js";
 import type { UserInfo } from "../pipeline/types.js";
+import { DIAGNOSIS_PREFIX } from "./diagnosis.js";
 import { type AuditRecord, microTime, sorted, toAuditUser, withoutManagedFields } from "./event.js";
 import { type AuditAttributes, type AuditLevel, type AuditStage, LEVELS, type RequestAuditConfig } from "./policy.js";
 
@@ -12,6 +13,8 @@ export interface AuditSink {
   emit(event: AuditRecord): void;
   /** The receiver reads events later, so a request has only one event, which is updated while the request runs. */
   readonly readsLazily?: boolean;
+  /** The receiver also gets the annotations of `diagnosis.ts`. */
+  readonly wantsDiagnosis?: boolean;
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
 }
@@ -75,6 +78,7 @@ export class AuditRecorder implements AuditRecord {
 
   /** Adds an annotation to events logged at `level` or higher. */
   annotate(key: string, value: string, level?: AuditLevel): void {
+    if (!this.sink.wantsDiagnosis && key.startsWith(DIAGNOSIS_PREFIX)) return;
     if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
   }
 

@@ -1,6 +1,9 @@
 /** The report for a failed test. To report something new, add a section to `SECTIONS`. */
+
 import { text, validateCallOptions } from "../../options/rules.js";
 import type { CallContext } from "../context.js";
+import { describeCollectedObjects } from "./collected-objects.js";
+import { describeDroppedFields } from "./dropped-fields.js";
 import { describeOtherErrors } from "./errors.js";
 import { describeRefusedRequests } from "./refused-requests.js";
 import { describeSkippedCommands } from "./skipped-commands.js";
@@ -29,6 +32,8 @@ const SECTIONS: readonly DiagnosisSection[] = [
   { title: "Other errors", max: 3, find: describeOtherErrors },
   { title: "Skipped commands", max: 3, find: describeSkippedCommands },
   { title: "Refused requests", max: 5, find: describeRefusedRequests },
+  { title: "Fields that were not stored", max: 5, find: describeDroppedFields },
+  { title: "Deleted by the garbage collector", max: 3, find: describeCollectedObjects },
 ];
 
 const MAX_LINE_LENGTH = 2100;

@@ -6,7 +6,7 @@ import type { CallContext } from "../context.js";
 const MAX_MESSAGE_LENGTH = 500;
 
 /** Formats a request, such as `create deployments.apps/web in namespace shop by jane`. */
-function describeRequest({ verb, objectRef = {}, user, impersonatedUser }: AuditEvent): string {
+export function describeRequest({ verb, objectRef = {}, user, impersonatedUser }: AuditEvent): string {
   const { resource, apiGroup, name, subresource, namespace } = objectRef;
   const path = [apiGroup ? `${resource}.${apiGroup}` : resource, name, subresource].filter(Boolean).join("/");
   const username = (impersonatedUser ?? user).username ?? "an unauthenticated client";
@@ -19,8 +19,19 @@ const isRoutine = ({ verb, responseStatus }: AuditEvent): boolean =>
   responseStatus?.code === 410 ||
   responseStatus?.reason === "AlreadyExists";
 
+/** Explains a 404 that looks like a missing object, but means that the CRD has no such subresource. */
+function explainMissingSubresource({ objectRef = {} }: AuditEvent, kinds: CallContext["kinds"]): string {
+  const { apiGroup, apiVersion, resource, subresource } = objectRef;
+  if (subresource !== "status") return "";
+  const kind = kinds.all.find(
+    (served) => served.group === apiGroup && served.version === apiVersion && served.resource === resource,
+  );
+  if (!kind || kind.schema.builtIn || kind.status) return "";
+  return `. The CRD has no status subresource: add "subresources: {status: {}}" to its version ${apiVersion}`;
+}
+
 /** Lists the recorded requests that failed. Repeated failures are merged and show the latest message. */
-export function describeRefusedRequests({ recordedRequests }: Pick<CallContext, "recordedRequests">): string[] {
+export function describeRefusedRequests({ recordedRequests, kinds }: CallContext): string[] {
   const failures = new Map<string, { readonly text: string; readonly times: number }>();
   for (const event of recordedRequests()) {
     const { code = 0, message = "" } = event.responseStatus ?? {};
@@ -31,7 +42,8 @@ export function describeRefusedRequests({ recordedRequests }: Pick<CallContext, 
     const key = `${code} ${request}`;
     const fault = event.annotations?.[FAULT_ANNOTATION];
     const short = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
-    const text = `${fault ? ` (injected by ${fault})` : ""}${short && `: ${short}`}`;
+    const hint = code === 404 && !fault ? explainMissingSubresource(event, kinds) : "";
+    const text = `${fault ? ` (injected by ${fault})` : ""}${short && `: ${short}`}${hint}`;
     failures.set(key, { text, times: (failures.get(key)?.times ?? 0) + 1 });
   }
   return [...failures].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));

@@ -1,0 +1,31 @@
+/** An object that the garbage collector deleted. */
+export interface CollectedObject {
+  readonly kind: string;
+  /** "" for cluster-scoped objects. */
+  readonly namespace: string;
+  readonly name: string;
+  readonly cause: string;
+  /** Whether the intended owner seems to exist. */
+  readonly hasWrongReference: boolean;
+}
+
+const MAX_OBJECTS = 100;
+
+/** Remembers the garbage collector's latest deletions, which leave no other trace in the cluster. */
+export class CollectedObjects {
+  private readonly objects = new Map<string, CollectedObject & { readonly times: number }>();
+
+  add(object: CollectedObject): void {
+    const key = `${object.kind}/${object.namespace}/${object.name}`;
+    const times = (this.objects.get(key)?.times ?? 0) + 1;
+    this.objects.delete(key);
+    this.objects.set(key, { ...object, times });
+    const [oldest] = this.objects.keys();
+    if (this.objects.size > MAX_OBJECTS) this.objects.delete(oldest);
+  }
+
+  /** Returns the objects, oldest first. */
+  list(): (CollectedObject & { readonly times: number })[] {
+    return [...this.objects.values()];
+  }
+}

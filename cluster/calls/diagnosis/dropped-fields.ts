@@ -1,0 +1,30 @@
+import { oneLine } from "../../../api/kinds/text.js";
+import { IGNORED_STATUS, PRUNED_FIELDS } from "../../../server/audit/diagnosis.js";
+import type { CallContext } from "../context.js";
+import { describeRequest } from "./refused-requests.js";
+
+/** Lists the successful writes of custom objects that were stored only in part. */
+export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "recordedRequests">): string[] {
+  const entries = new Map<string, string>();
+  for (const event of recordedRequests()) {
+    const { verb, annotations = {}, objectRef = {}, responseStatus } = event;
+    if ((responseStatus?.code ?? 0) >= 400 || verb === "get") continue;
+    const { apiGroup, apiVersion, resource, namespace, name, subresource } = objectRef;
+    const { [PRUNED_FIELDS]: pruned, [IGNORED_STATUS]: ignored } = annotations;
+    // a gap in a schema is reported once, however many objects it affects
+    if (pruned)
+      entries.set(
+        `pruned ${resource}.${apiGroup} ${pruned}`,
+        `${describeRequest(event)}: the API server pruned ${pruned}, which the CRD's schema for ${apiVersion} does not declare`,
+      );
+    const statusKey = `status ${resource}.${apiGroup} ${namespace}/${name}`;
+    // some clients send the same object to both endpoints
+    if (subresource === "status") entries.delete(statusKey);
+    if (ignored)
+      entries.set(
+        statusKey,
+        `${describeRequest(event)}: the API server ignored ${ignored}, because the CRD has a status subresource. Write the status to ${resource}/status`,
+      );
+  }
+  return [...entries.values()].map((entry) => oneLine(entry));
+}

@@ -1,0 +1,56 @@
+/** Notes what the API server silently drops from a custom object, for the report of a failed test. */
+import type { Kind } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
+import type { RequestContext, RequestTarget } from "../pipeline/types.js";
+
+/** Only recorded requests get annotations with this prefix, so the audit log stays like kube-apiserver's. */
+export const DIAGNOSIS_PREFIX = "diagnosis.mockube.dev/";
+export const PRUNED_FIELDS = `${DIAGNOSIS_PREFIX}pruned-fields`;
+export const IGNORED_STATUS = `${DIAGNOSIS_PREFIX}ignored-status`;
+
+const MAX_PATHS = 10;
+const MAX_LENGTH = 500;
+
+function annotatePaths(ctx: RequestContext, key: string, paths: readonly string[]): void {
+  if (paths.length === 0 || ctx.dryRun) return;
+  const more = paths.length > MAX_PATHS ? ` and ${paths.length - MAX_PATHS} more` : "";
+  ctx.annotate?.(key, paths.slice(0, MAX_PATHS).join(", ").slice(0, MAX_LENGTH) + more);
+}
+
+/** Notes the unknown fields among the errors of strict decoding. */
+export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], strictErrors: readonly string[]): void {
+  if (schema.builtIn || !ctx.annotate) return;
+  const paths = strictErrors.flatMap((error) => /^unknown field "(.*)"$/s.exec(error)?.[1] ?? []);
+  // Go clients send a null creationTimestamp in every embedded template, and no schema declares metadata's fields
+  annotatePaths(
+    ctx,
+    PRUNED_FIELDS,
+    paths.filter((path) => !/^metadata\.|\.metadata\.creationTimestamp$/.test(path)),
+  );
+}
+
+const fieldOf = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
+
+/** Whether `sent` has a value that `stored` lacks. Go clients send zero values for the fields that they did not set. */
+const hasNewValue = (sent: unknown, stored: unknown): boolean =>
+  typeof sent === "object" && sent !== null
+    ? Object.entries(sent).some(([name, value]) => hasNewValue(value, fieldOf(stored, name)))
+    : sent !== stored && (Boolean(sent) || stored !== undefined);
+
+/** Notes the status fields that a write to the main resource tries to change, if the kind has a status subresource. */
+export function noteIgnoredStatus(
+  ctx: RequestContext,
+  { kind, subresource }: RequestTarget,
+  object: ApiObject,
+  current?: ApiObject,
+): void {
+  if (kind.schema.builtIn || !kind.status || subresource || !ctx.annotate) return;
+  const [sent, stored] = [fieldOf(object, "status"), fieldOf(current, "status")];
+  if (sent === stored || typeof sent !== "object" || sent === null) return;
+  const changed = Object.entries(sent).filter(([name, value]) => hasNewValue(value, fieldOf(stored, name)));
+  annotatePaths(
+    ctx,
+    IGNORED_STATUS,
+    changed.map(([name]) => `status.${name}`),
+  );
+}
