@@ -21,6 +21,7 @@ import type { AddFault, Fault, FaultOptions, NodeFault } from "./faults/index.js
 import { urlHost } from "./identity/certificate-names.js";
 import { kubeconfigFileGetter, lazyKubeconfigFile } from "./identity/kubeconfig-file.js";
 import { type UserCredential, type UserOptions, validateUserOptions } from "./identity/users.js";
+import { createHostAccess, type DialCluster } from "./network/host-access/index.js";
 import type { IngressPorts } from "./network/ingress/types.js";
 import { assertNoOptions } from "./options/rules.js";
 import type { SharedClusterConfig } from "./shared-config.js";
@@ -250,6 +251,9 @@ function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
   });
 }
 
+/** How to connect into each cluster. A worker thread needs this for `fetch`, whose `Response` cannot leave a thread. */
+export const clusterDialers = new WeakMap<Cluster, DialCluster>();
+
 /** Creates the public `Cluster` for a control plane whose API server listens on `port`. */
 export function createClusterHandle(
   plane: ControlPlane,
@@ -271,7 +275,8 @@ export function createClusterHandle(
       check();
       return method(...args);
     };
-  return {
+  const hostAccess = createHostAccess(plane);
+  const cluster: Cluster = {
     ...rest,
     [Symbol.asyncDispose]: () => rest.stop(),
     app: createRequestHandler(connection),
@@ -308,7 +313,7 @@ export function createClusterHandle(
       const credential = plane.user(validateUserOptions(userOptions));
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
-    ...trackCalls(clock, createClusterMethods(plane)),
+    ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
     fault: ((options: FaultOptions | NodeFault) => {
       if (options?.node !== undefined) return addNodeFault(plane, options);
       check();
@@ -329,4 +334,6 @@ export function createClusterHandle(
       restore: (snapshot: Snapshot) => restore(plane, snapshot),
     }),
   };
+  clusterDialers.set(cluster, hostAccess.dial);
+  return cluster;
 }

@@ -235,6 +235,7 @@ export function createControlPlane(
         isFolderLost: () => store.findLoss?.() !== undefined,
         clusterIPs: ranges.clusterIPs,
         dns: () => plane.dns,
+        dnsStarted: () => plane.dnsStarted,
         api: () => plane.apiListener,
         access: {
           authenticator: server.authenticator,

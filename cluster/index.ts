@@ -18,6 +18,7 @@ export {
   type DiagnoseOptions,
   type ExecOptions,
   type ExecResult,
+  type FetchOptions,
   type KindsByName,
   type ListOptions,
   type LogOptions,

@@ -85,6 +85,8 @@ export interface ControlPlane extends ControlPlaneOptions {
   apiListener: InProcessListener | undefined;
   /** Undefined if DNS is off or has not started. */
   dns: DnsResponder | undefined;
+  /** Settles when DNS has started. Absent if DNS is off. */
+  dnsStarted?: Promise<void>;
   readonly childForks: ChildForks;
   /** The forks that clients created over HTTP or gRPC, by id. */
   readonly forks: Map<string, LeasedFork>;

@@ -26,7 +26,7 @@ const podRank = ({ status }: Pod): number =>
  * Returns the named pod, or the highest-ranked pod of the named workload. Source: kubectl's polymorphichelpers
  * GetFirstPod.
  */
-async function resolvePod(
+export async function resolvePod(
   { kinds, client }: CallContext,
   reference: string | ObjectLike,
   inNamespace: string | undefined,

@@ -1,5 +1,6 @@
 /** Assembles the cluster's kubectl-like methods, such as `apply`, `get` and `wait`. */
 
+import { createHostAccess } from "../network/host-access/index.js";
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { type Apply, createApplyCall } from "./apply.js";
@@ -8,8 +9,10 @@ import { createDeleteCall, type DeleteCall } from "./delete.js";
 import { createDiagnoseCall, type Diagnose } from "./diagnosis/index.js";
 import { createEventsCall, type Events } from "./events.js";
 import { createExecCall, type Exec } from "./exec.js";
+import { createFetchCall, type FetchCall } from "./fetch.js";
 import { createLogsCall, type LogsCall } from "./logs.js";
 import { createPatchCall, createScaleCall, type PatchCall, type ScaleCall } from "./patch.js";
+import { createPortForwardCall, type PortForwardCall } from "./port-forward.js";
 import { createGetCall, createListCall, type Get, type ListCall } from "./read.js";
 import { abortedByStop, whileRunning } from "./stopped.js";
 import { createWaitCall, type Wait } from "./wait.js";
@@ -111,6 +114,24 @@ export interface ClusterMethods {
    */
   readonly exec: Exec;
   /**
+   * Sends an HTTP request into the cluster, like the global `fetch`. The host is resolved by the cluster's DNS, and a
+   * Service routes the request to one of its pods. It cannot reach hosts outside the cluster.
+   *
+   * @example
+   * const response = await cluster.fetch("http://web-0.nginx");
+   * expect(response.headers.get("server")).toContain("nginx");
+   */
+  readonly fetch: FetchCall;
+  /**
+   * Forwards a free port of 127.0.0.1 to a pod, or to one pod of a Service or workload, and resolves to that port. Pass
+   * the target's port by number or name. The local port stays open until the cluster stops, even if the pod is replaced.
+   *
+   * @example
+   * const port = await cluster.portForward("pod/web-0", 80);
+   * const response = await fetch(`http://127.0.0.1:${port}`);
+   */
+  readonly portForward: PortForwardCall;
+  /**
    * Returns the Events of an object, even a deleted one, oldest first. Without an object, it returns all Events in the
    * namespace.
    *
@@ -120,8 +141,9 @@ export interface ClusterMethods {
    */
   readonly events: Events;
   /**
-   * Returns a report for a failed test: unfinished waits, objects that are not ready, and refused requests. It is empty
-   * if there are none. The test runner helpers add it to the error of a failed test.
+   * Returns a report for a failed test: unfinished waits, objects that are not ready, refused requests, fields that
+   * were not stored, and objects that the garbage collector deleted. It is empty if there are none. The test runner
+   * helpers add it to the error of a failed test.
    *
    * @example
    * console.log(await cluster.diagnose());
@@ -129,7 +151,7 @@ export interface ClusterMethods {
   readonly diagnose: Diagnose;
 }
 
-export function createClusterMethods(plane: ControlPlane): ClusterMethods {
+export function createClusterMethods(plane: ControlPlane, hostAccess = createHostAccess(plane)): ClusterMethods {
   const { libraryClient, informers, clock, time, why, pods, server, context } = plane;
   const callContext: CallContext = {
     kinds: server.services.kinds,
@@ -158,7 +180,11 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
       events: createEventsCall(callContext),
       diagnose: createDiagnoseCall(callContext),
     }),
-    ...abortedByStop(plane, { exec: createExecCall(callContext) }),
+    ...abortedByStop(plane, {
+      exec: createExecCall(callContext),
+      fetch: createFetchCall(hostAccess.dial, plane.config.credentials.certificates.ca.cert),
+      portForward: createPortForwardCall(callContext, hostAccess),
+    }),
     logs: createLogsCall(callContext),
   };
 }
@@ -166,6 +192,7 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
 export type { DeleteCallOptions } from "./delete.js";
 export type { DiagnoseOptions } from "./diagnosis/index.js";
 export type { ExecOptions, ExecResult } from "./exec.js";
+export type { FetchOptions } from "./fetch.js";
 export type { KindsByName } from "./kinds-by-name.js";
 export type { LogOptions } from "./logs.js";
 export type { PatchCallOptions } from "./patch.js";

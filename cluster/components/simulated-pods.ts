@@ -46,6 +46,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly random: () => number;
   /** The cluster's DNS; undefined if it is off or has not started. */
   dns(): Pick<DnsResponder, "exchange" | "inPod"> | undefined;
+  /** Settles when DNS has started, which may be after the first pods. */
+  dnsStarted?(): Promise<void> | undefined;
   readonly usage: Usages;
   /** Creates the tokens that pods find in their volumes. */
   readonly token: KubeletEnvironment["token"];
@@ -138,6 +140,7 @@ export function createSimulatedPods({
   informers,
   random,
   dns,
+  dnsStarted,
   token,
   hasTokens,
   waitForComponents,
@@ -170,7 +173,7 @@ export function createSimulatedPods({
     wake: (address) => kubelet.inside.wakeAddress(address),
     ...network.options,
     host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.findHandler(address, port),
-    serveNames: createPodDnsFactory(dns),
+    serveNames: createPodDnsFactory(() => Promise.resolve(dnsStarted?.()).then(dns, dns)),
     isFolderLost: options.isFolderLost,
     work: activity,
     programs,

@@ -45,7 +45,8 @@ export async function startComponentsAndDns(
   start(plane);
   if (dnsPort === false) return;
   progress("Starting DNS");
-  await startClusterDns(plane, dnsPort, shutdown);
+  plane.dnsStarted = startClusterDns(plane, dnsPort, shutdown);
+  await plane.dnsStarted;
 }
 
 /** Starts the API server's internal controllers, the other controllers and the kubelets. */

@@ -34,7 +34,7 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
     ...clockRoutes(plane),
     ...loadRoutes(apply),
     ...waitRoutes(wait),
-    ...objectRoutes(tracked),
+    ...objectRoutes(tracked, config.options.outside !== false),
     ...whyRoutes(plane.why),
     ...checkRoutes(plane, calls.logs),
     ...faultRoutes(plane.faults),

@@ -2,6 +2,9 @@
  * The library's methods for objects, so that clients in other languages name objects as kubectl does and get the same
  * errors. They are all POST requests, because permission to GET every non-resource path must not reveal Secrets.
  */
+
+import { parseExactly } from "../../server/codec/json.js";
+import { badRequest } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { ClusterMethods } from "../calls/index.js";
 import { booleanParameter, durationParameter, integerParameter } from "./parameters.js";
@@ -9,7 +12,22 @@ import { GONE, rethrowAsTimeout } from "./wait.js";
 
 const optional = (query: URLSearchParams, name: string): string | undefined => query.get(name) || undefined;
 
-export const objectRoutes = (calls: ClusterMethods): ControlRoutes => ({
+const PATCH_TYPES = ["strategic", "merge", "json"] as const;
+
+function parsePatchBody(body: Buffer): object {
+  const expected = "the patch must be a JSON object, or an array of JSON Patch operations";
+  let patch: unknown;
+  try {
+    patch = parseExactly(body.toString());
+  } catch {
+    throw badRequest(expected);
+  }
+  if (typeof patch !== "object" || patch === null) throw badRequest(expected);
+  return patch;
+}
+
+/** `mayOpenPorts` is false if the cluster's administrators are not trusted with the machine, as in a class. */
+export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): ControlRoutes => ({
   "POST objects/get": (query) =>
     calls.get(requiredParameter(query, "object"), { namespace: optional(query, "namespace") }),
   "POST objects/list": async (query) => ({
@@ -30,6 +48,25 @@ export const objectRoutes = (calls: ClusterMethods): ControlRoutes => ({
       })
       .catch(rethrowAsTimeout);
     return GONE;
+  },
+  "POST objects/patch"(query, body) {
+    const type = PATCH_TYPES.find((name) => name === query.get("type"));
+    if (!type && query.get("type")) throw badRequest(`type must be one of ${PATCH_TYPES.join(", ")}`);
+    return calls.patch(requiredParameter(query, "object"), parsePatchBody(body), {
+      namespace: optional(query, "namespace"),
+      subresource: optional(query, "subresource"),
+      type,
+    });
+  },
+  "POST objects/scale"(query) {
+    const replicas = integerParameter(query, "replicas");
+    if (replicas === undefined) throw badRequest("parameter replicas is required");
+    return calls.scale(requiredParameter(query, "object"), replicas, { namespace: optional(query, "namespace") });
+  },
+  async "POST port-forward"(query) {
+    if (!mayOpenPorts) throw badRequest("this cluster opens no ports on its machine: use kubectl port-forward");
+    const [object, port] = [requiredParameter(query, "object"), requiredParameter(query, "port")];
+    return { port: await calls.portForward(object, port, { namespace: optional(query, "namespace") }) };
   },
   "POST logs": async (query) => ({
     text: await calls.logs(requiredParameter(query, "object"), {

@@ -1,9 +1,9 @@
-import { customError } from "../../server/errors.js";
+import { badRequest, customError } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { AnyObject } from "../calls/types.js";
 import type { Wait } from "../calls/wait.js";
 import { WaitError } from "../calls/wait-error.js";
-import { durationParameter } from "./parameters.js";
+import { durationParameter, integerParameter } from "./parameters.js";
 
 export const GONE = { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success" } as const;
 
@@ -25,5 +25,18 @@ export const waitRoutes = (wait: Wait): ControlRoutes => ({
       seen === undefined ? (state as "ready") : ({ metadata }: AnyObject) => metadata.resourceVersion !== seen;
     // a deleted object cannot be returned
     return (await wait<AnyObject>(object, until, options).catch(rethrowAsTimeout)) ?? GONE;
+  },
+  async "POST wait/all"(query) {
+    const state = requiredParameter(query, "for");
+    const count = integerParameter(query, "count");
+    if (count !== undefined && state.toLowerCase() === "deleted")
+      throw badRequest('count needs a state other than "deleted"');
+    const items = await wait<AnyObject>(requiredParameter(query, "kind"), state as "ready", {
+      namespace: query.get("namespace") || undefined,
+      timeoutMs: durationParameter(query, "within"),
+      labels: query.get("labels") ?? "",
+      count,
+    }).catch(rethrowAsTimeout);
+    return { items: items ?? [] };
   },
 });

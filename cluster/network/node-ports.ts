@@ -11,7 +11,7 @@ import type { Informers } from "../../client/client.js";
 import type { Datagrams } from "../../containers/container.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
-import { type ListeningPort, listenTcp } from "./tcp-listener.js";
+import { type ListeningPort, listenTcp, pipeBothWays } from "./tcp-listener.js";
 import { type DatagramFlow, listenUdp } from "./udp-listener.js";
 
 const LOOPBACK = "127.0.0.1";
@@ -23,20 +23,6 @@ interface PublishOptions {
   bind(onMessage: (message: Uint8Array) => void): Datagrams;
   /** Called for each port that cannot be opened. */
   warn(line: string): void;
-}
-
-/** Copies data in both directions until both sides have ended. An error on one side closes the other. */
-function pipeBothWays(socket: Socket, inner: Duplex): void {
-  const ends = [
-    [socket, inner],
-    [inner, socket],
-  ] as const;
-  for (const [source, destination] of ends) {
-    source.on("error", () => destination.destroy());
-    // after a clean end, leave the destination open so that it can flush
-    source.on("close", () => source.readableEnded || destination.destroy());
-    source.pipe(destination);
-  }
 }
 
 interface PublishedPort {

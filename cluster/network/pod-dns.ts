@@ -8,12 +8,12 @@ import { serveDnsOverTcp } from "./pod-network.js";
 
 /** Creates the factory. `responder` provides the cluster DNS, or undefined if DNS is disabled. */
 export function createPodDnsFactory(
-  responder: () => Pick<DnsResponder, "inPod"> | undefined,
+  responder: () => Promise<Pick<DnsResponder, "inPod"> | undefined>,
 ): NonNullable<ContainersOptions["serveNames"]> {
   /** Returns the error message if the Corefile is invalid. */
   const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
-      return await responder()?.inPod(options);
+      return await (await responder())?.inPod(options);
     } catch (error) {
       if (error instanceof CorefileError) return error.message;
       throw error;

@@ -1,4 +1,5 @@
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
 
 /** A port whose connections are passed to a server. */
 export interface ListeningPort {
@@ -50,4 +51,18 @@ export function listenTcp(
       });
     });
   });
+}
+
+/** Copies data in both directions until both sides have ended. An error on one side closes the other. */
+export function pipeBothWays(socket: Socket, inner: Duplex): void {
+  const ends = [
+    [socket, inner],
+    [inner, socket],
+  ] as const;
+  for (const [source, destination] of ends) {
+    source.on("error", () => destination.destroy());
+    // after a clean end, leave the destination open so that it can flush
+    source.on("close", () => source.readableEnded || destination.destroy());
+    source.pipe(destination);
+  }
 }

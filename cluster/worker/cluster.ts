@@ -1,10 +1,12 @@
 /** A cluster in a worker thread, with the part of `Cluster` that works from outside the thread. */
+import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { jsonText } from "../../api/machinery/exact.js";
 import type { AuditEvent } from "../../server/audit/index.js";
 import type { RequestSelection } from "../../server/faults/selection.js";
 import type { RecordedRequests } from "../audit/request-recorder.js";
 import { createRequestHandler } from "../calls/app.js";
+import { createFetchCall } from "../calls/fetch.js";
 import { toPlainJson } from "../calls/plain-json.js";
 import type { NamespacedOptions } from "../calls/types.js";
 import { type Cluster, createUserHandle, type User } from "../cluster.js";
@@ -96,6 +98,10 @@ export function createThreadClusterProxy(
     advance: remoteMethod("advance"),
     settle: remoteMethod("settleTime"),
   };
+  const fetchThroughTunnel = createFetchCall(
+    async (...target) => connect(await callAsync<number>("tunnel", ...target), "127.0.0.1"),
+    plain.ca,
+  );
   const snapshots = new WeakMap<Snapshot, number>();
   const file = kubeconfigFileGetter({ server: plain.url, kubeconfig: plain.kubeconfig }, kubeconfigPath, plain.context);
   const forks = new Set<Promise<ThreadCluster>>();
@@ -140,6 +146,9 @@ export function createThreadClusterProxy(
     logs: ((object, options) =>
       options?.follow ? followLogs(object, options) : callAsync("logs", object, options)) as Cluster["logs"],
     exec: remoteMethod("exec"),
+    fetch: (input, options) =>
+      fetchThroughTunnel(input, options).catch((error) => Promise.reject(stopping ? clusterStoppedError() : error)),
+    portForward: remoteMethod("portForward"),
     events: remoteMethod("events"),
     why: remoteMethod("why"),
     user: function user(options) {

@@ -1,6 +1,6 @@
 /** Runs clusters in the worker thread, and performs the operations that the main thread asks for. */
 
-import type { Cluster } from "../cluster.js";
+import { type Cluster, clusterDialers } from "../cluster.js";
 import type { Snapshot } from "../copies/snapshots/types.js";
 import type { Fault } from "../faults/index.js";
 import type { UserOptions } from "../identity/users.js";
@@ -18,6 +18,7 @@ import {
   type ThreadPorts,
   type ThreadReply,
 } from "./messages.js";
+import { openTunnel } from "./tunnel.js";
 
 /** The properties of a cluster that never change. */
 export interface ClusterDescription
@@ -51,6 +52,7 @@ const FORWARDED_METHODS = [
   "diagnose",
   "logs",
   "exec",
+  "portForward",
   "events",
   "why",
   "settle",
@@ -97,6 +99,8 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       const { name, groups, expires, cert, key, kubeconfig } = cluster.user(options);
       return { name, groups, expires, cert, key, kubeconfig };
     },
+    tunnel: ({ cluster }, host: string, targetPort: number, namespace: string) =>
+      clusterDialers.get(cluster)?.(host, targetPort, namespace).then(openTunnel),
     names: ({ cluster: { dnsPort, dnsExtra, grpcPort } }) => ({ dnsPort, dnsExtra, grpcPort }),
     fork: async ({ cluster }) => registerCluster(await cluster.fork()),
     async snapshot({ cluster, snapshots }) {

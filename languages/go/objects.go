@@ -3,6 +3,7 @@ package mockube
 import (
 	"encoding/json"
 	"net/http"
+	"strconv"
 	"strings"
 )
 
@@ -22,6 +23,47 @@ func (c *Cluster) List(kind string, labels ...string) []json.RawMessage {
 	var found struct{ Items []json.RawMessage }
 	c.ask(http.MethodPost, "objects/list", &found, "kind", kind, "namespace", c.namespace, "labels", strings.Join(labels, ","))
 	return found.Items
+}
+
+// WaitAll blocks until count objects of a kind match the label selectors and all have reached a state, as in
+// [Cluster.Wait]. It returns them as JSON, sorted by name. Pass a count of 0 for "at least one", and with "deleted".
+//
+//	cluster.WaitAll("pods", "ready", 3, "app=web")
+func (c *Cluster) WaitAll(kind, until string, count int, labels ...string) []json.RawMessage {
+	c.t.Helper()
+	var found struct{ Items []json.RawMessage }
+	c.ask(http.MethodPost, "wait/all", &found, "kind", kind, "for", until, "count", number(count),
+		"labels", strings.Join(labels, ","), "namespace", c.namespace, "within", length(c.patience))
+	return found.Items
+}
+
+// Patch patches an object or one of its subresources, and returns the result as JSON. An array is a JSON Patch. An
+// object is a merge patch for a custom resource, and a strategic merge patch otherwise.
+//
+//	cluster.Patch("shop/books", `{"status":{"open":true}}`, "status")
+func (c *Cluster) Patch(object, patch string, subresource ...string) json.RawMessage {
+	c.t.Helper()
+	var patched json.RawMessage
+	query := given("object", object, "namespace", c.namespace, "subresource", strings.Join(subresource, "/"))
+	c.check(c.wire.ask(http.MethodPost, "/mockube/objects/patch", query, []byte(patch), &patched))
+	return patched
+}
+
+// Scale sets the number of replicas, and returns the object as JSON. It does not wait for pods.
+func (c *Cluster) Scale(object string, replicas int) json.RawMessage {
+	c.t.Helper()
+	var scaled json.RawMessage
+	c.ask(http.MethodPost, "objects/scale", &scaled, "object", object, "namespace", c.namespace, "replicas", strconv.Itoa(replicas))
+	return scaled
+}
+
+// PortForward forwards a free port of 127.0.0.1 to a pod, Service or workload, and returns it. The port stays open
+// until the cluster stops.
+func (c *Cluster) PortForward(object string, port int) int {
+	c.t.Helper()
+	var local struct{ Port int }
+	c.ask(http.MethodPost, "port-forward", &local, "object", object, "namespace", c.namespace, "port", strconv.Itoa(port))
+	return local.Port
 }
 
 // Delete deletes an object and, like kubectl, waits until it is gone. On timeout, the test fails with an explanation of

@@ -2,6 +2,7 @@ package mockube
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -20,6 +21,29 @@ func TestObjectsAreReadAndDeleted(t *testing.T) {
 	expect(t, len(cluster.List("deployments")), 0)
 	cluster.StartDelete("namespace/shop")
 	cluster.Wait("namespace/shop", "deleted")
+}
+
+func TestPatchScaleAndWaitByLabels(t *testing.T) {
+	cluster := Fork(t).In("shop").Patient(time.Minute)
+	cluster.Apply("testdata/shop")
+	cluster.Patch("deploy/web", `{"spec":{"replicas":3}}`)
+	expect(t, len(cluster.WaitAll("pods", "ready", 3, "app=web")), 3)
+	cluster.Scale("deploy/web", 0)
+	cluster.WaitAll("pods", "deleted", 0, "app=web")
+	expect(t, len(cluster.List("pods")), 0)
+}
+
+func TestPortForwardInAClusterWithAClientCertificate(t *testing.T) {
+	cluster := Start(t, "--environment", "kind-full").In("shop").Patient(time.Minute)
+	expect(t, cluster.Token != "", true)
+	cluster.Apply("testdata/shop")
+	cluster.Wait("deploy/web", "ready")
+	response, err := http.Get(fmt.Sprintf("http://127.0.0.1:%d", cluster.PortForward("deploy/web", 80)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close()
+	expect(t, response.StatusCode, http.StatusOK)
 }
 
 // A failedTest is a fake test that reports itself as failed and records its log.

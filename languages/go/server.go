@@ -2,6 +2,7 @@ package mockube
 
 import (
 	"bytes"
+	"crypto/tls"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -70,6 +71,9 @@ func start(args []string) (server, error) {
 		// The file is written atomically once the cluster is ready.
 		if text, err := os.ReadFile(file); err == nil {
 			access, err := readKubeconfig(string(text))
+			if err == nil && access.Token == "" {
+				access.Token, err = fetchToken(access)
+			}
 			return server{access, stop}, err
 		}
 		select {
@@ -80,6 +84,17 @@ func start(args []string) (server, error) {
 	}
 	stop()
 	return server{}, fmt.Errorf("mockube did not start within %s. Its output:\n%s", startWithin, said)
+}
+
+// fetchToken gets the token of a cluster from a fork, which shares it with its origin.
+func fetchToken(cluster access) (string, error) {
+	origin := wireTo(cluster)
+	defer origin.close()
+	made, err := origin.fork()
+	if err == nil {
+		origin.endFork(made.ID)
+	}
+	return made.Token, err
 }
 
 // around returns the cluster provided by "mockube exec", if any.
@@ -131,7 +146,7 @@ func findCommand() ([]string, error) {
 	return nil, errors.New("the command mockube was not found.\n" + help)
 }
 
-var values = regexp.MustCompile(`(?m)^\s*(server|certificate-authority-data|token): (\S+)\s*$`)
+var values = regexp.MustCompile(`(?m)^\s*(server|certificate-authority-data|client-certificate-data|client-key-data|token): (\S+)\s*$`)
 
 // readKubeconfig parses a kubeconfig written by mockube. Each value is on one line, so no YAML library is needed.
 func readKubeconfig(text string) (access, error) {
@@ -140,10 +155,19 @@ func readKubeconfig(text string) (access, error) {
 		found[match[1]] = match[2]
 	}
 	ca, err := base64.StdEncoding.DecodeString(found["certificate-authority-data"])
-	if err != nil || len(found) != 3 {
+	if err != nil || len(ca) == 0 || found["server"] == "" {
 		return access{}, errors.New("the kubeconfig was not written by mockube")
 	}
-	return access{URL: found["server"], Token: found["token"], CA: string(ca), Kubeconfig: text}, nil
+	cluster := access{URL: found["server"], Token: found["token"], CA: string(ca), Kubeconfig: text}
+	if cluster.Token != "" {
+		return cluster, nil
+	}
+	// X509KeyPair reports values that could not be decoded.
+	cert, _ := base64.StdEncoding.DecodeString(found["client-certificate-data"])
+	key, _ := base64.StdEncoding.DecodeString(found["client-key-data"])
+	pair, err := tls.X509KeyPair(cert, key)
+	cluster.certificates = []tls.Certificate{pair}
+	return cluster, err
 }
 
 // output collects the output of a process.

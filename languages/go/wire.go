@@ -21,6 +21,8 @@ type access struct {
 	CA         string
 	Kubeconfig string
 	DNS        string
+	// certificates is set if the kubeconfig has a client certificate instead of the token.
+	certificates []tls.Certificate
 }
 
 // An Error is an error response from the cluster.
@@ -42,7 +44,7 @@ func wireTo(access access) *wire {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(access.CA))
 	// The cluster is local, so bypass any proxy.
-	return &wire{access, &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, IdleConnTimeout: 2 * time.Second}}}
+	return &wire{access, &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, Certificates: access.certificates}, IdleConnTimeout: 2 * time.Second}}}
 }
 
 func (w *wire) close() { w.client.CloseIdleConnections() }

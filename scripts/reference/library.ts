@@ -9,7 +9,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
   "Test runners":
     "vitest.test vitest.ClusterFixtures jest.clusterPerTest mocha.clusterPerTest node-test.clusterPerTest",
   "Method options and results": `NamespacedOptions WaitOptions WaitSelectorOptions WaitCondition WaitPredicate
-    PatchCallOptions DeleteCallOptions DiagnoseOptions SelectorInput ListOptions LogOptions
+    PatchCallOptions DeleteCallOptions DiagnoseOptions SelectorInput ListOptions LogOptions FetchOptions
     ExecOptions ExecResult WhyOptions Explanation Reason Finding NamedObject UserOptions User Snapshot EtcdPort ContextChange`,
   Errors: "ApiError WaitError",
   "Faults and recorded requests": `Fault FaultOptions RequestFault RequestSelection HowOften ErrorFault ResetFault

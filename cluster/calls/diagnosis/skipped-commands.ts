@@ -1,3 +1,4 @@
+import { isAddon } from "../../../client/helpers/addons.js";
 import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
 import { explainObject } from "../reasons.js";
@@ -10,7 +11,7 @@ export async function describeSkippedCommands(context: CallContext): Promise<str
   for (const { metadata } of context.informers.informer(kind).list()) {
     const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
     const owner = ownerReferences.find(({ controller }) => controller)?.uid ?? uid;
-    if (byOwner.has(owner)) continue;
+    if (byOwner.has(owner) || isAddon({ metadata })) continue;
     const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });

@@ -43,7 +43,7 @@ const createMethodHandler =
   async (fields, { headers, address, deadline, gone }) => {
     const { route, body = "", answer = (given) => given } = method;
     const query = toQueryParameters(method, fields);
-    if (route === "POST wait" && !query.has("within") && Number.isFinite(deadline))
+    if (route.startsWith("POST wait") && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
     const request = { route, query, headers: headers as IncomingHttpHeaders, address };
     const result = await runAuthorized(plane, request, () =>

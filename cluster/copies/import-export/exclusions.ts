@@ -5,8 +5,8 @@ import { METRICS_API, METRICS_READER } from "../../../api/kinds/metrics/index.js
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { APIService } from "../../../api/kinds/schema/api/apiregistration.v1.js";
 import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
-import { isServingTrustBundle } from "../../../controllers/certificates/trust-bundle-publisher.js";
 import { isAddon } from "../../../client/helpers/addons.js";
+import { isServingTrustBundle } from "../../../controllers/certificates/trust-bundle-publisher.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 

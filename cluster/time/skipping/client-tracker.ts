@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 
 /** The clients outside the control plane, as the skipping clock sees them. */
 export interface ClientTracker {
@@ -14,6 +15,8 @@ export interface ClientTracker {
   readonly lastRequestAt: number;
   /** Notes a call from within this process. */
   noteRequest(): void;
+  /** Tracks a connection to a container. */
+  observeStream(stream: Duplex): void;
   /** Tracks the connections of a server. Until it is `ready`, the cluster is still starting. */
   observe(server: Server, ready: () => boolean): void;
 }
@@ -39,7 +42,7 @@ const POD_DELETE_HOLD_MS = 500;
 /** Creates the tracker. `onChange` is called with each request and each response. */
 export function createClientTracker(onChange: () => void): ClientTracker {
   const pendingResponses = new Set<ServerResponse>();
-  const containerStreams = new Set<Socket>();
+  const containerStreams = new Set<Duplex>();
   /** Clients that have deleted a pod but not yet started watching, and how long skipping is paused for each. */
   const podDeleteHolds = new Map<Socket, number>();
   let isReady = (): boolean => true;
@@ -49,7 +52,16 @@ export function createClientTracker(onChange: () => void): ClientTracker {
     lastRequestAt = performance.now();
     onChange();
   };
+  const observeStream = (stream: Duplex): void => {
+    if (stream.destroyed) return;
+    containerStreams.add(stream);
+    stream.once("close", () => {
+      containerStreams.delete(stream);
+      onChange();
+    });
+  };
   return {
+    observeStream,
     get hasPendingRequests() {
       for (const response of pendingResponses) if (response.headersSent) pendingResponses.delete(response);
       for (const [socket, until] of podDeleteHolds)
@@ -83,12 +95,7 @@ export function createClientTracker(onChange: () => void): ClientTracker {
       });
       server.prependListener("upgrade", ({ url = "" }: IncomingMessage, socket: Socket) => {
         noteRequest();
-        if (!STREAMING_PATH.test(url)) return;
-        containerStreams.add(socket);
-        socket.once("close", () => {
-          containerStreams.delete(socket);
-          onChange();
-        });
+        if (STREAMING_PATH.test(url)) observeStream(socket);
       });
     },
   };

@@ -1,6 +1,7 @@
 """What tests do with their cluster."""
 
 import json
+import socket
 import ssl
 import subprocess
 import urllib.request
@@ -9,7 +10,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pytest_mockube import ApiError, Applied, Cluster, MockubeError, WaitError
+from pytest_mockube import ApiError, Applied, Cluster, MockubeError, WaitError, start
 
 SHOP = Path(__file__).parent / "shop"
 SETTINGS = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "settings"}, "data": {"color": "blue"}}
@@ -194,3 +195,25 @@ def test_wait_takes_a_function(cluster):
         cluster.wait(web, lambda web: web["mine"])
     with pytest.raises(TypeError, match="wait takes a state"):
         cluster.wait(web, 3)
+
+
+def test_patches_scales_and_waits_by_labels(cluster):
+    web = cluster.apply(SHOP, namespace="shop")[1]
+    pods = {"labels": {"app": "web"}, "namespace": "shop"}
+    assert cluster.patch(web, {"spec": {"revisionHistoryLimit": 1}})["spec"]["revisionHistoryLimit"] == 1
+    assert cluster.patch(web, [{"op": "replace", "path": "/spec/replicas", "value": 3}])["spec"]["replicas"] == 3
+    assert len(cluster.wait("pods", count=3, within=60, **pods)) == 3
+    with pytest.raises(WaitError, match="expected 4 pods"):
+        cluster.wait("pods", count=4, within=0.01, **pods)
+    with pytest.raises(ApiError, match="must be a JSON object"):
+        cluster.patch(web, "replicas: 1")
+    assert cluster.scale(web, 0)["spec"]["replicas"] == 0
+    assert cluster.wait("pods", "deleted", within=60, **pods) == []
+
+
+def test_forwards_a_port_in_a_cluster_with_a_client_certificate():
+    with start(["--environment", "kind-full"]) as cluster:
+        web = cluster.wait(cluster.apply(SHOP, namespace="shop")[1], within=60)
+        with socket.create_connection(("127.0.0.1", cluster.port_forward(web, 80))) as connection:
+            connection.sendall(b"GET / HTTP/1.0\r\n\r\n")
+            assert b"Welcome to nginx" in connection.makefile("rb").read()

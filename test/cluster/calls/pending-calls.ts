@@ -6,7 +6,11 @@ const POD = {
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name: "pending" },
-  spec: { containers: [{ name: "main", image: "busybox", command: ["sh", "-c", "echo up; sleep infinity"] }] },
+  spec: {
+    containers: [
+      { name: "main", image: "busybox", command: ["sh", "-c", "echo up; sleep infinity | nc -l -p 8080 >/dev/null"] },
+    ],
+  },
 };
 const HELD = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "held", finalizers: ["example.com/hold"] } };
 const FOREVER = { timeoutMs: 3_600_000 };
@@ -17,7 +21,7 @@ export async function expectStopToRejectPendingCalls(
   stop: () => Promise<void>,
 ): Promise<void> {
   await cluster.apply([POD, HELD]);
-  await cluster.wait(POD, "ready", FOREVER);
+  const { status } = await cluster.wait("pod/pending", "ready", FOREVER);
   const lines = cluster.logs(POD, { follow: true });
   await lines.next();
   cluster.fault({ verb: "list", resource: "secrets", delayMs: 600_000 });
@@ -26,6 +30,7 @@ export async function expectStopToRejectPendingCalls(
     predicate: cluster.wait(POD, () => new Promise<boolean>(() => {}), FOREVER),
     delete: cluster.delete(HELD, FOREVER),
     exec: cluster.exec(POD, ["sh", "-c", "touch /tmp/started; sleep infinity"]),
+    fetch: cluster.fetch(`http://${status?.podIP}:8080`),
     logs: lines.next(),
     delayed: cluster.list("secrets"),
   }).map(([name, call]) => [name, call.catch((error: Error) => error.message)] as const);

@@ -14,6 +14,8 @@ const methods = (cluster: Cluster): Record<keyof ClusterMethods, () => Promise<u
   delete: () => cluster.delete(MAP),
   logs: () => cluster.logs("pod/web"),
   exec: () => cluster.exec("pod/web", ["true"]),
+  fetch: () => cluster.fetch("http://web"),
+  portForward: () => cluster.portForward("pod/web", 80),
   events: () => cluster.events(),
   diagnose: () => cluster.diagnose(),
 });

@@ -120,6 +120,17 @@ describe("a cluster in a thread", () => {
     expect([await cluster.list("configmaps", { labels }), await cluster.diagnose()]).toEqual([[], ""]);
     await cluster.stop();
   });
+  it("reaches pods with fetch and portForward", async () => {
+    const fork = await origin.fork();
+    await fork.apply(POD);
+    const { status } = await fork.wait("pod/web", "ready");
+    expect(await (await fork.fetch(`http://${status?.podIP}`)).text()).toContain("Welcome to nginx");
+    expect((await fork.fetch("https://kubernetes/version")).status).toBe(200);
+    await expect(fork.fetch("http://missing")).rejects.toMatchObject({ cause: { code: "ENOTFOUND" } });
+    expect((await fetch(`http://127.0.0.1:${await fork.portForward(POD, 80)}`)).status).toBe(200);
+    await fork.stop();
+  });
+
   it("rejects options to fork()", async () => {
     const fork: (...given: unknown[]) => Promise<unknown> = origin.fork;
     await expect(fork({ clock: "manual" })).rejects.toThrow("fork takes no options, but got clock");

@@ -13,7 +13,7 @@ from datetime import datetime
 from itertools import count
 from pathlib import Path
 from types import TracebackType
-from typing import Any, Callable, Mapping, Sequence, TypeVar, Union
+from typing import Any, Callable, Mapping, Sequence, TypeVar, Union, overload
 
 from .durations import Duration, go_text, seconds
 from .errors import ApiError, MockubeError, WaitError
@@ -197,9 +197,26 @@ class Cluster(_Ending):
             raise ApiError(error.code, {**error.status, "message": text.explain(str(error))}) from None
         return [Applied(item["apiVersion"], item["kind"], item["name"], item.get("namespace")) for item in answer["objects"]]
 
+    @overload
     def wait(
         self, object: Named, until: str | Callable[[dict[str, Any]], Any] = "ready", *, namespace: str | None = None, within: Duration = 4
-    ) -> dict[str, Any]:
+    ) -> dict[str, Any]: ...
+
+    @overload
+    def wait(
+        self, object: str, until: str = "ready", *, labels: Selector, count: int | None = None, namespace: str | None = None, within: Duration = 4
+    ) -> builtins.list[dict[str, Any]]: ...
+
+    def wait(
+        self,
+        object: Named,
+        until: str | Callable[[dict[str, Any]], Any] = "ready",
+        *,
+        labels: Selector | None = None,
+        count: int | None = None,
+        namespace: str | None = None,
+        within: Duration = 4,
+    ) -> Any:
         """
         Wait until an object reaches a state, and return it: ``wait("statefulset/db")``.
 
@@ -207,9 +224,19 @@ class Cluster(_Ending):
         ``deleted`` or ``condition=TYPE``. It can also be a predicate, which is called with the object whenever it
         changes. An exception from the predicate ends the wait, so use ``dict.get`` for fields that may not be set yet.
 
+        With a kind and ``labels``, wait until all matching objects reach a named state, and return them sorted by name:
+        ``wait("pods", labels={"app": "web"}, count=3)``. Without ``count``, at least one must match.
+
         On timeout, raises ``WaitError`` with an explanation of what the object is waiting for.
         """
         __tracebackhide__ = True
+        if labels is not None:
+            if not isinstance(until, str):
+                raise TypeError(f"wait with labels takes a state such as 'ready', not {until!r}")
+            query = _given(kind=str(object), namespace=namespace, labels=_selector(labels), count=count, within=go_text(within))
+            return self._wait("wait/all", {**query, "for": until})["items"]
+        if count is not None:
+            raise TypeError("wait: count needs labels")
         target = _target(object, namespace)
         if isinstance(until, str):
             return self._wait("wait", {**target, "for": until, "within": go_text(within)})
@@ -254,6 +281,37 @@ class Cluster(_Ending):
         __tracebackhide__ = True
         query = _given(kind=kind, namespace=namespace, all_namespaces=all_namespaces, labels=_selector(labels), fields=_selector(fields))
         return self._wire.ask("POST", "/mockube/objects/list", query)["items"]
+
+    def patch(
+        self,
+        object: Named,
+        patch: dict[str, Any] | builtins.list[dict[str, Any]],
+        *,
+        namespace: str | None = None,
+        type: str | None = None,
+        subresource: str | None = None,
+    ) -> dict[str, Any]:
+        """
+        Patch an object, and return the result: ``patch("pod/web", {"metadata": {"labels": {"canary": "true"}}})``.
+
+        ``type`` defaults to ``json`` for a list, ``merge`` for a custom resource, and ``strategic`` otherwise.
+        """
+        __tracebackhide__ = True
+        return self._wire.ask("POST", "/mockube/objects/patch", {**_target(object, namespace), **_given(type=type, subresource=subresource)}, patch)
+
+    def scale(self, object: Named, replicas: int, *, namespace: str | None = None) -> dict[str, Any]:
+        """Set the number of replicas, and return the object without waiting for pods: ``scale("statefulset/db", 3)``."""
+        __tracebackhide__ = True
+        return self._wire.ask("POST", "/mockube/objects/scale", {**_target(object, namespace), "replicas": replicas})
+
+    def port_forward(self, object: Named, port: int | str, *, namespace: str | None = None) -> int:
+        """
+        Forward a free port of 127.0.0.1 to a pod, Service or workload, and return it: ``port_forward("pod/redis-0", 6379)``.
+
+        The port stays open until the cluster stops.
+        """
+        __tracebackhide__ = True
+        return self._wire.ask("POST", "/mockube/port-forward", {**_target(object, namespace), "port": port})["port"]
 
     def delete(self, object: Named, *, namespace: str | None = None, wait: bool = True, ignore_not_found: bool = False, within: Duration = 4) -> None:
         """

@@ -7,7 +7,9 @@ import base64
 import os
 import re
 import shutil
+import ssl
 import subprocess
+import tempfile
 import time
 from pathlib import Path
 from typing import Any, Sequence
@@ -16,6 +18,7 @@ from .cluster import Cluster
 from .command import find_command
 from .errors import MockubeError
 from .folder import make_folder
+from .wire import Wire
 
 START_SECONDS = 30.0
 STOP_SECONDS = 10.0
@@ -63,7 +66,7 @@ def _around(folder: Path) -> Cluster | None:
     told = _told_around()
     if told is None:
         return None
-    outer = Cluster(told, folder, lambda: None)
+    outer = Cluster(_with_token(told), folder, lambda: None)
     fork = outer.fork()
     fork.on_stop(outer.stop)
     return fork
@@ -92,7 +95,7 @@ def _process(command: Sequence[str], args: Sequence[str], folder: Path) -> Clust
             stop()
             raise MockubeError(f"mockube did not start within {START_SECONDS:.0f} seconds")
         time.sleep(0.005)
-    cluster = Cluster(_read(file.read_text(encoding="utf-8")), folder, stop)
+    cluster = Cluster(_with_token(_read(file.read_text(encoding="utf-8"))), folder, stop)
     # Start recording requests. Forks do this automatically.
     cluster.forget_requests()
     return cluster
@@ -108,4 +111,26 @@ def _read(kubeconfig: str) -> dict[str, Any]:
         return found[1]
 
     ca = base64.b64decode(value("certificate-authority-data")).decode()
-    return {"url": value("server"), "token": value("token"), "ca": ca, "kubeconfig": kubeconfig}
+    access = {"url": value("server"), "ca": ca, "kubeconfig": kubeconfig}
+    if " token: " in kubeconfig or "client-key-data" not in kubeconfig:
+        return {**access, "token": value("token")}
+    return {**access, "certificate": b"\n".join(base64.b64decode(value(name)) for name in ("client-certificate-data", "client-key-data"))}
+
+
+def _with_token(access: dict[str, Any]) -> dict[str, Any]:
+    """Add the token if the kubeconfig has a client certificate instead. A fork reports it, and shares it with its origin."""
+    if "token" in access:
+        return access
+    context = ssl.create_default_context(cadata=access["ca"])
+    # The ssl module loads keys only from files.
+    with tempfile.TemporaryDirectory() as folder:
+        file = Path(folder, "client.pem")
+        file.write_bytes(access["certificate"])
+        context.load_cert_chain(file)
+    wire = Wire(access["url"], "", access["ca"], context)
+    try:
+        fork = wire.ask("POST", "/mockube/forks")
+        wire.ask("DELETE", "/mockube/forks", {"id": fork["id"]})
+    finally:
+        wire.close()
+    return {**access, "token": fork["token"]}

@@ -26,7 +26,8 @@ def _context(ca: str) -> ssl.SSLContext:
 class Wire:
     """A thread-safe HTTPS client."""
 
-    def __init__(self, url: str, token: str, ca: str) -> None:
+    def __init__(self, url: str, token: str, ca: str, context: ssl.SSLContext | None = None) -> None:
+        self._context = context
         parts = urlsplit(url)
         self._host = parts.hostname or ""
         self._port = parts.port or 443
@@ -80,7 +81,7 @@ class Wire:
             try:
                 since, connection = self._idle.pop()
             except IndexError:
-                return http.client.HTTPSConnection(self._host, self._port, context=_context(self._ca))
+                return http.client.HTTPSConnection(self._host, self._port, context=self._context or _context(self._ca))
             if time.monotonic() - since < IDLE_SECONDS:
                 return connection
             connection.close()

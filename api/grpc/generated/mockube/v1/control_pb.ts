@@ -23,7 +23,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file mockube/v1/control.proto.
  */
 export const file_mockube_v1_control: GenFile = /*@__PURE__*/
-  fileDesc("Chhtb2NrdWJlL3YxL2NvbnRyb2wucHJvdG8SCm1vY2t1YmUudjEiSQoRQ3JlYXRlRm9ya1JlcXVlc3QSJwoEaWRsZRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhILCgN2aWEYAiABKAkibAoERm9yaxIKCgJpZBgBIAEoCRILCgN1cmwYAiABKAkSDQoFdG9rZW4YAyABKAkSCgoCY2EYBCABKAkSEgoKa3ViZWNvbmZpZxgFIAEoCRILCgNkbnMYBiABKAkSDwoHY29udHJvbBgHIAEoCSISChBMaXN0Rm9ya3NSZXF1ZXN0IjQKEUxpc3RGb3Jrc1Jlc3BvbnNlEh8KBWZvcmtzGAEgAygLMhAubW9ja3ViZS52MS5Gb3JrIh8KEURlbGV0ZUZvcmtSZXF1ZXN0EgoKAmlkGAEgASgJIhQKEkRlbGV0ZUZvcmtSZXNwb25zZSIjChNTYXZlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiVwoIU25hcHNob3QSDAoEbmFtZRgBIAEoCRIQCghyZXZpc2lvbhgCIAEoAxIrCgdjcmVhdGVkGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCIWChRMaXN0U25hcHNob3RzUmVxdWVzdCJAChVMaXN0U25hcHNob3RzUmVzcG9uc2USJwoJc25hcHNob3RzGAEgAygLMhQubW9ja3ViZS52MS5TbmFwc2hvdCImChZSZXN0b3JlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiJQoVRGVsZXRlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiGAoWRGVsZXRlU25hcHNob3RSZXNwb25zZSIzCgtMb2FkUmVxdWVzdBIRCgltYW5pZmVzdHMYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJIjwKDExvYWRSZXNwb25zZRIsCgdvYmplY3RzGAEgAygLMhsubW9ja3ViZS52MS5PYmplY3RSZWZlcmVuY2UiVQoPT2JqZWN0UmVmZXJlbmNlEhMKC2FwaV92ZXJzaW9uGAEgASgJEgwKBGtpbmQYAiABKAkSEQoJbmFtZXNwYWNlGAMgASgJEgwKBG5hbWUYBCABKAkiagoLV2FpdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEg0KBXVudGlsGAIgASgJEhEKCW5hbWVzcGFjZRgDIAEoCRIpCgZ3aXRoaW4YBCABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iHgoMV2FpdFJlc3BvbnNlEg4KBm9iamVjdBgBIAEoCSI1ChBHZXRPYmplY3RSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkiIwoRR2V0T2JqZWN0UmVzcG9uc2USDgoGb2JqZWN0GAEgASgJIm0KEkxpc3RPYmplY3RzUmVxdWVzdBIMCgRraW5kGAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIWCg5hbGxfbmFtZXNwYWNlcxgDIAEoCBIOCgZsYWJlbHMYBCABKAkSDgoGZmllbGRzGAUgASgJIiYKE0xpc3RPYmplY3RzUmVzcG9uc2USDwoHb2JqZWN0cxgBIAMoCSKOAQoTRGVsZXRlT2JqZWN0UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEg8KB25vX3dhaXQYAyABKAgSGAoQaWdub3JlX25vdF9mb3VuZBgEIAEoCBIpCgZ3aXRoaW4YBSABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iFgoURGVsZXRlT2JqZWN0UmVzcG9uc2UidAoOR2V0TG9nc1JlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIRCgljb250YWluZXIYAyABKAkSEQoEdGFpbBgEIAEoDUgAiAEBEhAKCHByZXZpb3VzGAUgASgIQgcKBV90YWlsIh8KD0dldExvZ3NSZXNwb25zZRIMCgR0ZXh0GAEgASgJImMKC0V4ZWNSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkSEQoJY29udGFpbmVyGAMgASgJEg8KB2NvbW1hbmQYBCADKAkSDQoFc3RkaW4YBSABKAkiPAoMRXhlY1Jlc3BvbnNlEg4KBnN0ZG91dBgBIAEoCRIOCgZzdGRlcnIYAiABKAkSDAoEY29kZRgDIAEoBSIiCg9EaWFnbm9zZVJlcXVlc3QSDwoHZmFpbHVyZRgBIAEoCSIgChBEaWFnbm9zZVJlc3BvbnNlEgwKBHRleHQYASABKAkiQQoKV2h5UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhAKCGxhbmd1YWdlGAMgASgJImcKC1doeVJlc3BvbnNlEgwKBHRleHQYASABKAkSIwoHcmVhc29ucxgCIAMoCzISLm1vY2t1YmUudjEuUmVhc29uEiUKCGZpbmRpbmdzGAMgAygLMhMubW9ja3ViZS52MS5GaW5kaW5nIoICCgZSZWFzb24SCgoCYnkYASABKAkSKgoFYWJvdXQYAiABKAsyGy5tb2NrdWJlLnYxLk9iamVjdFJlZmVyZW5jZRINCgVzdGF0ZRgDIAEoCRIPCgdiZWNhdXNlGAQgASgJEi4KCXdhaXRzX2ZvchgFIAMoCzIbLm1vY2t1YmUudjEuT2JqZWN0UmVmZXJlbmNlEhAKCHVuYmxvY2tzGAYgASgJEikKBXNpbmNlGAcgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghzZW50ZW5jZRgIIAEoCRIhCgViZWxvdxgJIAMoCzISLm1vY2t1YmUudjEuUmVhc29uInsKDENoZWNrUmVxdWVzdBIRCgluYW1lc3BhY2UYASABKAkSKQoGd2l0aGluGAIgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEi0KCm1pbl91cHRpbWUYAyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iSQoNQ2hlY2tSZXNwb25zZRIRCgl3b3JrbG9hZHMYASABKAUSJQoIZmluZGluZ3MYAiADKAsyEy5tb2NrdWJlLnYxLkZpbmRpbmcikAEKB0ZpbmRpbmcSEAoIc2V2ZXJpdHkYASABKAkSDAoEY29kZRgCIAEoCRIrCgZvYmplY3QYAyABKAsyGy5tb2NrdWJlLnYxLk9iamVjdFJlZmVyZW5jZRINCgVmaWVsZBgEIAEoCRIPCgdtZXNzYWdlGAUgASgJEgsKA2ZpeBgGIAEoCRILCgNsb2cYByADKAkiEQoPR2V0Q2xvY2tSZXF1ZXN0Ij8KBUNsb2NrEicKA25vdxgBIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASDQoFY2xvY2sYAiABKAkiPAoTQWR2YW5jZUNsb2NrUmVxdWVzdBIlCgJieRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiI/ChJTZXR0bGVDbG9ja1JlcXVlc3QSKQoGd2l0aGluGAEgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uImEKE1NldHRsZUNsb2NrUmVzcG9uc2USJwoDbm93GAEgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBIQCghtb3ZlZF9tcxgCIAEoAxIPCgdwZW5kaW5nGAMgASgIIoQDCgVGYXVsdBIMCgR2ZXJiGAEgAygJEhAKCHJlc291cmNlGAIgAygJEhMKC3N1YnJlc291cmNlGAMgAygJEhEKCW5hbWVzcGFjZRgEIAMoCRIMCgRuYW1lGAUgAygJEgwKBHVzZXIYBiADKAkSDQoFdGltZXMYByABKAUSDAoEc2tpcBgIIAEoBRIOCgZjaGFuY2UYCSABKAESDQoFZXJyb3IYCiABKAUSDgoGcmVhc29uGAsgASgJEg8KB21lc3NhZ2UYDCABKAkSEwoLcmV0cnlfYWZ0ZXIYDSABKAUSDQoFcmVzZXQYDiABKAgSKAoFZGVsYXkYDyABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SEQoJY29tbWl0dGVkGBAgASgIEg0KBXdhdGNoGBEgASgJEg0KBXN0YWxlGBIgASgJEgsKA2RucxgTIAEoCRINCgVjbGFpbRgUIAMoCRIRCglvcGVyYXRpb24YFiABKAkSDAoEbm9kZRgVIAEoCSIeChBBZGRGYXVsdFJlc3BvbnNlEgoKAmlkGAEgASgJIhMKEUxpc3RGYXVsdHNSZXF1ZXN0Ij0KEkxpc3RGYXVsdHNSZXNwb25zZRInCgZmYXVsdHMYASADKAsyFy5tb2NrdWJlLnYxLkxpc3RlZEZhdWx0IksKC0xpc3RlZEZhdWx0EgoKAmlkGAEgASgJEgwKBGhpdHMYAiABKAUSIgoHb3B0aW9ucxgDIAEoCzIRLm1vY2t1YmUudjEuRmF1bHQiIAoSUmVtb3ZlRmF1bHRSZXF1ZXN0EgoKAmlkGAEgASgJIhUKE1JlbW92ZUZhdWx0UmVzcG9uc2UieQoTTGlzdFJlcXVlc3RzUmVxdWVzdBIMCgR2ZXJiGAEgAygJEhAKCHJlc291cmNlGAIgAygJEhMKC3N1YnJlc291cmNlGAMgAygJEhEKCW5hbWVzcGFjZRgEIAMoCRIMCgRuYW1lGAUgAygJEgwKBHVzZXIYBiADKAkiTgoUTGlzdFJlcXVlc3RzUmVzcG9uc2USJQoIcmVxdWVzdHMYASADKAsyEy5tb2NrdWJlLnYxLlJlcXVlc3QSDwoHZHJvcHBlZBgCIAEoAyIWChRDbGVhclJlcXVlc3RzUmVxdWVzdCIXChVDbGVhclJlcXVlc3RzUmVzcG9uc2UiiwEKFFdhdGNoUmVxdWVzdHNSZXF1ZXN0Eg8KB29iamVjdHMYASABKAgSDAoEdmVyYhgCIAMoCRIQCghyZXNvdXJjZRgDIAMoCRITCgtzdWJyZXNvdXJjZRgEIAMoCRIRCgluYW1lc3BhY2UYBSADKAkSDAoEbmFtZRgGIAMoCRIMCgR1c2VyGAcgAygJItkBCgdSZXF1ZXN0EgwKBHZlcmIYASABKAkSDAoEdXNlchgCIAEoCRISCgp1c2VyX2FnZW50GAMgASgJEhAKCHJlc291cmNlGAQgASgJEhMKC3N1YnJlc291cmNlGAUgASgJEhEKCW5hbWVzcGFjZRgGIAEoCRIMCgRuYW1lGAcgASgJEgsKA3VyaRgIIAEoCRIMCgRjb2RlGAkgASgFEiwKCHJlY2VpdmVkGAogASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVldmVudBgLIAEoCSJeChFDcmVhdGVVc2VyUmVxdWVzdBIMCgRuYW1lGAEgASgJEg4KBmdyb3VwcxgCIAMoCRIrCghsaWZldGltZRgDIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiJsCgRVc2VyEgwKBG5hbWUYASABKAkSDgoGZ3JvdXBzGAIgAygJEisKB2V4cGlyZXMYAyABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEgwKBGNlcnQYBCABKAkSCwoDa2V5GAUgASgJIhAKDkdldFBhZ2VSZXF1ZXN0IhMKBFBhZ2USCwoDdXJsGAEgASgJIg8KDUdldERuc1JlcXVlc3QiNAoDRG5zEg8KB2FkZHJlc3MYASABKAkSDAoEcG9ydBgCIAEoBRIOCgZkb21haW4YAyABKAkiPQoPUXVlcnlEbnNSZXF1ZXN0EgwKBG5hbWUYASABKAkSDAoEdHlwZRgCIAEoCRIOCgZjbGllbnQYAyABKAkibQoQUXVlcnlEbnNSZXNwb25zZRIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAkSDQoFcmNvZGUYAyABKAkSDwoHYW5zd2VycxgEIAMoCRIMCgRydWxlGAUgASgJEg8KB29iamVjdHMYBiADKAky0xAKB0NvbnRyb2wSPQoKQ3JlYXRlRm9yaxIdLm1vY2t1YmUudjEuQ3JlYXRlRm9ya1JlcXVlc3QaEC5tb2NrdWJlLnYxLkZvcmsSSAoJTGlzdEZvcmtzEhwubW9ja3ViZS52MS5MaXN0Rm9ya3NSZXF1ZXN0Gh0ubW9ja3ViZS52MS5MaXN0Rm9ya3NSZXNwb25zZRJLCgpEZWxldGVGb3JrEh0ubW9ja3ViZS52MS5EZWxldGVGb3JrUmVxdWVzdBoeLm1vY2t1YmUudjEuRGVsZXRlRm9ya1Jlc3BvbnNlEkUKDFNhdmVTbmFwc2hvdBIfLm1vY2t1YmUudjEuU2F2ZVNuYXBzaG90UmVxdWVzdBoULm1vY2t1YmUudjEuU25hcHNob3QSVAoNTGlzdFNuYXBzaG90cxIgLm1vY2t1YmUudjEuTGlzdFNuYXBzaG90c1JlcXVlc3QaIS5tb2NrdWJlLnYxLkxpc3RTbmFwc2hvdHNSZXNwb25zZRJLCg9SZXN0b3JlU25hcHNob3QSIi5tb2NrdWJlLnYxLlJlc3RvcmVTbmFwc2hvdFJlcXVlc3QaFC5tb2NrdWJlLnYxLlNuYXBzaG90ElcKDkRlbGV0ZVNuYXBzaG90EiEubW9ja3ViZS52MS5EZWxldGVTbmFwc2hvdFJlcXVlc3QaIi5tb2NrdWJlLnYxLkRlbGV0ZVNuYXBzaG90UmVzcG9uc2USOQoETG9hZBIXLm1vY2t1YmUudjEuTG9hZFJlcXVlc3QaGC5tb2NrdWJlLnYxLkxvYWRSZXNwb25zZRI5CgRXYWl0EhcubW9ja3ViZS52MS5XYWl0UmVxdWVzdBoYLm1vY2t1YmUudjEuV2FpdFJlc3BvbnNlEkgKCUdldE9iamVjdBIcLm1vY2t1YmUudjEuR2V0T2JqZWN0UmVxdWVzdBodLm1vY2t1YmUudjEuR2V0T2JqZWN0UmVzcG9uc2USTgoLTGlzdE9iamVjdHMSHi5tb2NrdWJlLnYxLkxpc3RPYmplY3RzUmVxdWVzdBofLm1vY2t1YmUudjEuTGlzdE9iamVjdHNSZXNwb25zZRJRCgxEZWxldGVPYmplY3QSHy5tb2NrdWJlLnYxLkRlbGV0ZU9iamVjdFJlcXVlc3QaIC5tb2NrdWJlLnYxLkRlbGV0ZU9iamVjdFJlc3BvbnNlEkIKB0dldExvZ3MSGi5tb2NrdWJlLnYxLkdldExvZ3NSZXF1ZXN0GhsubW9ja3ViZS52MS5HZXRMb2dzUmVzcG9uc2USOQoERXhlYxIXLm1vY2t1YmUudjEuRXhlY1JlcXVlc3QaGC5tb2NrdWJlLnYxLkV4ZWNSZXNwb25zZRJFCghEaWFnbm9zZRIbLm1vY2t1YmUudjEuRGlhZ25vc2VSZXF1ZXN0GhwubW9ja3ViZS52MS5EaWFnbm9zZVJlc3BvbnNlEjYKA1doeRIWLm1vY2t1YmUudjEuV2h5UmVxdWVzdBoXLm1vY2t1YmUudjEuV2h5UmVzcG9uc2USPAoFQ2hlY2sSGC5tb2NrdWJlLnYxLkNoZWNrUmVxdWVzdBoZLm1vY2t1YmUudjEuQ2hlY2tSZXNwb25zZRI6CghHZXRDbG9jaxIbLm1vY2t1YmUudjEuR2V0Q2xvY2tSZXF1ZXN0GhEubW9ja3ViZS52MS5DbG9jaxJCCgxBZHZhbmNlQ2xvY2sSHy5tb2NrdWJlLnYxLkFkdmFuY2VDbG9ja1JlcXVlc3QaES5tb2NrdWJlLnYxLkNsb2NrEk4KC1NldHRsZUNsb2NrEh4ubW9ja3ViZS52MS5TZXR0bGVDbG9ja1JlcXVlc3QaHy5tb2NrdWJlLnYxLlNldHRsZUNsb2NrUmVzcG9uc2USOwoIQWRkRmF1bHQSES5tb2NrdWJlLnYxLkZhdWx0GhwubW9ja3ViZS52MS5BZGRGYXVsdFJlc3BvbnNlEksKCkxpc3RGYXVsdHMSHS5tb2NrdWJlLnYxLkxpc3RGYXVsdHNSZXF1ZXN0Gh4ubW9ja3ViZS52MS5MaXN0RmF1bHRzUmVzcG9uc2USTgoLUmVtb3ZlRmF1bHQSHi5tb2NrdWJlLnYxLlJlbW92ZUZhdWx0UmVxdWVzdBofLm1vY2t1YmUudjEuUmVtb3ZlRmF1bHRSZXNwb25zZRJRCgxMaXN0UmVxdWVzdHMSHy5tb2NrdWJlLnYxLkxpc3RSZXF1ZXN0c1JlcXVlc3QaIC5tb2NrdWJlLnYxLkxpc3RSZXF1ZXN0c1Jlc3BvbnNlElQKDUNsZWFyUmVxdWVzdHMSIC5tb2NrdWJlLnYxLkNsZWFyUmVxdWVzdHNSZXF1ZXN0GiEubW9ja3ViZS52MS5DbGVhclJlcXVlc3RzUmVzcG9uc2USSAoNV2F0Y2hSZXF1ZXN0cxIgLm1vY2t1YmUudjEuV2F0Y2hSZXF1ZXN0c1JlcXVlc3QaEy5tb2NrdWJlLnYxLlJlcXVlc3QwARI9CgpDcmVhdGVVc2VyEh0ubW9ja3ViZS52MS5DcmVhdGVVc2VyUmVxdWVzdBoQLm1vY2t1YmUudjEuVXNlchI0CgZHZXREbnMSGS5tb2NrdWJlLnYxLkdldERuc1JlcXVlc3QaDy5tb2NrdWJlLnYxLkRucxJFCghRdWVyeURucxIbLm1vY2t1YmUudjEuUXVlcnlEbnNSZXF1ZXN0GhwubW9ja3ViZS52MS5RdWVyeURuc1Jlc3BvbnNlEjcKB0dldFBhZ2USGi5tb2NrdWJlLnYxLkdldFBhZ2VSZXF1ZXN0GhAubW9ja3ViZS52MS5QYWdlQj0KDmRldi5tb2NrdWJlLnYxUAFaHG1vY2t1YmUuZGV2L2FwaS92MTttb2NrdWJldjGqAgpNb2NrdWJlLlYxYgZwcm90bzM", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
+  fileDesc("Chhtb2NrdWJlL3YxL2NvbnRyb2wucHJvdG8SCm1vY2t1YmUudjEiSQoRQ3JlYXRlRm9ya1JlcXVlc3QSJwoEaWRsZRgBIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhILCgN2aWEYAiABKAkibAoERm9yaxIKCgJpZBgBIAEoCRILCgN1cmwYAiABKAkSDQoFdG9rZW4YAyABKAkSCgoCY2EYBCABKAkSEgoKa3ViZWNvbmZpZxgFIAEoCRILCgNkbnMYBiABKAkSDwoHY29udHJvbBgHIAEoCSISChBMaXN0Rm9ya3NSZXF1ZXN0IjQKEUxpc3RGb3Jrc1Jlc3BvbnNlEh8KBWZvcmtzGAEgAygLMhAubW9ja3ViZS52MS5Gb3JrIh8KEURlbGV0ZUZvcmtSZXF1ZXN0EgoKAmlkGAEgASgJIhQKEkRlbGV0ZUZvcmtSZXNwb25zZSIjChNTYXZlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiVwoIU25hcHNob3QSDAoEbmFtZRgBIAEoCRIQCghyZXZpc2lvbhgCIAEoAxIrCgdjcmVhdGVkGAMgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcCIWChRMaXN0U25hcHNob3RzUmVxdWVzdCJAChVMaXN0U25hcHNob3RzUmVzcG9uc2USJwoJc25hcHNob3RzGAEgAygLMhQubW9ja3ViZS52MS5TbmFwc2hvdCImChZSZXN0b3JlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiJQoVRGVsZXRlU25hcHNob3RSZXF1ZXN0EgwKBG5hbWUYASABKAkiGAoWRGVsZXRlU25hcHNob3RSZXNwb25zZSIzCgtMb2FkUmVxdWVzdBIRCgltYW5pZmVzdHMYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJIjwKDExvYWRSZXNwb25zZRIsCgdvYmplY3RzGAEgAygLMhsubW9ja3ViZS52MS5PYmplY3RSZWZlcmVuY2UiVQoPT2JqZWN0UmVmZXJlbmNlEhMKC2FwaV92ZXJzaW9uGAEgASgJEgwKBGtpbmQYAiABKAkSEQoJbmFtZXNwYWNlGAMgASgJEgwKBG5hbWUYBCABKAkiagoLV2FpdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEg0KBXVudGlsGAIgASgJEhEKCW5hbWVzcGFjZRgDIAEoCRIpCgZ3aXRoaW4YBCABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iHgoMV2FpdFJlc3BvbnNlEg4KBm9iamVjdBgBIAEoCSKZAQoOV2FpdEFsbFJlcXVlc3QSDAoEa2luZBgBIAEoCRINCgV1bnRpbBgCIAEoCRIRCgluYW1lc3BhY2UYAyABKAkSKQoGd2l0aGluGAQgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uEg4KBmxhYmVscxgFIAEoCRISCgVjb3VudBgGIAEoDUgAiAEBQggKBl9jb3VudCIiCg9XYWl0QWxsUmVzcG9uc2USDwoHb2JqZWN0cxgBIAMoCSJpChJQYXRjaE9iamVjdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRINCgVwYXRjaBgDIAEoCRIMCgR0eXBlGAQgASgJEhMKC3N1YnJlc291cmNlGAUgASgJIiUKE1BhdGNoT2JqZWN0UmVzcG9uc2USDgoGb2JqZWN0GAEgASgJIlsKElNjYWxlT2JqZWN0UmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhUKCHJlcGxpY2FzGAMgASgNSACIAQFCCwoJX3JlcGxpY2FzIiUKE1NjYWxlT2JqZWN0UmVzcG9uc2USDgoGb2JqZWN0GAEgASgJIkUKElBvcnRGb3J3YXJkUmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEgwKBHBvcnQYAyABKAkiIwoTUG9ydEZvcndhcmRSZXNwb25zZRIMCgRwb3J0GAEgASgNIjUKEEdldE9iamVjdFJlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCSIjChFHZXRPYmplY3RSZXNwb25zZRIOCgZvYmplY3QYASABKAkibQoSTGlzdE9iamVjdHNSZXF1ZXN0EgwKBGtpbmQYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhYKDmFsbF9uYW1lc3BhY2VzGAMgASgIEg4KBmxhYmVscxgEIAEoCRIOCgZmaWVsZHMYBSABKAkiJgoTTGlzdE9iamVjdHNSZXNwb25zZRIPCgdvYmplY3RzGAEgAygJIo4BChNEZWxldGVPYmplY3RSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkSDwoHbm9fd2FpdBgDIAEoCBIYChBpZ25vcmVfbm90X2ZvdW5kGAQgASgIEikKBndpdGhpbhgFIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiIWChREZWxldGVPYmplY3RSZXNwb25zZSJ0Cg5HZXRMb2dzUmVxdWVzdBIOCgZvYmplY3QYASABKAkSEQoJbmFtZXNwYWNlGAIgASgJEhEKCWNvbnRhaW5lchgDIAEoCRIRCgR0YWlsGAQgASgNSACIAQESEAoIcHJldmlvdXMYBSABKAhCBwoFX3RhaWwiHwoPR2V0TG9nc1Jlc3BvbnNlEgwKBHRleHQYASABKAkiYwoLRXhlY1JlcXVlc3QSDgoGb2JqZWN0GAEgASgJEhEKCW5hbWVzcGFjZRgCIAEoCRIRCgljb250YWluZXIYAyABKAkSDwoHY29tbWFuZBgEIAMoCRINCgVzdGRpbhgFIAEoCSI8CgxFeGVjUmVzcG9uc2USDgoGc3Rkb3V0GAEgASgJEg4KBnN0ZGVychgCIAEoCRIMCgRjb2RlGAMgASgFIiIKD0RpYWdub3NlUmVxdWVzdBIPCgdmYWlsdXJlGAEgASgJIiAKEERpYWdub3NlUmVzcG9uc2USDAoEdGV4dBgBIAEoCSJBCgpXaHlSZXF1ZXN0Eg4KBm9iamVjdBgBIAEoCRIRCgluYW1lc3BhY2UYAiABKAkSEAoIbGFuZ3VhZ2UYAyABKAkiZwoLV2h5UmVzcG9uc2USDAoEdGV4dBgBIAEoCRIjCgdyZWFzb25zGAIgAygLMhIubW9ja3ViZS52MS5SZWFzb24SJQoIZmluZGluZ3MYAyADKAsyEy5tb2NrdWJlLnYxLkZpbmRpbmciggIKBlJlYXNvbhIKCgJieRgBIAEoCRIqCgVhYm91dBgCIAEoCzIbLm1vY2t1YmUudjEuT2JqZWN0UmVmZXJlbmNlEg0KBXN0YXRlGAMgASgJEg8KB2JlY2F1c2UYBCABKAkSLgoJd2FpdHNfZm9yGAUgAygLMhsubW9ja3ViZS52MS5PYmplY3RSZWZlcmVuY2USEAoIdW5ibG9ja3MYBiABKAkSKQoFc2luY2UYByABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCHNlbnRlbmNlGAggASgJEiEKBWJlbG93GAkgAygLMhIubW9ja3ViZS52MS5SZWFzb24iewoMQ2hlY2tSZXF1ZXN0EhEKCW5hbWVzcGFjZRgBIAEoCRIpCgZ3aXRoaW4YAiABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24SLQoKbWluX3VwdGltZRgDIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbiJJCg1DaGVja1Jlc3BvbnNlEhEKCXdvcmtsb2FkcxgBIAEoBRIlCghmaW5kaW5ncxgCIAMoCzITLm1vY2t1YmUudjEuRmluZGluZyKQAQoHRmluZGluZxIQCghzZXZlcml0eRgBIAEoCRIMCgRjb2RlGAIgASgJEisKBm9iamVjdBgDIAEoCzIbLm1vY2t1YmUudjEuT2JqZWN0UmVmZXJlbmNlEg0KBWZpZWxkGAQgASgJEg8KB21lc3NhZ2UYBSABKAkSCwoDZml4GAYgASgJEgsKA2xvZxgHIAMoCSIRCg9HZXRDbG9ja1JlcXVlc3QiPwoFQ2xvY2sSJwoDbm93GAEgASgLMhouZ29vZ2xlLnByb3RvYnVmLlRpbWVzdGFtcBINCgVjbG9jaxgCIAEoCSI8ChNBZHZhbmNlQ2xvY2tSZXF1ZXN0EiUKAmJ5GAEgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uIj8KElNldHRsZUNsb2NrUmVxdWVzdBIpCgZ3aXRoaW4YASABKAsyGS5nb29nbGUucHJvdG9idWYuRHVyYXRpb24iYQoTU2V0dGxlQ2xvY2tSZXNwb25zZRInCgNub3cYASABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEhAKCG1vdmVkX21zGAIgASgDEg8KB3BlbmRpbmcYAyABKAgihAMKBUZhdWx0EgwKBHZlcmIYASADKAkSEAoIcmVzb3VyY2UYAiADKAkSEwoLc3VicmVzb3VyY2UYAyADKAkSEQoJbmFtZXNwYWNlGAQgAygJEgwKBG5hbWUYBSADKAkSDAoEdXNlchgGIAMoCRINCgV0aW1lcxgHIAEoBRIMCgRza2lwGAggASgFEg4KBmNoYW5jZRgJIAEoARINCgVlcnJvchgKIAEoBRIOCgZyZWFzb24YCyABKAkSDwoHbWVzc2FnZRgMIAEoCRITCgtyZXRyeV9hZnRlchgNIAEoBRINCgVyZXNldBgOIAEoCBIoCgVkZWxheRgPIAEoCzIZLmdvb2dsZS5wcm90b2J1Zi5EdXJhdGlvbhIRCgljb21taXR0ZWQYECABKAgSDQoFd2F0Y2gYESABKAkSDQoFc3RhbGUYEiABKAkSCwoDZG5zGBMgASgJEg0KBWNsYWltGBQgAygJEhEKCW9wZXJhdGlvbhgWIAEoCRIMCgRub2RlGBUgASgJIh4KEEFkZEZhdWx0UmVzcG9uc2USCgoCaWQYASABKAkiEwoRTGlzdEZhdWx0c1JlcXVlc3QiPQoSTGlzdEZhdWx0c1Jlc3BvbnNlEicKBmZhdWx0cxgBIAMoCzIXLm1vY2t1YmUudjEuTGlzdGVkRmF1bHQiSwoLTGlzdGVkRmF1bHQSCgoCaWQYASABKAkSDAoEaGl0cxgCIAEoBRIiCgdvcHRpb25zGAMgASgLMhEubW9ja3ViZS52MS5GYXVsdCIgChJSZW1vdmVGYXVsdFJlcXVlc3QSCgoCaWQYASABKAkiFQoTUmVtb3ZlRmF1bHRSZXNwb25zZSJ5ChNMaXN0UmVxdWVzdHNSZXF1ZXN0EgwKBHZlcmIYASADKAkSEAoIcmVzb3VyY2UYAiADKAkSEwoLc3VicmVzb3VyY2UYAyADKAkSEQoJbmFtZXNwYWNlGAQgAygJEgwKBG5hbWUYBSADKAkSDAoEdXNlchgGIAMoCSJOChRMaXN0UmVxdWVzdHNSZXNwb25zZRIlCghyZXF1ZXN0cxgBIAMoCzITLm1vY2t1YmUudjEuUmVxdWVzdBIPCgdkcm9wcGVkGAIgASgDIhYKFENsZWFyUmVxdWVzdHNSZXF1ZXN0IhcKFUNsZWFyUmVxdWVzdHNSZXNwb25zZSKLAQoUV2F0Y2hSZXF1ZXN0c1JlcXVlc3QSDwoHb2JqZWN0cxgBIAEoCBIMCgR2ZXJiGAIgAygJEhAKCHJlc291cmNlGAMgAygJEhMKC3N1YnJlc291cmNlGAQgAygJEhEKCW5hbWVzcGFjZRgFIAMoCRIMCgRuYW1lGAYgAygJEgwKBHVzZXIYByADKAki2QEKB1JlcXVlc3QSDAoEdmVyYhgBIAEoCRIMCgR1c2VyGAIgASgJEhIKCnVzZXJfYWdlbnQYAyABKAkSEAoIcmVzb3VyY2UYBCABKAkSEwoLc3VicmVzb3VyY2UYBSABKAkSEQoJbmFtZXNwYWNlGAYgASgJEgwKBG5hbWUYByABKAkSCwoDdXJpGAggASgJEgwKBGNvZGUYCSABKAUSLAoIcmVjZWl2ZWQYCiABKAsyGi5nb29nbGUucHJvdG9idWYuVGltZXN0YW1wEg0KBWV2ZW50GAsgASgJIl4KEUNyZWF0ZVVzZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSDgoGZ3JvdXBzGAIgAygJEisKCGxpZmV0aW1lGAMgASgLMhkuZ29vZ2xlLnByb3RvYnVmLkR1cmF0aW9uImwKBFVzZXISDAoEbmFtZRgBIAEoCRIOCgZncm91cHMYAiADKAkSKwoHZXhwaXJlcxgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASDAoEY2VydBgEIAEoCRILCgNrZXkYBSABKAkiEAoOR2V0UGFnZVJlcXVlc3QiEwoEUGFnZRILCgN1cmwYASABKAkiDwoNR2V0RG5zUmVxdWVzdCI0CgNEbnMSDwoHYWRkcmVzcxgBIAEoCRIMCgRwb3J0GAIgASgFEg4KBmRvbWFpbhgDIAEoCSI9Cg9RdWVyeURuc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgJEg4KBmNsaWVudBgDIAEoCSJtChBRdWVyeURuc1Jlc3BvbnNlEgwKBG5hbWUYASABKAkSDAoEdHlwZRgCIAEoCRINCgVyY29kZRgDIAEoCRIPCgdhbnN3ZXJzGAQgAygJEgwKBHJ1bGUYBSABKAkSDwoHb2JqZWN0cxgGIAMoCTKHEwoHQ29udHJvbBI9CgpDcmVhdGVGb3JrEh0ubW9ja3ViZS52MS5DcmVhdGVGb3JrUmVxdWVzdBoQLm1vY2t1YmUudjEuRm9yaxJICglMaXN0Rm9ya3MSHC5tb2NrdWJlLnYxLkxpc3RGb3Jrc1JlcXVlc3QaHS5tb2NrdWJlLnYxLkxpc3RGb3Jrc1Jlc3BvbnNlEksKCkRlbGV0ZUZvcmsSHS5tb2NrdWJlLnYxLkRlbGV0ZUZvcmtSZXF1ZXN0Gh4ubW9ja3ViZS52MS5EZWxldGVGb3JrUmVzcG9uc2USRQoMU2F2ZVNuYXBzaG90Eh8ubW9ja3ViZS52MS5TYXZlU25hcHNob3RSZXF1ZXN0GhQubW9ja3ViZS52MS5TbmFwc2hvdBJUCg1MaXN0U25hcHNob3RzEiAubW9ja3ViZS52MS5MaXN0U25hcHNob3RzUmVxdWVzdBohLm1vY2t1YmUudjEuTGlzdFNuYXBzaG90c1Jlc3BvbnNlEksKD1Jlc3RvcmVTbmFwc2hvdBIiLm1vY2t1YmUudjEuUmVzdG9yZVNuYXBzaG90UmVxdWVzdBoULm1vY2t1YmUudjEuU25hcHNob3QSVwoORGVsZXRlU25hcHNob3QSIS5tb2NrdWJlLnYxLkRlbGV0ZVNuYXBzaG90UmVxdWVzdBoiLm1vY2t1YmUudjEuRGVsZXRlU25hcHNob3RSZXNwb25zZRI5CgRMb2FkEhcubW9ja3ViZS52MS5Mb2FkUmVxdWVzdBoYLm1vY2t1YmUudjEuTG9hZFJlc3BvbnNlEjkKBFdhaXQSFy5tb2NrdWJlLnYxLldhaXRSZXF1ZXN0GhgubW9ja3ViZS52MS5XYWl0UmVzcG9uc2USQgoHV2FpdEFsbBIaLm1vY2t1YmUudjEuV2FpdEFsbFJlcXVlc3QaGy5tb2NrdWJlLnYxLldhaXRBbGxSZXNwb25zZRJICglHZXRPYmplY3QSHC5tb2NrdWJlLnYxLkdldE9iamVjdFJlcXVlc3QaHS5tb2NrdWJlLnYxLkdldE9iamVjdFJlc3BvbnNlEk4KC0xpc3RPYmplY3RzEh4ubW9ja3ViZS52MS5MaXN0T2JqZWN0c1JlcXVlc3QaHy5tb2NrdWJlLnYxLkxpc3RPYmplY3RzUmVzcG9uc2USUQoMRGVsZXRlT2JqZWN0Eh8ubW9ja3ViZS52MS5EZWxldGVPYmplY3RSZXF1ZXN0GiAubW9ja3ViZS52MS5EZWxldGVPYmplY3RSZXNwb25zZRJOCgtQYXRjaE9iamVjdBIeLm1vY2t1YmUudjEuUGF0Y2hPYmplY3RSZXF1ZXN0Gh8ubW9ja3ViZS52MS5QYXRjaE9iamVjdFJlc3BvbnNlEk4KC1NjYWxlT2JqZWN0Eh4ubW9ja3ViZS52MS5TY2FsZU9iamVjdFJlcXVlc3QaHy5tb2NrdWJlLnYxLlNjYWxlT2JqZWN0UmVzcG9uc2USTgoLUG9ydEZvcndhcmQSHi5tb2NrdWJlLnYxLlBvcnRGb3J3YXJkUmVxdWVzdBofLm1vY2t1YmUudjEuUG9ydEZvcndhcmRSZXNwb25zZRJCCgdHZXRMb2dzEhoubW9ja3ViZS52MS5HZXRMb2dzUmVxdWVzdBobLm1vY2t1YmUudjEuR2V0TG9nc1Jlc3BvbnNlEjkKBEV4ZWMSFy5tb2NrdWJlLnYxLkV4ZWNSZXF1ZXN0GhgubW9ja3ViZS52MS5FeGVjUmVzcG9uc2USRQoIRGlhZ25vc2USGy5tb2NrdWJlLnYxLkRpYWdub3NlUmVxdWVzdBocLm1vY2t1YmUudjEuRGlhZ25vc2VSZXNwb25zZRI2CgNXaHkSFi5tb2NrdWJlLnYxLldoeVJlcXVlc3QaFy5tb2NrdWJlLnYxLldoeVJlc3BvbnNlEjwKBUNoZWNrEhgubW9ja3ViZS52MS5DaGVja1JlcXVlc3QaGS5tb2NrdWJlLnYxLkNoZWNrUmVzcG9uc2USOgoIR2V0Q2xvY2sSGy5tb2NrdWJlLnYxLkdldENsb2NrUmVxdWVzdBoRLm1vY2t1YmUudjEuQ2xvY2sSQgoMQWR2YW5jZUNsb2NrEh8ubW9ja3ViZS52MS5BZHZhbmNlQ2xvY2tSZXF1ZXN0GhEubW9ja3ViZS52MS5DbG9jaxJOCgtTZXR0bGVDbG9jaxIeLm1vY2t1YmUudjEuU2V0dGxlQ2xvY2tSZXF1ZXN0Gh8ubW9ja3ViZS52MS5TZXR0bGVDbG9ja1Jlc3BvbnNlEjsKCEFkZEZhdWx0EhEubW9ja3ViZS52MS5GYXVsdBocLm1vY2t1YmUudjEuQWRkRmF1bHRSZXNwb25zZRJLCgpMaXN0RmF1bHRzEh0ubW9ja3ViZS52MS5MaXN0RmF1bHRzUmVxdWVzdBoeLm1vY2t1YmUudjEuTGlzdEZhdWx0c1Jlc3BvbnNlEk4KC1JlbW92ZUZhdWx0Eh4ubW9ja3ViZS52MS5SZW1vdmVGYXVsdFJlcXVlc3QaHy5tb2NrdWJlLnYxLlJlbW92ZUZhdWx0UmVzcG9uc2USUQoMTGlzdFJlcXVlc3RzEh8ubW9ja3ViZS52MS5MaXN0UmVxdWVzdHNSZXF1ZXN0GiAubW9ja3ViZS52MS5MaXN0UmVxdWVzdHNSZXNwb25zZRJUCg1DbGVhclJlcXVlc3RzEiAubW9ja3ViZS52MS5DbGVhclJlcXVlc3RzUmVxdWVzdBohLm1vY2t1YmUudjEuQ2xlYXJSZXF1ZXN0c1Jlc3BvbnNlEkgKDVdhdGNoUmVxdWVzdHMSIC5tb2NrdWJlLnYxLldhdGNoUmVxdWVzdHNSZXF1ZXN0GhMubW9ja3ViZS52MS5SZXF1ZXN0MAESPQoKQ3JlYXRlVXNlchIdLm1vY2t1YmUudjEuQ3JlYXRlVXNlclJlcXVlc3QaEC5tb2NrdWJlLnYxLlVzZXISNAoGR2V0RG5zEhkubW9ja3ViZS52MS5HZXREbnNSZXF1ZXN0Gg8ubW9ja3ViZS52MS5EbnMSRQoIUXVlcnlEbnMSGy5tb2NrdWJlLnYxLlF1ZXJ5RG5zUmVxdWVzdBocLm1vY2t1YmUudjEuUXVlcnlEbnNSZXNwb25zZRI3CgdHZXRQYWdlEhoubW9ja3ViZS52MS5HZXRQYWdlUmVxdWVzdBoQLm1vY2t1YmUudjEuUGFnZUI9Cg5kZXYubW9ja3ViZS52MVABWhxtb2NrdWJlLmRldi9hcGkvdjE7bW9ja3ViZXYxqgIKTW9ja3ViZS5WMWIGcHJvdG8z", [file_google_protobuf_duration, file_google_protobuf_timestamp]);
 
 /**
  * @generated from message mockube.v1.CreateForkRequest
@@ -443,6 +443,249 @@ export const WaitResponseSchema: GenMessage<WaitResponse> = /*@__PURE__*/
   messageDesc(file_mockube_v1_control, 17);
 
 /**
+ * @generated from message mockube.v1.WaitAllRequest
+ */
+export type WaitAllRequest = Message<"mockube.v1.WaitAllRequest"> & {
+  /**
+   * A kubectl-style resource name, such as `pods`.
+   *
+   * @generated from field: string kind = 1;
+   */
+  kind: string;
+
+  /**
+   * A state, as in WaitRequest, except `changed`.
+   *
+   * @generated from field: string until = 2;
+   */
+  until: string;
+
+  /**
+   * Default: `default`.
+   *
+   * @generated from field: string namespace = 3;
+   */
+  namespace: string;
+
+  /**
+   * The timeout, as in WaitRequest.
+   *
+   * @generated from field: google.protobuf.Duration within = 4;
+   */
+  within?: Duration | undefined;
+
+  /**
+   * A label selector: `app=web`. Default: all objects.
+   *
+   * @generated from field: string labels = 5;
+   */
+  labels: string;
+
+  /**
+   * How many objects must match. Default: at least one.
+   *
+   * @generated from field: optional uint32 count = 6;
+   */
+  count?: number | undefined;
+};
+
+/**
+ * Describes the message mockube.v1.WaitAllRequest.
+ * Use `create(WaitAllRequestSchema)` to create a new message.
+ */
+export const WaitAllRequestSchema: GenMessage<WaitAllRequest> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 18);
+
+/**
+ * @generated from message mockube.v1.WaitAllResponse
+ */
+export type WaitAllResponse = Message<"mockube.v1.WaitAllResponse"> & {
+  /**
+   * Each object as JSON, sorted by name.
+   *
+   * @generated from field: repeated string objects = 1;
+   */
+  objects: string[];
+};
+
+/**
+ * Describes the message mockube.v1.WaitAllResponse.
+ * Use `create(WaitAllResponseSchema)` to create a new message.
+ */
+export const WaitAllResponseSchema: GenMessage<WaitAllResponse> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 19);
+
+/**
+ * @generated from message mockube.v1.PatchObjectRequest
+ */
+export type PatchObjectRequest = Message<"mockube.v1.PatchObjectRequest"> & {
+  /**
+   * A kubectl-style name, such as `statefulset/db`.
+   *
+   * @generated from field: string object = 1;
+   */
+  object: string;
+
+  /**
+   * Default: `default`.
+   *
+   * @generated from field: string namespace = 2;
+   */
+  namespace: string;
+
+  /**
+   * The patch as JSON.
+   *
+   * @generated from field: string patch = 3;
+   */
+  patch: string;
+
+  /**
+   * `strategic`, `merge` or `json`. Default: `json` for an array, `merge` for a custom resource, otherwise `strategic`.
+   *
+   * @generated from field: string type = 4;
+   */
+  type: string;
+
+  /**
+   * The subresource to patch, such as `status`.
+   *
+   * @generated from field: string subresource = 5;
+   */
+  subresource: string;
+};
+
+/**
+ * Describes the message mockube.v1.PatchObjectRequest.
+ * Use `create(PatchObjectRequestSchema)` to create a new message.
+ */
+export const PatchObjectRequestSchema: GenMessage<PatchObjectRequest> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 20);
+
+/**
+ * @generated from message mockube.v1.PatchObjectResponse
+ */
+export type PatchObjectResponse = Message<"mockube.v1.PatchObjectResponse"> & {
+  /**
+   * The object as JSON.
+   *
+   * @generated from field: string object = 1;
+   */
+  object: string;
+};
+
+/**
+ * Describes the message mockube.v1.PatchObjectResponse.
+ * Use `create(PatchObjectResponseSchema)` to create a new message.
+ */
+export const PatchObjectResponseSchema: GenMessage<PatchObjectResponse> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 21);
+
+/**
+ * @generated from message mockube.v1.ScaleObjectRequest
+ */
+export type ScaleObjectRequest = Message<"mockube.v1.ScaleObjectRequest"> & {
+  /**
+   * A kubectl-style name, such as `statefulset/db`.
+   *
+   * @generated from field: string object = 1;
+   */
+  object: string;
+
+  /**
+   * Default: `default`.
+   *
+   * @generated from field: string namespace = 2;
+   */
+  namespace: string;
+
+  /**
+   * Required.
+   *
+   * @generated from field: optional uint32 replicas = 3;
+   */
+  replicas?: number | undefined;
+};
+
+/**
+ * Describes the message mockube.v1.ScaleObjectRequest.
+ * Use `create(ScaleObjectRequestSchema)` to create a new message.
+ */
+export const ScaleObjectRequestSchema: GenMessage<ScaleObjectRequest> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 22);
+
+/**
+ * @generated from message mockube.v1.ScaleObjectResponse
+ */
+export type ScaleObjectResponse = Message<"mockube.v1.ScaleObjectResponse"> & {
+  /**
+   * The object as JSON.
+   *
+   * @generated from field: string object = 1;
+   */
+  object: string;
+};
+
+/**
+ * Describes the message mockube.v1.ScaleObjectResponse.
+ * Use `create(ScaleObjectResponseSchema)` to create a new message.
+ */
+export const ScaleObjectResponseSchema: GenMessage<ScaleObjectResponse> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 23);
+
+/**
+ * @generated from message mockube.v1.PortForwardRequest
+ */
+export type PortForwardRequest = Message<"mockube.v1.PortForwardRequest"> & {
+  /**
+   * A kubectl-style name, such as `statefulset/db`.
+   *
+   * @generated from field: string object = 1;
+   */
+  object: string;
+
+  /**
+   * Default: `default`.
+   *
+   * @generated from field: string namespace = 2;
+   */
+  namespace: string;
+
+  /**
+   * The number or name of the object's port.
+   *
+   * @generated from field: string port = 3;
+   */
+  port: string;
+};
+
+/**
+ * Describes the message mockube.v1.PortForwardRequest.
+ * Use `create(PortForwardRequestSchema)` to create a new message.
+ */
+export const PortForwardRequestSchema: GenMessage<PortForwardRequest> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 24);
+
+/**
+ * @generated from message mockube.v1.PortForwardResponse
+ */
+export type PortForwardResponse = Message<"mockube.v1.PortForwardResponse"> & {
+  /**
+   * The port on 127.0.0.1.
+   *
+   * @generated from field: uint32 port = 1;
+   */
+  port: number;
+};
+
+/**
+ * Describes the message mockube.v1.PortForwardResponse.
+ * Use `create(PortForwardResponseSchema)` to create a new message.
+ */
+export const PortForwardResponseSchema: GenMessage<PortForwardResponse> = /*@__PURE__*/
+  messageDesc(file_mockube_v1_control, 25);
+
+/**
  * @generated from message mockube.v1.GetObjectRequest
  */
 export type GetObjectRequest = Message<"mockube.v1.GetObjectRequest"> & {
@@ -466,7 +709,7 @@ export type GetObjectRequest = Message<"mockube.v1.GetObjectRequest"> & {
  * Use `create(GetObjectRequestSchema)` to create a new message.
  */
 export const GetObjectRequestSchema: GenMessage<GetObjectRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 18);
+  messageDesc(file_mockube_v1_control, 26);
 
 /**
  * @generated from message mockube.v1.GetObjectResponse
@@ -485,7 +728,7 @@ export type GetObjectResponse = Message<"mockube.v1.GetObjectResponse"> & {
  * Use `create(GetObjectResponseSchema)` to create a new message.
  */
 export const GetObjectResponseSchema: GenMessage<GetObjectResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 19);
+  messageDesc(file_mockube_v1_control, 27);
 
 /**
  * @generated from message mockube.v1.ListObjectsRequest
@@ -530,7 +773,7 @@ export type ListObjectsRequest = Message<"mockube.v1.ListObjectsRequest"> & {
  * Use `create(ListObjectsRequestSchema)` to create a new message.
  */
 export const ListObjectsRequestSchema: GenMessage<ListObjectsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 20);
+  messageDesc(file_mockube_v1_control, 28);
 
 /**
  * @generated from message mockube.v1.ListObjectsResponse
@@ -549,7 +792,7 @@ export type ListObjectsResponse = Message<"mockube.v1.ListObjectsResponse"> & {
  * Use `create(ListObjectsResponseSchema)` to create a new message.
  */
 export const ListObjectsResponseSchema: GenMessage<ListObjectsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 21);
+  messageDesc(file_mockube_v1_control, 29);
 
 /**
  * @generated from message mockube.v1.DeleteObjectRequest
@@ -594,7 +837,7 @@ export type DeleteObjectRequest = Message<"mockube.v1.DeleteObjectRequest"> & {
  * Use `create(DeleteObjectRequestSchema)` to create a new message.
  */
 export const DeleteObjectRequestSchema: GenMessage<DeleteObjectRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 22);
+  messageDesc(file_mockube_v1_control, 30);
 
 /**
  * @generated from message mockube.v1.DeleteObjectResponse
@@ -607,7 +850,7 @@ export type DeleteObjectResponse = Message<"mockube.v1.DeleteObjectResponse"> & 
  * Use `create(DeleteObjectResponseSchema)` to create a new message.
  */
 export const DeleteObjectResponseSchema: GenMessage<DeleteObjectResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 23);
+  messageDesc(file_mockube_v1_control, 31);
 
 /**
  * @generated from message mockube.v1.GetLogsRequest
@@ -654,7 +897,7 @@ export type GetLogsRequest = Message<"mockube.v1.GetLogsRequest"> & {
  * Use `create(GetLogsRequestSchema)` to create a new message.
  */
 export const GetLogsRequestSchema: GenMessage<GetLogsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 24);
+  messageDesc(file_mockube_v1_control, 32);
 
 /**
  * @generated from message mockube.v1.GetLogsResponse
@@ -671,7 +914,7 @@ export type GetLogsResponse = Message<"mockube.v1.GetLogsResponse"> & {
  * Use `create(GetLogsResponseSchema)` to create a new message.
  */
 export const GetLogsResponseSchema: GenMessage<GetLogsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 25);
+  messageDesc(file_mockube_v1_control, 33);
 
 /**
  * @generated from message mockube.v1.ExecRequest
@@ -716,7 +959,7 @@ export type ExecRequest = Message<"mockube.v1.ExecRequest"> & {
  * Use `create(ExecRequestSchema)` to create a new message.
  */
 export const ExecRequestSchema: GenMessage<ExecRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 26);
+  messageDesc(file_mockube_v1_control, 34);
 
 /**
  * @generated from message mockube.v1.ExecResponse
@@ -745,7 +988,7 @@ export type ExecResponse = Message<"mockube.v1.ExecResponse"> & {
  * Use `create(ExecResponseSchema)` to create a new message.
  */
 export const ExecResponseSchema: GenMessage<ExecResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 27);
+  messageDesc(file_mockube_v1_control, 35);
 
 /**
  * @generated from message mockube.v1.DiagnoseRequest
@@ -764,7 +1007,7 @@ export type DiagnoseRequest = Message<"mockube.v1.DiagnoseRequest"> & {
  * Use `create(DiagnoseRequestSchema)` to create a new message.
  */
 export const DiagnoseRequestSchema: GenMessage<DiagnoseRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 28);
+  messageDesc(file_mockube_v1_control, 36);
 
 /**
  * @generated from message mockube.v1.DiagnoseResponse
@@ -783,7 +1026,7 @@ export type DiagnoseResponse = Message<"mockube.v1.DiagnoseResponse"> & {
  * Use `create(DiagnoseResponseSchema)` to create a new message.
  */
 export const DiagnoseResponseSchema: GenMessage<DiagnoseResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 29);
+  messageDesc(file_mockube_v1_control, 37);
 
 /**
  * @generated from message mockube.v1.WhyRequest
@@ -816,7 +1059,7 @@ export type WhyRequest = Message<"mockube.v1.WhyRequest"> & {
  * Use `create(WhyRequestSchema)` to create a new message.
  */
 export const WhyRequestSchema: GenMessage<WhyRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 30);
+  messageDesc(file_mockube_v1_control, 38);
 
 /**
  * @generated from message mockube.v1.WhyResponse
@@ -847,7 +1090,7 @@ export type WhyResponse = Message<"mockube.v1.WhyResponse"> & {
  * Use `create(WhyResponseSchema)` to create a new message.
  */
 export const WhyResponseSchema: GenMessage<WhyResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 31);
+  messageDesc(file_mockube_v1_control, 39);
 
 /**
  * One reason why an object is waiting.
@@ -912,7 +1155,7 @@ export type Reason = Message<"mockube.v1.Reason"> & {
  * Use `create(ReasonSchema)` to create a new message.
  */
 export const ReasonSchema: GenMessage<Reason> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 32);
+  messageDesc(file_mockube_v1_control, 40);
 
 /**
  * @generated from message mockube.v1.CheckRequest
@@ -945,7 +1188,7 @@ export type CheckRequest = Message<"mockube.v1.CheckRequest"> & {
  * Use `create(CheckRequestSchema)` to create a new message.
  */
 export const CheckRequestSchema: GenMessage<CheckRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 33);
+  messageDesc(file_mockube_v1_control, 41);
 
 /**
  * @generated from message mockube.v1.CheckResponse
@@ -971,7 +1214,7 @@ export type CheckResponse = Message<"mockube.v1.CheckResponse"> & {
  * Use `create(CheckResponseSchema)` to create a new message.
  */
 export const CheckResponseSchema: GenMessage<CheckResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 34);
+  messageDesc(file_mockube_v1_control, 42);
 
 /**
  * A problem, or something that was not really run.
@@ -1026,7 +1269,7 @@ export type Finding = Message<"mockube.v1.Finding"> & {
  * Use `create(FindingSchema)` to create a new message.
  */
 export const FindingSchema: GenMessage<Finding> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 35);
+  messageDesc(file_mockube_v1_control, 43);
 
 /**
  * @generated from message mockube.v1.GetClockRequest
@@ -1039,7 +1282,7 @@ export type GetClockRequest = Message<"mockube.v1.GetClockRequest"> & {
  * Use `create(GetClockRequestSchema)` to create a new message.
  */
 export const GetClockRequestSchema: GenMessage<GetClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 36);
+  messageDesc(file_mockube_v1_control, 44);
 
 /**
  * @generated from message mockube.v1.Clock
@@ -1063,7 +1306,7 @@ export type Clock = Message<"mockube.v1.Clock"> & {
  * Use `create(ClockSchema)` to create a new message.
  */
 export const ClockSchema: GenMessage<Clock> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 37);
+  messageDesc(file_mockube_v1_control, 45);
 
 /**
  * @generated from message mockube.v1.AdvanceClockRequest
@@ -1080,7 +1323,7 @@ export type AdvanceClockRequest = Message<"mockube.v1.AdvanceClockRequest"> & {
  * Use `create(AdvanceClockRequestSchema)` to create a new message.
  */
 export const AdvanceClockRequestSchema: GenMessage<AdvanceClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 38);
+  messageDesc(file_mockube_v1_control, 46);
 
 /**
  * @generated from message mockube.v1.SettleClockRequest
@@ -1100,7 +1343,7 @@ export type SettleClockRequest = Message<"mockube.v1.SettleClockRequest"> & {
  * Use `create(SettleClockRequestSchema)` to create a new message.
  */
 export const SettleClockRequestSchema: GenMessage<SettleClockRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 39);
+  messageDesc(file_mockube_v1_control, 47);
 
 /**
  * @generated from message mockube.v1.SettleClockResponse
@@ -1131,7 +1374,7 @@ export type SettleClockResponse = Message<"mockube.v1.SettleClockResponse"> & {
  * Use `create(SettleClockResponseSchema)` to create a new message.
  */
 export const SettleClockResponseSchema: GenMessage<SettleClockResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 40);
+  messageDesc(file_mockube_v1_control, 48);
 
 /**
  * An injected failure. A fault has exactly one effect: `error`, `reset`, `delay`, `watch`, `stale`, `dns`, `claim` or
@@ -1296,7 +1539,7 @@ export type Fault = Message<"mockube.v1.Fault"> & {
  * Use `create(FaultSchema)` to create a new message.
  */
 export const FaultSchema: GenMessage<Fault> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 41);
+  messageDesc(file_mockube_v1_control, 49);
 
 /**
  * @generated from message mockube.v1.AddFaultResponse
@@ -1315,7 +1558,7 @@ export type AddFaultResponse = Message<"mockube.v1.AddFaultResponse"> & {
  * Use `create(AddFaultResponseSchema)` to create a new message.
  */
 export const AddFaultResponseSchema: GenMessage<AddFaultResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 42);
+  messageDesc(file_mockube_v1_control, 50);
 
 /**
  * @generated from message mockube.v1.ListFaultsRequest
@@ -1328,7 +1571,7 @@ export type ListFaultsRequest = Message<"mockube.v1.ListFaultsRequest"> & {
  * Use `create(ListFaultsRequestSchema)` to create a new message.
  */
 export const ListFaultsRequestSchema: GenMessage<ListFaultsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 43);
+  messageDesc(file_mockube_v1_control, 51);
 
 /**
  * @generated from message mockube.v1.ListFaultsResponse
@@ -1345,7 +1588,7 @@ export type ListFaultsResponse = Message<"mockube.v1.ListFaultsResponse"> & {
  * Use `create(ListFaultsResponseSchema)` to create a new message.
  */
 export const ListFaultsResponseSchema: GenMessage<ListFaultsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 44);
+  messageDesc(file_mockube_v1_control, 52);
 
 /**
  * @generated from message mockube.v1.ListedFault
@@ -1374,7 +1617,7 @@ export type ListedFault = Message<"mockube.v1.ListedFault"> & {
  * Use `create(ListedFaultSchema)` to create a new message.
  */
 export const ListedFaultSchema: GenMessage<ListedFault> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 45);
+  messageDesc(file_mockube_v1_control, 53);
 
 /**
  * @generated from message mockube.v1.RemoveFaultRequest
@@ -1391,7 +1634,7 @@ export type RemoveFaultRequest = Message<"mockube.v1.RemoveFaultRequest"> & {
  * Use `create(RemoveFaultRequestSchema)` to create a new message.
  */
 export const RemoveFaultRequestSchema: GenMessage<RemoveFaultRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 46);
+  messageDesc(file_mockube_v1_control, 54);
 
 /**
  * @generated from message mockube.v1.RemoveFaultResponse
@@ -1404,7 +1647,7 @@ export type RemoveFaultResponse = Message<"mockube.v1.RemoveFaultResponse"> & {
  * Use `create(RemoveFaultResponseSchema)` to create a new message.
  */
 export const RemoveFaultResponseSchema: GenMessage<RemoveFaultResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 47);
+  messageDesc(file_mockube_v1_control, 55);
 
 /**
  * Selects requests, with the same fields as Fault.
@@ -1448,7 +1691,7 @@ export type ListRequestsRequest = Message<"mockube.v1.ListRequestsRequest"> & {
  * Use `create(ListRequestsRequestSchema)` to create a new message.
  */
 export const ListRequestsRequestSchema: GenMessage<ListRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 48);
+  messageDesc(file_mockube_v1_control, 56);
 
 /**
  * @generated from message mockube.v1.ListRequestsResponse
@@ -1472,7 +1715,7 @@ export type ListRequestsResponse = Message<"mockube.v1.ListRequestsResponse"> & 
  * Use `create(ListRequestsResponseSchema)` to create a new message.
  */
 export const ListRequestsResponseSchema: GenMessage<ListRequestsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 49);
+  messageDesc(file_mockube_v1_control, 57);
 
 /**
  * @generated from message mockube.v1.ClearRequestsRequest
@@ -1485,7 +1728,7 @@ export type ClearRequestsRequest = Message<"mockube.v1.ClearRequestsRequest"> & 
  * Use `create(ClearRequestsRequestSchema)` to create a new message.
  */
 export const ClearRequestsRequestSchema: GenMessage<ClearRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 50);
+  messageDesc(file_mockube_v1_control, 58);
 
 /**
  * @generated from message mockube.v1.ClearRequestsResponse
@@ -1498,7 +1741,7 @@ export type ClearRequestsResponse = Message<"mockube.v1.ClearRequestsResponse"> 
  * Use `create(ClearRequestsResponseSchema)` to create a new message.
  */
 export const ClearRequestsResponseSchema: GenMessage<ClearRequestsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 51);
+  messageDesc(file_mockube_v1_control, 59);
 
 /**
  * @generated from message mockube.v1.WatchRequestsRequest
@@ -1549,7 +1792,7 @@ export type WatchRequestsRequest = Message<"mockube.v1.WatchRequestsRequest"> & 
  * Use `create(WatchRequestsRequestSchema)` to create a new message.
  */
 export const WatchRequestsRequestSchema: GenMessage<WatchRequestsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 52);
+  messageDesc(file_mockube_v1_control, 60);
 
 /**
  * A request to the Kubernetes API.
@@ -1628,7 +1871,7 @@ export type Request = Message<"mockube.v1.Request"> & {
  * Use `create(RequestSchema)` to create a new message.
  */
 export const RequestSchema: GenMessage<Request> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 53);
+  messageDesc(file_mockube_v1_control, 61);
 
 /**
  * @generated from message mockube.v1.CreateUserRequest
@@ -1657,7 +1900,7 @@ export type CreateUserRequest = Message<"mockube.v1.CreateUserRequest"> & {
  * Use `create(CreateUserRequestSchema)` to create a new message.
  */
 export const CreateUserRequestSchema: GenMessage<CreateUserRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 54);
+  messageDesc(file_mockube_v1_control, 62);
 
 /**
  * @generated from message mockube.v1.User
@@ -1698,7 +1941,7 @@ export type User = Message<"mockube.v1.User"> & {
  * Use `create(UserSchema)` to create a new message.
  */
 export const UserSchema: GenMessage<User> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 55);
+  messageDesc(file_mockube_v1_control, 63);
 
 /**
  * @generated from message mockube.v1.GetPageRequest
@@ -1711,7 +1954,7 @@ export type GetPageRequest = Message<"mockube.v1.GetPageRequest"> & {
  * Use `create(GetPageRequestSchema)` to create a new message.
  */
 export const GetPageRequestSchema: GenMessage<GetPageRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 56);
+  messageDesc(file_mockube_v1_control, 64);
 
 /**
  * @generated from message mockube.v1.Page
@@ -1730,7 +1973,7 @@ export type Page = Message<"mockube.v1.Page"> & {
  * Use `create(PageSchema)` to create a new message.
  */
 export const PageSchema: GenMessage<Page> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 57);
+  messageDesc(file_mockube_v1_control, 65);
 
 /**
  * @generated from message mockube.v1.GetDnsRequest
@@ -1743,7 +1986,7 @@ export type GetDnsRequest = Message<"mockube.v1.GetDnsRequest"> & {
  * Use `create(GetDnsRequestSchema)` to create a new message.
  */
 export const GetDnsRequestSchema: GenMessage<GetDnsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 58);
+  messageDesc(file_mockube_v1_control, 66);
 
 /**
  * @generated from message mockube.v1.Dns
@@ -1774,7 +2017,7 @@ export type Dns = Message<"mockube.v1.Dns"> & {
  * Use `create(DnsSchema)` to create a new message.
  */
 export const DnsSchema: GenMessage<Dns> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 59);
+  messageDesc(file_mockube_v1_control, 67);
 
 /**
  * @generated from message mockube.v1.QueryDnsRequest
@@ -1807,7 +2050,7 @@ export type QueryDnsRequest = Message<"mockube.v1.QueryDnsRequest"> & {
  * Use `create(QueryDnsRequestSchema)` to create a new message.
  */
 export const QueryDnsRequestSchema: GenMessage<QueryDnsRequest> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 60);
+  messageDesc(file_mockube_v1_control, 68);
 
 /**
  * @generated from message mockube.v1.QueryDnsResponse
@@ -1859,7 +2102,7 @@ export type QueryDnsResponse = Message<"mockube.v1.QueryDnsResponse"> & {
  * Use `create(QueryDnsResponseSchema)` to create a new message.
  */
 export const QueryDnsResponseSchema: GenMessage<QueryDnsResponse> = /*@__PURE__*/
-  messageDesc(file_mockube_v1_control, 61);
+  messageDesc(file_mockube_v1_control, 69);
 
 /**
  * @generated from service mockube.v1.Control
@@ -1959,7 +2202,17 @@ export const Control: GenService<{
     output: typeof WaitResponseSchema;
   },
   /**
-   * Returns an object. Like the next four calls, it bypasses faults and is not among the recorded requests.
+   * Waits until all objects that match a label selector reach a state.
+   *
+   * @generated from rpc mockube.v1.Control.WaitAll
+   */
+  waitAll: {
+    methodKind: "unary";
+    input: typeof WaitAllRequestSchema;
+    output: typeof WaitAllResponseSchema;
+  },
+  /**
+   * Returns an object. Like the next seven calls, it bypasses faults and is not among the recorded requests.
    *
    * @generated from rpc mockube.v1.Control.GetObject
    */
@@ -1987,6 +2240,36 @@ export const Control: GenService<{
     methodKind: "unary";
     input: typeof DeleteObjectRequestSchema;
     output: typeof DeleteObjectResponseSchema;
+  },
+  /**
+   * Patches an object.
+   *
+   * @generated from rpc mockube.v1.Control.PatchObject
+   */
+  patchObject: {
+    methodKind: "unary";
+    input: typeof PatchObjectRequestSchema;
+    output: typeof PatchObjectResponseSchema;
+  },
+  /**
+   * Sets the number of replicas. It does not wait for pods.
+   *
+   * @generated from rpc mockube.v1.Control.ScaleObject
+   */
+  scaleObject: {
+    methodKind: "unary";
+    input: typeof ScaleObjectRequestSchema;
+    output: typeof ScaleObjectResponseSchema;
+  },
+  /**
+   * Forwards a loopback port of the cluster's machine to a pod, until the cluster stops.
+   *
+   * @generated from rpc mockube.v1.Control.PortForward
+   */
+  portForward: {
+    methodKind: "unary";
+    input: typeof PortForwardRequestSchema;
+    output: typeof PortForwardResponseSchema;
   },
   /**
    * Returns the log of a container.

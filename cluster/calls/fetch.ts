@@ -1,0 +1,76 @@
+import type { OutgoingRequest } from "../network/host-access/http.js";
+import type { DialCluster } from "../network/host-access/index.js";
+import { text, validateCallOptions } from "../options/rules.js";
+import { NAMESPACE_RULES } from "./options.js";
+
+/** The options of `cluster.fetch`, in addition to those of the global `fetch`. */
+export interface FetchOptions {
+  /** The namespace in which short host names are resolved. Default: `default`. */
+  readonly namespace?: string;
+  /** The certificate authorities to trust for HTTPS, in PEM. Default: the cluster's. */
+  readonly ca?: string;
+}
+
+/** The type of `cluster.fetch`. */
+export type FetchCall = (input: string | URL | Request, options?: RequestInit & FetchOptions) => Promise<Response>;
+
+const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
+const MAX_REDIRECTS = 20;
+const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
+const BODY_HEADERS = ["content-encoding", "content-language", "content-length", "content-location", "content-type"];
+const ORIGIN_HEADERS = ["authorization", "cookie", "host"];
+
+/** Returns the request that follows a redirect. Source: the Fetch Standard, HTTP-redirect fetch. */
+function redirected(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
+  const url = new URL(location, previous.url);
+  const headers = new Headers(previous.headers);
+  const becomesGet = status === 303 ? previous.method !== "HEAD" : status < 303 && previous.method === "POST";
+  if (becomesGet) for (const name of BODY_HEADERS) headers.delete(name);
+  if (url.origin !== previous.url.origin) for (const name of ORIGIN_HEADERS) headers.delete(name);
+  return { ...previous, url, headers, ...(becomesGet && { method: "GET", body: undefined }) };
+}
+
+async function followRedirects(
+  first: OutgoingRequest,
+  mode: Request["redirect"],
+  dial: DialCluster,
+  namespace: string,
+): Promise<Response> {
+  const { sendRequest } = await import("../network/host-access/http.js");
+  let request = first;
+  for (let count = 0; count <= MAX_REDIRECTS; count++) {
+    const { protocol, hostname, port, href } = request.url;
+    if (!(protocol in DEFAULT_PORTS)) throw new Error(`${href} must start with http:// or https://`);
+    request.signal?.throwIfAborted();
+    const response = await sendRequest(
+      await dial(hostname, Number(port || DEFAULT_PORTS[protocol]), namespace),
+      request,
+    );
+    const location = response.headers.get("location");
+    if (location === null || mode === "manual" || !REDIRECT_STATUSES.includes(response.status))
+      return Object.defineProperties(response, {
+        url: { value: href.split("#")[0] },
+        redirected: { value: count > 0 },
+      });
+    await response.body?.cancel();
+    if (mode === "error") throw new Error("unexpected redirect");
+    request = redirected(request, response.status, location);
+  }
+  throw new Error("redirect count exceeded");
+}
+
+export const createFetchCall =
+  (dial: DialCluster, clusterCa: string): FetchCall =>
+  async (input, { namespace = "default", ca = clusterCa, ...init } = {}) => {
+    validateCallOptions("fetch", { namespace, ca }, { ...NAMESPACE_RULES, ca: text });
+    const request = new Request(input, init);
+    const { method, headers, redirect } = request;
+    // the signal of `request` stops following the caller's once `request` is garbage-collected
+    const signal = init.signal ?? (input instanceof Request ? input.signal : undefined);
+    const body = request.body ? Buffer.from(await request.arrayBuffer()) : undefined;
+    const first = { url: new URL(request.url), method, headers, body, signal, ca };
+    return followRedirects(first, redirect, dial, namespace || "default").catch((cause: Error) => {
+      signal?.throwIfAborted();
+      throw new TypeError(`fetch failed: ${cause.message}`, { cause });
+    });
+  };

@@ -1,0 +1,63 @@
+import { SERVICES } from "../../client/api.js";
+import { badRequest } from "../../server/errors.js";
+import type { HostAccess } from "../network/host-access/index.js";
+import { formatOptionValue, validateCallOptions } from "../options/rules.js";
+import { resolvePod } from "./container.js";
+import type { CallContext } from "./context.js";
+import { NAMESPACE_RULES } from "./options.js";
+import { formatTarget, type ObjectTarget, resolveTarget } from "./targets.js";
+import type { NamespacedOptions, ObjectLike } from "./types.js";
+
+/** The type of `cluster.portForward`. */
+export type PortForwardCall = (
+  object: string | ObjectLike,
+  port: number | string,
+  options?: NamespacedOptions,
+) => Promise<number>;
+
+function parsePort(given: number | string): number | string {
+  if (typeof given === "string" && /^[a-z\d-]*[a-z][a-z\d-]*$/.test(given)) return given;
+  const port = /^\d+$/.test(String(given)) ? Number(given) : 0;
+  if (port >= 1 && port <= 65_535) return port;
+  throw badRequest(`the port must be a number from 1 to 65535 or a port name, not ${formatOptionValue(given)}`);
+}
+
+/** Translates a Service's port to that of its pods. Source: kubectl pkg/util LookupContainerPortNumberByServicePort. */
+async function findTargetPort(
+  { client }: CallContext,
+  target: ObjectTarget,
+  port: number | string,
+): Promise<number | string> {
+  if (target.kind.kind !== "Service" || target.kind.group !== "") return port;
+  const { spec } = await client.resource(SERVICES).get(target.namespace, target.name);
+  const found = spec.ports?.find((item) => item.protocol === "TCP" && (item.port === port || item.name === port));
+  if (!found) throw badRequest(`${formatTarget(target)} has no TCP port ${port}`);
+  return spec.clusterIP === "None" ? found.port : (found.targetPort ?? found.port);
+}
+
+export const createPortForwardCall =
+  (context: CallContext, { listen }: HostAccess): PortForwardCall =>
+  async (reference, givenPort, options = {}) => {
+    validateCallOptions("portForward", options, NAMESPACE_RULES);
+    const { pods, kinds } = context;
+    if (!pods) throw badRequest("portForward: no kubelet runs in this cluster");
+    const port = parsePort(givenPort);
+    const target = resolveTarget(kinds, reference, options.namespace);
+    const locate = async (): Promise<Parameters<typeof pods.forward>> => {
+      const podPort = await findTargetPort(context, target, port);
+      const { metadata, spec, status } = await resolvePod(context, reference, target.namespace);
+      const { name = "", uid = "" } = metadata;
+      if (status?.phase !== "Running")
+        throw badRequest(`unable to forward port because pod ${name} is not running. Current status=${status?.phase}`);
+      const declared = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ ports = [] }) => ports);
+      const number =
+        typeof podPort === "number" ? podPort : declared.find((item) => item.name === podPort)?.containerPort;
+      if (number === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
+      return [{ namespace: target.namespace, pod: name, uid }, number];
+    };
+    await locate();
+    // each connection looks the pod up again, so that a client can reconnect after the pod was replaced
+    return listen(`${target.kind.group} ${formatTarget(target)} ${port}`, async () =>
+      pods.forward(...(await locate())),
+    );
+  };

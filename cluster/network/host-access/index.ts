@@ -1,0 +1,85 @@
+/** Lets code on the host connect to pods, whose addresses exist only in the simulated network. */
+import type { Duplex } from "node:stream";
+import { badRequest } from "../../../server/errors.js";
+import { assertRunning } from "../../calls/stopped.js";
+import { isSkipping } from "../../time/skipping/clock.js";
+import type { ControlPlane } from "../../types.js";
+import { type ListeningPort, listenTcp, pipeBothWays } from "../tcp-listener.js";
+import { networkError, resolveHost } from "./resolve.js";
+
+/** Connects to a host name or address in the cluster. Short names are resolved in `namespace`. */
+export type DialCluster = (host: string, port: number, namespace: string) => Promise<Duplex>;
+
+export interface HostAccess {
+  readonly dial: DialCluster;
+  /** Opens a loopback port until the cluster stops, and returns its number. Calls with the same `key` share a port. */
+  listen(key: string, connect: () => Promise<Duplex>): Promise<number>;
+}
+
+/** The longest wait for the controllers before a connection, because a busy cluster is never idle. */
+const MAX_SETTLE_MS = 2000;
+/** Each port takes a file descriptor. */
+const MAX_PORTS = 500;
+
+const CAUSES: Readonly<Record<string, string>> = {
+  ECONNREFUSED: "nothing listens on this port, or the Service has no ready endpoints",
+  EHOSTUNREACH: "no pod has this address",
+  ETIMEDOUT: "a NetworkPolicy blocks the connection, or the Service has no such port",
+};
+
+/** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
+async function settle({ context: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
+  await (deferredStart ? deferredStart.acceptingWork() : ensureStarted?.());
+  activity.begin();
+  await new Promise<void>((resolve) => activity.defer(resolve, MAX_SETTLE_MS));
+  activity.end();
+}
+
+export function createHostAccess(plane: ControlPlane): HostAccess {
+  const { clock, childForks, pods } = plane;
+  const ports = new Map<string, Promise<number>>();
+
+  const open = async (connect: () => Promise<Duplex>): Promise<Duplex> => {
+    await settle(plane);
+    const connection = await connect();
+    if (childForks.isClosed) connection.destroy();
+    assertRunning(plane);
+    connection.once(
+      "close",
+      childForks.onClose(() => connection.destroy()),
+    );
+    if (isSkipping(clock)) clock.clientTracker.observeStream(connection);
+    return connection;
+  };
+  const closeWithCluster = ({ port, close }: ListeningPort): number => {
+    if (childForks.isClosed) close();
+    else childForks.onClose(close);
+    return port;
+  };
+
+  return {
+    dial: (host, port, namespace) =>
+      open(async () => {
+        if (!pods) throw new Error("no kubelet runs in this cluster");
+        const address = await resolveHost(plane.dns, host, namespace);
+        return pods.serving.connect(address, port).catch((error: NodeJS.ErrnoException) => {
+          const { code = "" } = error;
+          throw code in CAUSES ? networkError(code, `connect ${code} ${host}:${port}: ${CAUSES[code]}`) : error;
+        });
+      }),
+    listen(key, connect) {
+      const existing = ports.get(key);
+      if (existing) return existing;
+      if (ports.size >= MAX_PORTS) throw badRequest(`the limit of ${MAX_PORTS} forwarded ports has been reached`);
+      const listening = listenTcp("127.0.0.1", 0, (socket) =>
+        open(connect).then(
+          (connection) => (socket.destroyed ? connection.destroy() : pipeBothWays(socket, connection)),
+          () => socket.destroyed || socket.resetAndDestroy(),
+        ),
+      ).then(closeWithCluster);
+      ports.set(key, listening);
+      listening.catch(() => ports.delete(key));
+      return listening;
+    },
+  };
+}

@@ -1,0 +1,16 @@
+import type { Duplex } from "node:stream";
+import { listenTcp, pipeBothWays } from "../network/tcp-listener.js";
+
+/** Offers a connection to the main thread on a loopback port, which serves one client. */
+export async function openTunnel(connection: Duplex): Promise<number> {
+  let isTaken = false;
+  const { port, close } = await listenTcp("127.0.0.1", 0, (socket) => {
+    if (isTaken) return void socket.destroy();
+    isTaken = true;
+    socket.once("close", close);
+    pipeBothWays(socket, connection);
+  });
+  if (connection.destroyed) close();
+  connection.once("close", () => isTaken || close());
+  return port;
+}
