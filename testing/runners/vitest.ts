@@ -76,14 +76,26 @@ type UntypedVitest = Record<"extend" | "beforeAll", (...args: any[]) => any>;
 const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown =>
   fixtures === "clusterOptions" ? rest.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
+/** Before Vitest 4.1, a fixture keeps the dependencies that it was defined with, even if `extend` replaces them. */
+const BINDS_DEPENDENCIES_EARLY = !("override" in base);
+
 /**
  * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) =>
- * cluster.apply("manifests"))`. `options` are the cluster options.
+ * cluster.apply("manifests"))`. `options` are the cluster options, and `extensions` the arguments of the `extend` calls
+ * that led to `test`.
  */
-function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
+function withHooks(test: UntypedVitest, options: unknown, extensions: readonly unknown[][] = []): UntypedVitest {
   const { extend, beforeAll: originalBeforeAll = beforeAll } = test;
   return Object.assign(test, {
-    extend: (...args: unknown[]) => withHooks(extend.apply(test, args), extractClusterOptions(args) ?? options),
+    extend(...args: unknown[]) {
+      const newOptions = extractClusterOptions(args);
+      const all = [...extensions, args];
+      const extended =
+        BINDS_DEPENDENCIES_EARLY && typeof newOptions === "object" && newOptions
+          ? all.reduce((parent, extension) => parent.extend(...extension), defineFixtures(newOptions))
+          : extend.apply(test, args);
+      return withHooks(extended, newOptions ?? options, all);
+    },
     beforeAll(hook: (...args: never[]) => unknown, timeoutMs?: number) {
       const name = requestedFixture(hook);
       if (!name) return Reflect.apply(originalBeforeAll, test, [hook, timeoutMs]);
@@ -100,31 +112,32 @@ function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
   });
 }
 
-const extended = base.extend<WorkerFixtures>({
-  clusterOptions: {},
-  clusterOrigins: [
-    // biome-ignore lint/correctness/noEmptyPattern: Vitest reads from the pattern what a fixture needs
-    async ({}, use) => {
-      await use(origins);
-      await Promise.all([origins.here.stop(), origins.inThread.stop()]);
-      removeProcessTempFolder();
-    },
-    { scope: "worker" },
-  ],
-  clusterFile: [
-    // biome-ignore lint/correctness/noEmptyPattern: see above
-    async ({}, use) => {
-      const restoreKubeconfig = hideUserKubeconfig();
-      await use(undefined);
-      restoreKubeconfig();
-    },
-    { scope: "file", auto: true },
-  ],
-  // Depend on `clusterOrigins`, so that Vitest sets it up and later stops the shared clusters.
-  cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
-  threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) =>
-    provideCluster("threadCluster", clusterOptions, task, use),
-});
+const defineFixtures = (options: ClusterOptions) =>
+  base.extend<WorkerFixtures>({
+    clusterOptions: options,
+    clusterOrigins: [
+      // biome-ignore lint/correctness/noEmptyPattern: Vitest reads from the pattern what a fixture needs
+      async ({}, use) => {
+        await use(origins);
+        await Promise.all([origins.here.stop(), origins.inThread.stop()]);
+        removeProcessTempFolder();
+      },
+      { scope: "worker" },
+    ],
+    clusterFile: [
+      // biome-ignore lint/correctness/noEmptyPattern: see above
+      async ({}, use) => {
+        const restoreKubeconfig = hideUserKubeconfig();
+        await use(undefined);
+        restoreKubeconfig();
+      },
+      { scope: "file", auto: true },
+    ],
+    // Depend on `clusterOrigins`, so that Vitest sets it up and later stops the shared clusters.
+    cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
+    threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) =>
+      provideCluster("threadCluster", clusterOptions, task, use),
+  }) as unknown as UntypedVitest;
 
 /**
  * Vitest's `test`, with fixtures that give each test its own cluster.
@@ -137,7 +150,7 @@ const extended = base.extend<WorkerFixtures>({
  *   expect(await cluster.list("nodes")).toHaveLength(3);
  * });
  */
-export const test = withHooks(extended as unknown as UntypedVitest, {}) as unknown as TestAPI<ClusterFixtures>;
+export const test = withHooks(defineFixtures({}), {}) as unknown as TestAPI<ClusterFixtures>;
 
 /** An alias of `test`. */
 export const it: typeof test = test;
