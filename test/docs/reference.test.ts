@@ -63,7 +63,7 @@ describe("the library reference", () => {
     folder = mkdtempSync(path.join(cache, "reference-"));
     await emitDeclarations(folder);
     api = readApi(folder);
-    cluster = await startCluster({ clock: "manual", dnsPort: false });
+    cluster = await startCluster({ clock: "manual" });
     await cluster.apply(path.join(ROOT, "examples/statefulset/corrected.yaml"));
     await cluster.wait("statefulset/web", "ready", { timeoutMs: 60_000 });
   });
