@@ -8,7 +8,7 @@ import type { Store } from "../storage/store.js";
 import type { Identity } from "./aggregation/backends.js";
 import { Aggregator } from "./aggregation/index.js";
 import type { Authenticator } from "./auth/authenticator.js";
-import { ALWAYS_ALLOW, withPrivileged } from "./auth/authorizer.js";
+import { ALWAYS_ALLOW, withNamedReasons, withPrivileged } from "./auth/authorizer.js";
 import { ensurePolicy } from "./auth/rbac/bootstrap.js";
 import { rbacAuthorizer } from "./auth/rbac/index.js";
 import type { ServiceAccountTokens, TokenIssuer } from "./auth/serviceaccounts/index.js";
@@ -126,6 +126,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     validatingPolicies(store),
     validatingWebhooks(store, webhookCaller),
   ];
+  const authorizer = withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store));
   const services: Services = {
     store,
     lazyObjects: options.lazyObjects,
@@ -139,7 +140,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       admissionMetrics,
     ),
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
-    authorizer: withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store)),
+    authorizer: kinds.release.features.NamedAuthorizerReasons ? withNamedReasons("rbac", authorizer) : authorizer,
     authenticateToken: (token, audiences) => authenticator.token(token, audiences),
     now: () => clock.now(),
     uid: options.uid,

@@ -70,3 +70,13 @@ export const withPrivileged = (inner: Authorizer): Authorizer => ({
   rulesFor: (user, namespace) => inner.rulesFor(user, namespace),
   on: inner.on && ((view) => withPrivileged(inner.on?.(view) ?? inner)),
 });
+
+/** Prefixes the reason of a refusal with the authorizer's name. Source: apiserver pkg/authorization/union. */
+export const withNamedReasons = (name: string, inner: Authorizer): Authorizer => ({
+  authorize(attributes) {
+    const decision = inner.authorize(attributes);
+    return decision.allowed || !decision.reason ? decision : { allowed: false, reason: `${name}: ${decision.reason}` };
+  },
+  rulesFor: (user, namespace) => inner.rulesFor(user, namespace),
+  on: inner.on && ((view) => withNamedReasons(name, inner.on?.(view) ?? inner)),
+});

@@ -39,6 +39,8 @@ export const UNGATED_FEATURES = {
 
   /** The table of CRDs shows their scope and versions. */
   CRDTableColumns: "1.37",
+  /** The reason for a refused authorization starts with the authorizer's name. */
+  NamedAuthorizerReasons: "1.37",
   /** Six table columns have new descriptions. */
   RewordedColumnDescriptions: "1.37",
   /** CSINodes always have a status. */

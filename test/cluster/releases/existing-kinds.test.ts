@@ -130,6 +130,10 @@ const SETUP: readonly TestRequest[] = [
     },
   }),
   create(`${STORAGE}/csinodes`, "a"),
+  create("/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", "a", {
+    roleRef: { kind: "ClusterRole", name: "missing" },
+    subjects: [{ kind: "User", name: "a" }],
+  }),
   defaultClass("b"),
   defaultClass("a"),
   create(`${CORE}/services`, "a", { spec: { clusterIP: "None" } }),
@@ -170,6 +174,11 @@ const CASES: Readonly<Record<string, readonly [TestRequest, before: RegExp, afte
     }),
     /^422(?!.*DefaultUser)/,
     /"DefaultUser": null.*"DefaultUser": 2/,
+  ],
+  "a user whose role is missing": [
+    ["get", `${CORE}/pods`, undefined, { "impersonate-user": "a" }],
+    /"default": RBAC: clusterrole/,
+    /"default": rbac: RBAC: clusterrole/,
   ],
   "pod-level limits": [
     tryCreate(`${CORE}/pods`, pod({ resources: { requests: { cpu: "2" } } })),
