@@ -6,6 +6,7 @@ import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import { builtIn, type KindSchema } from "../../api/kinds/schema/schema.js";
 import { quote } from "../../api/machinery/field.js";
+import { notePrunedFields } from "../audit/diagnosis.js";
 import { decodeBody as decode, EMPTY_GVK, jsonSource, yamlSource } from "../codec/body.js";
 import { DecodeError } from "../codec/errors.js";
 import { type ExactJson, toPlainJson } from "../codec/json.js";
@@ -88,6 +89,7 @@ export async function decodeBody(
   const error = kind.conversionFault?.(object);
   if (error !== undefined)
     throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${error}`);
+  notePrunedFields(ctx, expected.schema, strictErrors);
   if (ctx.fieldValidation === "Warn") for (const message of strictErrors) ctx.warn(message);
   return object;
 }

@@ -2,6 +2,7 @@ import { storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
+import { noteIgnoredStatus } from "../audit/diagnosis.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { type CommitDecision, type CommitResult, commit, commitInTransaction } from "./commit.js";
@@ -177,6 +178,7 @@ function beforeUpdate(
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
   const { release } = services.kinds;
+  noteIgnoredStatus(ctx, target, object, current);
   const hasDroppedFields = dropDisabledFields(release, kind, object, current);
   prepareForUpdate(kind, subresource, object, current, {
     now: services.now(),

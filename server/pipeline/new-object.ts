@@ -1,8 +1,10 @@
 /** The creation steps shared by POST, PUT and apply. Source: registry.Store.Create and rest.BeforeCreate. */
+
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
 import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
+import { noteIgnoredStatus } from "../audit/diagnosis.js";
 import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";
@@ -27,6 +29,7 @@ export function initializeNewObject(
   const { kind } = target;
   const object = wipeSystemFields(input, target);
   setTypeMeta(object, kind);
+  noteIgnoredStatus(ctx, target, object);
   kind.defaults?.(object, services.kinds.release, services.now());
   dedupOwnerReferences(object, ctx, false);
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);

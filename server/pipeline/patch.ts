@@ -4,6 +4,7 @@ import type { ApiObject } from "../../api/kinds/object.js";
 import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
 import type { BuiltInSchema, KindSchema } from "../../api/kinds/schema/schema.js";
 import { invalid as invalidValue, quote } from "../../api/machinery/field.js";
+import { notePrunedFields } from "../audit/diagnosis.js";
 import { checkPatched } from "../codec/body.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { type Decoded, decodeValue } from "../codec/decode.js";
@@ -152,6 +153,7 @@ function applyPatch(
   const errors = [...strict, ...decoded.strictErrors];
   if (errors.length && ctx.fieldValidation === "Strict")
     throw invalidPatch(`strict decoding error: ${errors.join(", ")}`);
+  notePrunedFields(ctx, schema, decoded.strictErrors);
   if (ctx.fieldValidation === "Warn") for (const f of errors) ctx.warn(f);
   return decoded.object;
 }
