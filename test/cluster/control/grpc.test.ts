@@ -38,7 +38,7 @@ describe("the control API over gRPC", () => {
     // the routes of `mockube status` and `mockube down` are only for the CLI
     const sources = projectFiles().filter((file) => /^cluster\/control\/(?!lifecycle)\w+\.ts$/.test(file));
     const routes = sources.flatMap((file) =>
-      [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/]+)"(?=[(:])/g)].map(([, route]) => route),
+      [...read(file).matchAll(/"((?:GET|POST|DELETE) [\w/-]+)"(?=[(:])/g)].map(([, route]) => route),
     );
     expect(routes.sort()).toEqual(
       Object.values(METHODS)
