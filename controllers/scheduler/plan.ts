@@ -60,8 +60,8 @@ function numFeasibleNodesToFind(total: number): number {
 }
 
 /**
- * The search begins at node index `start`, which rotates through a large cluster. The result's `next` is the following
- * cycle's `start`.
+ * Runs one scheduling cycle for a pod. The search begins at node index `start`. Pass the result's `next` to the
+ * following cycle, so that searches rotate through a large cluster.
  */
 export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): SchedulePlan & { readonly next: number } {
   const all = facts.cluster.nodes;
@@ -114,7 +114,10 @@ export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): Sch
   };
 }
 
-/** The nominated node, if the pod fits there now: then no other node is checked. Source: evaluateNominatedNode. */
+/**
+ * Returns the pod's nominated node if the pod now fits there, in which case no other node is checked. Source:
+ * evaluateNominatedNode.
+ */
 function nominatedNode(
   state: CycleState,
   facts: SchedulingContext,

@@ -42,7 +42,7 @@ export interface AffinityState {
    */
   readonly affinityCounts: ReadonlyMap<string, number>;
   readonly antiAffinityCounts: ReadonlyMap<string, number>;
-  /** Topology pairs where the anti-affinity of existing pods rejects this one. */
+  /** The topology pairs in which existing pods' anti-affinity rejects the incoming pod. */
   readonly existing: ReadonlyMap<string, number>;
   /** The pod matches its own affinity, so it may be the first of its group. */
   readonly selfMatch: boolean;

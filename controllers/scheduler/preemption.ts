@@ -18,7 +18,7 @@ const MIN_CANDIDATE_NODES = 100;
 
 /** A pod that has not started counts as the youngest. */
 const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
-/** Highest priority first: by priority, then by age. */
+/** Sorts pods by descending priority, then by start time. */
 const byImportance = (a: PodInfo, b: PodInfo): number =>
   b.priority - a.priority ||
   (startOf(a.pod) === startOf(b.pod) ? 0 : startOf(a.pod) - startOf(b.pod)) ||
@@ -26,7 +26,7 @@ const byImportance = (a: PodInfo, b: PodInfo): number =>
 
 interface PreemptionCandidate {
   readonly node: NodeInfo;
-  /** Highest priority first; at least one. */
+  /** The pods to evict, highest priority first. Never empty. */
   readonly victims: readonly PodInfo[];
   /** The number of victims whose eviction violates a disruption budget. */
   readonly violations: number;
@@ -34,7 +34,7 @@ interface PreemptionCandidate {
 
 export type Preemption =
   | PreemptionCandidate
-  /** The message when preemption is not possible. `nomination`: whether the pod keeps its nominated node. */
+  /** Preemption is not possible. `nomination` says whether the pod keeps its nominated node. */
   | { readonly message: string; readonly nomination: "stays" | "ends" };
 
 const lowerPriorityPods = (info: PodInfo, node: NodeInfo): PodInfo[] =>
@@ -54,7 +54,7 @@ function ineligible(
   if (info.pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const name = facts.nominations.nodeOf(info.key);
   const node = name === undefined ? undefined : facts.cluster.node(name);
-  // when preemption no longer helps on that node, another node is chosen
+  // If preemption can no longer help on the nominated node, the pod may preempt on another node.
   if (!node || rejected.get(node)?.unresolvable !== false) return undefined;
   return lowerPriorityPods(info, node).some((other) => isPreempted(other.pod))
     ? "not eligible due to a terminating pod on the nominated node."

@@ -35,7 +35,10 @@ export interface PlacedPreference extends WeightedTerm {
   readonly byNode: Map<NodeInfo, number>;
 }
 
-/** Pods of one workload share an entry, so that a new pod is compared with each term once. */
+/**
+ * Counts the affinity terms of scheduled pods. Identical terms share an entry, so that a new pod is compared with each
+ * term only once.
+ */
 export class PlacedPreferences {
   private readonly known = new Map<string, PlacedPreference>();
 

@@ -59,7 +59,7 @@ export class SchedulingQueue {
   /** Takes the next pod out of the queue. */
   next(): string | undefined {
     if (this.dirty) {
-      // The queue takes pods from the end.
+      // Sort in ascending order, because pods are popped from the end.
       this.sorted.sort((a, b) => a.priority - b.priority || b.order - a.order);
       this.dirty = false;
     }

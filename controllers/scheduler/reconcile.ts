@@ -206,14 +206,14 @@ export class Scheduler implements RunningController {
   private deviceClaimSeen(claim: ResourceClaim): void {
     this.binding.onClaimChange(keyOf(claim));
     for (const pod of podsUsingClaim(this.view.pods, keyOf(claim))) {
-      // A failed binding changes the claim, too, and must not be repeated at once.
+      // A failed binding also updates the claim. That update must not cut the pod's backoff short.
       if (this.queue.isDelayed(keyOf(pod))) continue;
       if (this.queue.has(keyOf(pod))) this.queue.add(keyOf(pod));
       else this.onPodChange(pod);
     }
   }
 
-  /** The pod was deleted, or has ended. */
+  /** Handles a pod that was deleted or has terminated. */
   private podGone(pod: Pod): void {
     const key = keyOf(pod);
     this.dequeue(key);
@@ -345,7 +345,7 @@ export class Scheduler implements RunningController {
     } catch (error) {
       if (this.stopped) return;
       this.view.forgetChoice(choice);
-      // The pod may be gone, and another one may have its name.
+      // The pod may have been deleted, and replaced by a new pod with the same name.
       if (this.view.assumed.get(key) !== pod.metadata.uid) return;
       this.view.assumed.delete(key);
       const now = this.podAt(key);

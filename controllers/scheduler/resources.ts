@@ -137,7 +137,7 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   };
   const total = noResources();
   for (const container of spec.containers ?? []) addTo(total, requestsOf(container));
-  // Sidecars run beside all later containers; an ordinary init container runs beside the sidecars before it.
+  // An init container runs alongside all sidecars declared before it, so their requests add up.
   const sidecars = noResources();
   const init = noResources();
   for (const container of spec.initContainers ?? []) {

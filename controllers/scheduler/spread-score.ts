@@ -40,7 +40,8 @@ function ownConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
 }
 
 /**
- * Groups the pod with those of its owner, else with those of its Services. Source: helper/spread.go DefaultSelector.
+ * Builds the default constraints, which spread a pod among its owner's pods or else among its Services' pods. Source:
+ * helper/spread.go DefaultSelector.
  */
 function defaultConstraints(
   { pod, owner }: PodInfo,

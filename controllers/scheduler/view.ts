@@ -55,7 +55,7 @@ export class SchedulerCache {
   private readonly volumes: Informer<PersistentVolume>;
   private readonly classes: Informer<StorageClass>;
   private readonly assumedVolumes = new Map<string, PersistentVolume>();
-  /** Claims with a chosen node. */
+  /** The assumed node of each claim that awaits provisioning. */
   private readonly assumedClaims = new Map<string, string>();
 
   constructor(
@@ -132,7 +132,7 @@ export class SchedulerCache {
         { add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) },
         CHANGES_ONLY,
       ),
-      // A deleted claim helps no pod: pods that wait for it keep their last message.
+      // Deleting a claim cannot make a pod schedulable, so no pod is requeued.
       this.claims.handle(
         { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => onClaimChange(keyOf(claim)) },
         CHANGES_ONLY,

@@ -32,7 +32,9 @@ export interface VolumeListers extends CapacityListers, VolumeLimitListers {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   storageClass(name: string): StorageClass | undefined;
-  /** Candidate volumes for a claim: at least those of its class that are available or pre-bound to it. */
+  /**
+   * Returns candidate volumes for a claim, including all volumes of its class that are available or pre-bound to it.
+   */
   volumesFor(claim: PersistentVolumeClaim): readonly PersistentVolume[];
   /** Whether a pod with a node uses the claim. */
   claimInUse(key: string): boolean;
@@ -72,8 +74,8 @@ const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
   !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
 /**
- * PreFilter: splits the pod's claims into bound and delayed ones, or returns why no node can fit. `volume` is set if a
- * PersistentVolume is missing.
+ * Splits the pod's claims into bound and delayed, or returns why no node can fit. `volume` is set if the cause is a
+ * missing PersistentVolume.
  */
 export function podClaims(
   pod: Pod,
@@ -119,7 +121,7 @@ export function podClaims(
   }
   if (immediate) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
   for (const claim of bound) {
-    // VolumeZone reads every volume by name.
+    // Like the VolumeZone plugin, reject the pod if a bound volume does not exist.
     const name = claim.spec.volumeName ?? "";
     if (!facts.volume(name)) return { reason: `persistentvolume "${name}" not found`, volume: true };
   }
@@ -210,7 +212,8 @@ export function chooseVolumes(
 export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
 
 /**
- * VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them.
+ * Whether a bound volume's zone labels exclude the node (the VolumeZone filter). A label can list several zones, joined
+ * by `__`. A node without zone labels never conflicts.
  */
 export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeListers): boolean {
   if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;

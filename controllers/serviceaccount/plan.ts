@@ -15,7 +15,7 @@ export const rootCAConfigMap = (caCert: string): ConfigMap => ({
   data: { "ca.crt": caCert },
 });
 
-/** The data must be exactly the certificate; as upstream, any description is accepted. */
+/** Whether the ConfigMap contains exactly the certificate. As upstream, any non-empty description is accepted. */
 export const rootCAIsCorrect = (map: ConfigMap, caCert: string): boolean => {
   const data: Record<string, string> = map.data ?? {};
   return (

@@ -25,7 +25,7 @@ async function applyReady(client: Client, name: string, manager: string, ready: 
   });
 }
 
-/** Strategic merge patches change only this finalizer. */
+/** Adds or removes the finalizer with a strategic merge patch, which leaves other finalizers untouched. */
 async function patchFinalizer(client: Client, name: string, change: "add" | "remove"): Promise<void> {
   const metadata =
     change === "add" ? { finalizers: [FINALIZER] } : { "$deleteFromPrimitiveList/finalizers": [FINALIZER] };
@@ -33,8 +33,8 @@ async function patchFinalizer(client: Client, name: string, change: "add" | "rem
 }
 
 /**
- * Upstream waits ten seconds before it removes the finalizer, as other allocators may not know of the deletion yet.
- * mockube's allocator reads the store itself, so no wait is needed.
+ * Manages the finalizer and Ready condition of ServiceCIDRs. Upstream waits ten seconds before removing the finalizer,
+ * so that all allocators see the deletion. That is unnecessary here, because the allocator reads the store directly.
  */
 export const serviceCIDRController: Controller = {
   name: "service-cidr-controller",

@@ -19,7 +19,7 @@ export const tokenCleanerController: Controller = {
         const expiry = secret && bootstrapExpiry(secret);
         if (expiry === undefined) return undefined;
         const left = expiry - ctx.clock.now();
-        // no caller waits for a token to expire
+        // Use a periodic timer, so that `settle()` does not wait for the token to expire.
         if (left > 0) return { requeueAfterMs: left, periodic: "periodic" };
         await client
           .delete(namespace, name, { preconditions: { uid: secret?.metadata.uid } })

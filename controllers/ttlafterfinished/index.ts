@@ -18,8 +18,8 @@ function expiry(job: Job): number | undefined {
 }
 
 /**
- * `minRetentionMs` is the minimum time for which a finished Job is kept. Upstream needs several requests to delete it.
- * Without that gap, Helm 4 can see a hook's success and deletion together, and fails with NotFound.
+ * Creates the controller, which keeps a finished Job for at least `minRetentionMs`. This imitates the delay of
+ * upstream's API requests. Without it, Helm 4 can see a hook's success and deletion together, and fail with NotFound.
  */
 export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller => ({
   name: "ttl-after-finished-controller",

@@ -45,18 +45,18 @@ export const ATTRIBUTES_CLASSES = typedResource<VolumeAttributesClass>("storage.
 
 /** Marks a claim whose binding has completed. The value is ignored. */
 export const BIND_COMPLETED = "pv.kubernetes.io/bind-completed";
-/** On a claim or volume: the controller has set the reference, not the user. */
+/** Marks a claim or volume that was bound by the controller rather than by the user. */
 export const BOUND_BY_CONTROLLER = "pv.kubernetes.io/bound-by-controller";
-/** On a claim: the node that the scheduler chose for its first consumer. */
+/** The claim annotation that names the node chosen for its first consumer. */
 export const SELECTED_NODE = "volume.kubernetes.io/selected-node";
-/** On a claim or volume: the CSI driver that replaces an in-tree plugin. */
+/** The claim or volume annotation that names the CSI driver replacing an in-tree plugin. */
 export const MIGRATED_TO = "pv.kubernetes.io/migrated-to";
-/** On a claim: the provisioner for its volume. The beta name is still written too. */
+/** The claim annotation that names its provisioner. The beta annotation is still written too. */
 export const STORAGE_PROVISIONER = "volume.kubernetes.io/storage-provisioner";
 export const BETA_STORAGE_PROVISIONER = "volume.beta.kubernetes.io/storage-provisioner";
-/** On a claim: the resizer for its volume. */
+/** The claim annotation that names its resizer. */
 export const STORAGE_RESIZER = "volume.kubernetes.io/storage-resizer";
-/** On a volume whose file system must still be expanded: the claim's earlier capacity. */
+/** The volume annotation that records the claim's previous capacity until the filesystem is expanded. */
 export const PRE_RESIZE_CAPACITY = "volume.alpha.kubernetes.io/pre-resize-capacity";
 /** The annotation that named the class before there was a field. It takes precedence over the field. */
 export const BETA_CLASS = "volume.beta.kubernetes.io/storage-class";

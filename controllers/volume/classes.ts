@@ -138,8 +138,8 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
     },
     gkeDisk("standard-rwo", "pd-balanced", { isDefault: true }),
   ],
-  // On AKS `default` and `managed` are the same disk (StandardSSD), and `managed-csi` is the newer name; files bind at
-  // once, as a share belongs to no zone.
+  // On AKS, `default`, `managed` and `managed-csi` all provide StandardSSD disks. File classes bind immediately,
+  // because a share belongs to no zone.
   aks: [
     azureFile("azurefile", "Standard_LRS"),
     azureFile("azurefile-csi", "Standard_LRS"),

@@ -3,7 +3,10 @@
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { PersistentVolumeClaim, StorageClass } from "./api.js";
 
-/** An empty class name asks for an existing volume, so a default class would not help. */
+/**
+ * Whether the claim is waiting for a default class. A claim with an empty class name requests an existing volume, so a
+ * default would not help it.
+ */
 export const needsDefaultClass = (
   { metadata, spec }: PersistentVolumeClaim,
   classes: readonly StorageClass[],
@@ -13,7 +16,7 @@ export const needsDefaultClass = (
   !spec.volumeName &&
   !classes.some(isDefaultClass);
 
-/** The command that gives such claims a class. A new default also applies to the claims that already wait. */
+/** Returns the command that sets a default StorageClass, which also applies to pending claims. */
 export function defaultClassCommand(classes: readonly StorageClass[]): string {
   const usable = classes.find(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner");
   return usable

@@ -101,10 +101,11 @@ export function createVolumeEvents(
     if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
       queues.volumeProtection.add(name);
     if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) enqueueWaitingClaims(`volume:${name}`);
-    // Upstream finds a changed volume by checking all bound claims every 15 seconds (syncBoundClaim).
+    // Resync the bound claim now. Upstream notices the change by polling all bound claims every 15 seconds
+    // (syncBoundClaim).
     const bound = old?.spec.claimRef;
     if (old && bound?.uid && affectsBoundClaim(volume, old)) queues.claims.add(`${bound.namespace}/${bound.name}`);
-    // The volume is available now, or reserved for one claim: claims without a volume try again.
+    // When a volume becomes available or is pre-bound, retry the claims that could use it.
     if (
       volume.status?.phase === "Available" &&
       (old?.status?.phase !== "Available" || old.spec.claimRef !== volume.spec.claimRef)
@@ -120,7 +121,7 @@ export function createVolumeEvents(
     for (const claim of claims.byIndex(WAITING_CLAIMS, `class:${storageClass.metadata.name}`))
       queues.provision.add(keyOf(claim));
   };
-  /** A pod may release claims, or wait for missing ones. */
+  /** Enqueues the claims that a pod releases or is waiting for. */
   const onPod = (pod: Pod, old?: Pod): void => {
     if (!pod.spec?.volumes?.length) return;
     if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));

@@ -80,7 +80,10 @@ export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeO
  * controller.
  */
 const RESYNC_MS = 15_000;
-/** With many workers, writes of one turn share a commit. The commit itself detects conflicting choices. */
+/**
+ * The number of workers per queue. It is high, so that many writes share a commit. Conflicting bindings are detected in
+ * the commit.
+ */
 const WORKERS = 64;
 const CLAIMS_TO_MODIFY = "volume.modify";
 

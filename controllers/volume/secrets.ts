@@ -5,7 +5,7 @@ import { errorMessage } from "../../client/errors.js";
 
 /**
  * Reads the Secret that a sidecar would pass to its driver, and throws if that fails. The simulated drivers accept any
- * content. `failure` starts the error message; by default it is that of the provisioner and the resizer.
+ * content. `failure` is the error message's prefix, and defaults to the wording of the provisioner and the resizer.
  */
 export async function requireSecret(
   client: Client,

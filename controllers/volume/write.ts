@@ -35,7 +35,7 @@ export interface VolumeWriter {
     planned: PersistentVolume,
     change: (latest: PersistentVolume) => PersistentVolume | undefined,
   ): Promise<PersistentVolume>;
-  /** Returns whether the phase changed, and the claim as it is now. */
+  /** Updates the claim's phase. Returns the updated claim and whether the phase changed. */
   claimStatus(
     planned: PersistentVolumeClaim,
     phase: string,
@@ -88,8 +88,7 @@ function claimWithStatus(
       next.accessModes = volume.spec.accessModes;
       dirty = true;
     }
-    // Only when the claim becomes Bound: later its capacity may differ from the volume's while the file system is
-    // expanded.
+    // Copy the capacity only when the claim becomes Bound. Later it may differ from the volume's during an expansion.
     if (latest.phase !== phase) {
       // While a file system must still be expanded, the claim keeps its earlier capacity.
       const capacity = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
@@ -114,7 +113,7 @@ function claimWithStatus(
 export function createWriter(client: Client): VolumeWriter {
   const claims = client.resource<PersistentVolumeClaim>(CLAIMS);
   const volumes = client.resource<PersistentVolume>(VOLUMES);
-  /** `kind` names the object in error messages. */
+  /** Modifies an object, and throws if it was replaced after planning. `kind` names it in the error message. */
   const changePlanned = async <T extends ApiObject>(
     kind: string,
     resource: ResourceClient<T>,
@@ -167,7 +166,7 @@ export function createWriter(client: Client): VolumeWriter {
       const volume = await changeVolume(planned, (latest) => {
         const current = latest.spec.claimRef;
         const [hasUid, isForClaim] = [current?.uid === claim.metadata.uid, isVolumeBoundToClaim(latest, claim)];
-        // Another claim has the volume now: it is not changed, and the check below reports it.
+        // If another claim has taken the volume, write nothing. The check below reports the conflict.
         if (current && !hasUid && !isForClaim) return undefined;
         if (hasUid && isForClaim) return undefined;
         const bound: PersistentVolume = { ...latest, spec: { ...latest.spec, claimRef: claimReference(claim) } };

@@ -16,14 +16,14 @@ function finalOfHangul(syllable: string): FinalSound {
 /** A trailing zero is read 영, 십, 백, 천 or 만, which all end with a consonant. */
 const DIGITS = "영일이삼사오육칠팔구";
 
-/** Follows the customary transcription. Spelling does not determine pronunciation, so a rare word may be misread. */
+/** Guesses the final sound of a Latin word from its customary Korean transcription. A rare word may be misread. */
 function finalOfLatin(word: string): FinalSound {
   const lower = word.toLowerCase();
   // abbreviations are spelled out, and only 엘, 알, 엠 and 엔 end with a consonant
   if (word === word.toUpperCase() || !/[aeiouy]/.test(lower))
     return /[lr]$/.test(lower) ? "rieul" : /[mn]$/.test(lower) ? "consonant" : "vowel";
   if (/le?$/.test(lower)) return "rieul";
-  // 시스템, 볼륨, 존, 스테이징
+  // A final m, n or ng is transcribed as a consonant, as in 시스템, 볼륨, 존 and 스테이징.
   if (/([mn]e?|ng)$/.test(lower)) return "consonant";
   // a stop after a short vowel closes the syllable (웹, 앱, 시크릿); otherwise it gets a vowel (클라이언트)
   return /(^|[^aeiou])[aeiou](b|pp?|t|ck?|k)$/.test(lower) ? "consonant" : "vowel";

@@ -7,7 +7,7 @@ import { KOREAN } from "./korean-phrases.js";
 const templateOf = ({ english }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
 
-/** A phrase without a translation stays English. */
+/** Translates a phrase, falling back to English if it has no translation. */
 export function inKorean(phrase: Phrase): string {
   const template = templateOf(phrase);
   return resolveParticles(

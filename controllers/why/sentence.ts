@@ -15,7 +15,7 @@ const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
   PersistentVolume: "volume",
 };
 
-/** Pods are called by their name alone, other objects with their kind. */
+/** Names an object in a sentence. The kind is included, except for pods. */
 export const subject = ({ kind, name }: NamedObject): Phrase =>
   kind === "Pod"
     ? verbatim(name)

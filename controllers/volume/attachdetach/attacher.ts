@@ -48,7 +48,7 @@ export class ExternalAttacher {
       else if (!attachment.status?.attached)
         await (driver.attach ? this.attach(attachment, driver) : this.markAttached(attachment));
     } catch (error) {
-      // The attachment is gone.
+      // Ignore NotFound, which means that the attachment was deleted.
       if (!isNotFound(error)) throw error;
     }
   }
@@ -122,7 +122,7 @@ export class ExternalAttacher {
   private async detach(attachment: VolumeAttachment, driver: VolumeDriver): Promise<void> {
     const { attacher, nodeName, source } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);
-    // Only another component's finalizer is left.
+    // Without the attacher's finalizer, there is nothing left to detach.
     if (!hasFinalizer(attachment, finalizer)) return;
     try {
       const volume = source.persistentVolumeName

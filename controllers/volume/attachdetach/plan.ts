@@ -65,7 +65,9 @@ export interface AttachPlan {
   readonly again?: number;
 }
 
-/** Pods of other namespaces are counted, but not named. Source: reportMultiAttachError. */
+/**
+ * Builds the Multi-Attach error. Pods in other namespaces are counted but not named. Source: reportMultiAttachError.
+ */
 function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[], features: Features): string {
   const local = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
@@ -94,7 +96,10 @@ const byAge = (a: Pod, b: Pod): number =>
   (a.metadata.creationTimestamp ?? "").localeCompare(b.metadata.creationTimestamp ?? "") ||
   keyOf(a).localeCompare(keyOf(b));
 
-/** Detaches come first, so that a volume whose pod has moved is free for its new node. */
+/**
+ * Plans a volume's attachments and detachments. A single-node volume is detached from its old node before it is
+ * attached to a new one.
+ */
 export function planAttachments(facts: AttachPlanInput): AttachPlan {
   const { volume, attachments } = facts;
   const podsByNode = new Map<string, Pod[]>();

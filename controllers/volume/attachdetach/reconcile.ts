@@ -37,7 +37,10 @@ export interface AttachInformers {
 
 const nameOf = (object: { metadata: { name?: string } }): string => object.metadata.name ?? "";
 
-/** Attachments that other clients made under other names are not changed. */
+/**
+ * Whether this controller created the attachment. Attachments that other clients created under other names are left
+ * untouched.
+ */
 const isOurs = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
   nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) &&
   attachment.spec.attacher === attachable.driver;
@@ -47,9 +50,12 @@ export class AttachDetach {
   private readonly recorder: EventRecorder;
   /** Attachments that no pod needs, and since when. */
   private readonly unneeded = new Map<string, number>();
-  /** Attachments that are about to be deleted: they leave the list in the node's status first. */
+  /** Attachments that are about to be deleted, and must no longer appear in the node's status. */
   private readonly detaching = new Set<string>();
-  /** These maps prevent duplicate Events. The first is keyed by volume, the others by attachment. */
+  /**
+   * The next three maps prevent duplicate Events. `multiAttachReported` is keyed by volume, and `failures` and
+   * `attempts` by attachment.
+   */
   private readonly multiAttachReported = new Map<string, Set<string>>();
   private readonly failures = new Map<string, string>();
   private readonly attempts = new Map<string, number>();

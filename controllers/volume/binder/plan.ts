@@ -165,7 +165,7 @@ export type VolumeAction =
   /** The sync of the claim completes the binding. */
   | { readonly do: "sync-claim" }
   | { readonly do: "mismatch"; readonly onVolume: BinderEvent; readonly onClaim: BinderEvent }
-  /** Marks the volume as Released (unless it is that, or Failed), then applies the reclaim policy. */
+  /** Marks the volume as Released unless it is already Released or Failed, then applies the reclaim policy. */
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };
 

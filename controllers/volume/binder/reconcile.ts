@@ -75,7 +75,7 @@ export class Binder {
     this.volumeNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolume");
   }
 
-  /** Removes the statements about a claim that is gone. */
+  /** Drops the `mockube why` explanations for a deleted claim. */
   forgetClaim(key: string): void {
     this.claimNotes.state(key);
   }
@@ -177,8 +177,8 @@ export class Binder {
   }
 
   /**
-   * Writes volume and claim, each with spec before status. After an error, the next sync completes the binding. Source:
-   * pv_controller.go bind.
+   * Binds a volume and a claim by writing the spec and then the status of each. After an error, the next sync completes
+   * the binding. Source: pv_controller.go bind.
    */
   private async bind(planned: PersistentVolume, plannedClaim: PersistentVolumeClaim): Promise<void> {
     const bound = await this.write.bindVolume(planned, plannedClaim);
@@ -290,7 +290,7 @@ export class Binder {
       throw new Error(`node "${node}" not found`);
     }
     if (claim.spec.volumeMode === "Block") {
-      // Without the selected node, the scheduler chooses again.
+      // Clear the selected node, so that the scheduler chooses again.
       if (node !== undefined)
         await this.write.claim(claim, (latest) => {
           const { [SELECTED_NODE]: _, ...annotations } = latest.metadata.annotations ?? {};

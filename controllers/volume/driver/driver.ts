@@ -81,11 +81,11 @@ export interface TakenSnapshot {
 }
 
 export interface SnapshotStorage {
-  /** CreateSnapshot. The same name gives the same snapshot. */
+  /** Takes a snapshot (CSI CreateSnapshot). Repeating a name returns the existing snapshot. */
   take(request: SnapshotRequest): Promise<TakenSnapshot>;
-  /** ListSnapshots, for one handle. */
+  /** Looks up a snapshot by its handle (CSI ListSnapshots). */
   find(handle: string): Promise<TakenSnapshot | undefined>;
-  /** DeleteSnapshot; a missing one is no error. */
+  /** Deletes a snapshot if it exists (CSI DeleteSnapshot). */
   delete(handle: string): Promise<void>;
 }
 
@@ -99,13 +99,16 @@ export interface VolumeDriver {
   provision(request: ProvisionRequest): Promise<Provisioned>;
   /** Deletes a volume (CSI DeleteVolume). */
   delete(volume: PersistentVolume): Promise<void>;
-  /** ControllerPublishVolume; resolves to the parameters for the node. Absent where volumes need no attachment. */
+  /**
+   * Attaches a volume and returns the parameters for the node (CSI ControllerPublishVolume). Absent if volumes need no
+   * attachment.
+   */
   attach?(request: AttachRequest): Promise<Parameters>;
   /** Detaches a volume (CSI ControllerUnpublishVolume). Required if the driver has `attach`. */
   detach?(volume: PersistentVolume, node: string): Promise<void>;
   /** Expands a volume (CSI ControllerExpandVolume). Absent if unsupported. */
   expand?(request: ExpandRequest): Promise<Expanded>;
-  /** ControllerModifyVolume: sets the parameters of a VolumeAttributesClass; absent where the driver cannot. */
+  /** Applies the parameters of a VolumeAttributesClass (CSI ControllerModifyVolume). Absent if unsupported. */
   modify?(volume: PersistentVolume, parameters: Parameters): Promise<void>;
   /** Whether a volume can be a copy of another one. */
   readonly clones?: boolean;

@@ -68,7 +68,10 @@ export function checkEbsCreate(name: string, bytes: number, parameters: Paramete
     throw new DriverError("Aborted", `Could not create volume "${name}": could not create volume in EC2: ${error}`);
 }
 
-/** The driver wraps the error in the code Internal, so the resizer keeps trying until the request is lowered. */
+/**
+ * Throws if the new size is too large. The driver reports this as Internal, so the resizer retries until the request is
+ * lowered.
+ */
 export function checkEbsExpandSize(handle: string, bytes: number, parameters: Parameters): void {
   const error = sizeError("ModifyVolume", bytes, parameters);
   if (!error) return;

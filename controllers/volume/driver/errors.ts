@@ -14,7 +14,7 @@ export type GrpcCode =
   | "Internal"
   | "Unavailable";
 
-/** After these codes, the operation may still run. */
+/** The codes after which the operation may still be in progress. */
 const UNCERTAIN: ReadonlySet<GrpcCode> = new Set<GrpcCode>([
   "Canceled",
   "DeadlineExceeded",

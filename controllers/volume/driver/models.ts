@@ -80,10 +80,10 @@ interface CsiOptions {
   readonly pod?: string;
   /** Candidate topology keys; the driver uses the first that the node has. Absent for network file systems. */
   readonly topology?: readonly string[];
-  /** For handles that contain the volume's name, which client/helpers/disk-identity.ts must recognize. */
+  /** Builds a handle that contains the volume's name. client/helpers/disk-identity.ts must recognize its format. */
   readonly handle?: (request: ProvisionRequest) => string;
   readonly attributes?: (request: ProvisionRequest) => Record<string, string>;
-  /** "" for file systems without a device. */
+  /** The default filesystem type, or "" for a network filesystem without a device. */
   readonly fsType?: string;
   /** Whether the driver's volumes are directories, even though they report a file system. */
   readonly isDirectory?: boolean;
@@ -128,7 +128,7 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
     expand({ volume, size, parameters = {} }) {
       options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(amount(size)), parameters);
       const capacity = rounded(size);
-      // A driver answers in bytes. A device without a file system needs no expansion on a node.
+      // Normalize the capacity, because drivers report it in bytes. A raw block volume needs no expansion on the node.
       return {
         capacity: quantityOf(Math.ceil(amount(capacity))),
         nodeExpansion: !options.skipsNodeExpansion && volume.spec.volumeMode !== "Block",
@@ -149,7 +149,7 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
     provision(request) {
       const { claim, storageClass, node, parameters = {}, mutableParameters } = request;
       const inTree = storageClass.provisioner === options.inTree?.plugin ? options.inTree : undefined;
-      // csi-translation-lib turns the zones of an in-tree class into its topology
+      // Skip the zone parameters of an in-tree class, which csi-translation-lib converts to topology.
       options.checkClass?.(
         Object.fromEntries(Object.entries(parameters).filter(([key]) => !(inTree && /^zones?$/i.test(key)))),
       );

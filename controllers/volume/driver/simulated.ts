@@ -39,7 +39,7 @@ async function populate(directories: Directories, name: string, source: ContentS
   else throw new DriverError("NotFound", `snapshot ${JSON.stringify(source.snapshot)} does not exist`);
 }
 
-/** A snapshot is complete at once. */
+/** Creates a driver's snapshot storage, in which snapshots are ready immediately. */
 function storageOf(directories: Directories, handleOf: NonNullable<DriverModel["snapshotHandle"]>): SnapshotStorage {
   const { snapshots } = directories;
   return {

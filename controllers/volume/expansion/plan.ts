@@ -39,8 +39,8 @@ export type ResizePlan =
   | { readonly do: "resize"; readonly size: string; readonly fresh: boolean };
 
 /**
- * An expansion in progress finishes before a newer request is considered. After a final error the newer request
- * applies, so that a user can lower a request that was too large.
+ * Plans the next resize step. An expansion in progress finishes before a newer request is considered. After a final
+ * error the newer request applies, so that a user can lower a request that was too large.
  */
 export function planResize(
   claim: PersistentVolumeClaim,
@@ -58,7 +58,7 @@ export function planResize(
       if (amount(volumeCapacity(volume)) >= amount(size)) return { do: "nothing" };
     } else if (state === "ControllerResizeInProgress" && !retryState.finalError) size = allocated ?? wanted;
   } else {
-    // The volume has its size: a node must expand the file system, or the status must be written.
+    // The volume is already large enough, so only the node expansion or the status update remains.
     if (state === "NodeResizePending" || state === "NodeResizeInProgress") return { do: "nothing" };
     if (!state && allocated === undefined && isFileSystemPending(claim)) return { do: "nothing" };
     size = allocated ?? wanted;
@@ -110,7 +110,7 @@ export function nodeResizePending(claim: PersistentVolumeClaim, time: string): P
   });
 }
 
-/** The driver has completed the expansion. The annotation tells this to the kubelets. */
+/** Marks the expansion as complete, with an annotation that tells kubelets not to expand the filesystem. */
 export function resizeDone(claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim {
   const done = markResizeFinished(claim, size);
   return {

@@ -32,7 +32,7 @@ export const needsModification = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined ||
   wantedClass(claim) !== (claim.status?.currentVolumeAttributesClassName ?? "");
 
-/** Whether the claim still asks for the class that failed last: only then must it wait. */
+/** Whether the claim still requests the class of its last modification. The retry delay applies only in that case. */
 export const isSameClassRequested = (claim: PersistentVolumeClaim): boolean =>
   claim.status?.modifyVolumeStatus !== undefined &&
   claim.status.modifyVolumeStatus.targetVolumeAttributesClassName === claim.spec.volumeAttributesClassName;

@@ -19,8 +19,8 @@ const isShutDown = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && pod.metadata.deletionGracePeriodSeconds === 0;
 
 /**
- * Whether a pod with a node uses the claim, even if it has finished. A claim that was made for the pod itself is free
- * as soon as the pod is shut down: otherwise each would wait for the other.
+ * Whether a scheduled pod uses the claim, even if the pod has finished. An ephemeral volume's claim is released once
+ * its pod is shut down, or the pod and the claim would block each other's deletion.
  */
 export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (!pod.spec.nodeName) return false;

@@ -62,7 +62,7 @@ export class Protection {
       return;
     }
     this.claimNotes.state(key);
-    // Decides once more inside the commit: informers are updated in the same turn, so no new pod can be missed.
+    // Plan again inside the commit, where the informers are up to date, so that no new pod is missed.
     const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
     // Removing the last finalizer deletes the object, so NotFound is expected.

@@ -17,10 +17,11 @@ import path from "node:path";
 const SEPARATOR = Buffer.from(path.sep);
 
 /**
- * Copies a folder in one turn of the event loop, with modes, times, symbolic links and hard links. Where the file
- * system can, files share their blocks until one is written. Named pipes, sockets and devices have no content to copy,
- * and are skipped. So is whatever disappears meanwhile: the files of a deleted pod are removed in another thread.
- * Nothing in the target is replaced or merged, because its file system may treat two source names as equal.
+ * Copies a directory synchronously, preserving modes, times, symbolic links and hard links. Uses copy-on-write where
+ * the filesystem supports it.
+ *
+ * Skips named pipes, sockets and devices. Also skips files that disappear, because another thread removes the files of
+ * deleted pods. Never overwrites or merges in the target, whose filesystem may treat two source names as equal.
  */
 export function copyTree(source: string, target: string): void {
   /** The first copy of each file that has several names, by device and inode. */

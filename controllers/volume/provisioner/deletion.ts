@@ -27,15 +27,18 @@ export const volumesOnDisk = (volume: PersistentVolume, volumes: Informer<Persis
 export const isDueForDeletion = ({ spec, status }: PersistentVolume): boolean =>
   status?.phase === "Released" && spec.persistentVolumeReclaimPolicy === "Delete";
 
-/** A deleted CSI volume without the finalizer keeps its disk. Source: sig-storage-lib shouldDelete. */
+/**
+ * Whether the volume's disk should be deleted. A deleted CSI volume without the finalizer keeps its disk. Source:
+ * sig-storage-lib shouldDelete.
+ */
 export const shouldDelete = (volume: PersistentVolume, driver: VolumeDriver): boolean =>
   isDueForDeletion(volume) &&
   !(driver.finalizer && volume.metadata.deletionTimestamp && !hasFinalizer(volume, EXTERNAL_FINALIZER));
 
 /**
- * Why a disk cannot be deleted yet; undefined if it can. `volumes`: all volumes of the disk. Source:
- * external-provisioner canDeleteVolume. Unlike upstream, a volume that can still be mounted also keeps the disk, as its
- * pods would otherwise get an empty folder.
+ * Returns why a disk cannot be deleted yet, given all volumes that refer to it. Unlike upstream, a volume that can
+ * still be mounted also blocks deletion, or its pods would get an empty directory. Source: external-provisioner
+ * canDeleteVolume.
  */
 export function findDeletionBlocker(
   volumes: readonly PersistentVolume[],

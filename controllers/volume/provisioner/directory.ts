@@ -22,7 +22,10 @@ export interface Directories {
   readonly snapshots: SnapshotFolders;
 }
 
-/** `root` is created on first use. Volume names must be DNS subdomains, so no path can escape it. */
+/**
+ * Manages the volume directories under `root`, which is created on first use. Volume names must be DNS subdomains, so
+ * no path can escape `root`.
+ */
 export function createDirectories(root: string): Directories {
   const path = (name: string): string => {
     if (!isDiskFolderName(name)) throw new Error(`"${name}" is no name of a volume`);
@@ -42,7 +45,7 @@ export function createDirectories(root: string): Directories {
       if (error.code !== "ENOENT") throw error;
     });
     await rm(trash, { recursive: true, force: true });
-    // the owners of files in it, as containers set them (containers/files/disk.ts)
+    // Also remove the record of file ownership (containers/files/disk.ts).
     await rm(join(root, `.${name}.owners`), { force: true });
   };
   const disks = createDiskFolders(root);

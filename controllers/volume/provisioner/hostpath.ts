@@ -29,10 +29,7 @@ export function inTreePlugin(
   return undefined;
 }
 
-/**
- * The PV for a claim, with a reference to it. `path` is its directory. Throws the provisioner's error when it cannot
- * serve the claim.
- */
+/** Builds the hostPath PersistentVolume for a claim, pre-bound to the claim. `path` is its directory. */
 export function hostPathVolume(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
@@ -70,5 +67,5 @@ export async function deleteHostPath(volume: PersistentVolume, directories: Dire
   if (directories.contains(path)) await directories.removeDisk(volume);
   else if (!/\/tmp\/.+/.test(path))
     throw new Error(`host_path deleter only supports /tmp/.+ but received provided ${path}`);
-  // A path under /tmp that a user wrote by hand is on the user's own machine: it counts as deleted, but stays.
+  // A user-specified path under /tmp is reported as deleted but left untouched, because it is on the user's machine.
 }

@@ -96,7 +96,10 @@ export function driverForClaim(
 export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): VolumeDriver | undefined =>
   drivers(annotation(volume, MIGRATED_TO)) ?? drivers(annotation(volume, PROVISIONED_BY) ?? volume.spec.csi?.driver);
 
-/** The PV that a driver creates for a claim. The binder marks it as Bound. `sidecar`: absent without CSI. */
+/**
+ * Builds the PersistentVolume for a provisioned claim, which the binder then marks as Bound. `sidecar` is absent for
+ * non-CSI drivers.
+ */
 function provisionedVolume(
   request: ProvisionRequest,
   provisioned: Provisioned,
@@ -150,7 +153,7 @@ export class ExternalProvisioner {
     informers.volumes.addIndex(VOLUMES_BY_DISK, diskKeys);
   }
 
-  /** Removes the statements about a claim that is gone. */
+  /** Drops the `mockube why` explanations for a deleted claim. */
   forgetClaim(key: string): void {
     this.notes.state(key);
   }
@@ -215,7 +218,7 @@ export class ExternalProvisioner {
 
   /** Removes a selected node that does not exist, so that the scheduler chooses again. Source: rescheduleProvisioning. */
   private async reschedule(claim: PersistentVolumeClaim, driver: VolumeDriver, node: string): Promise<void> {
-    // the informer can lag, or show only the nodes of this process
+    // Ask the API server, because the informer may lag or show only this process's nodes.
     if (await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound)))
       throw new Error(`node "${node}" is not known to this provisioner`);
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
@@ -289,7 +292,7 @@ export class ExternalProvisioner {
   ): Promise<ContentSource> {
     const snapshots = this.client.resource<VolumeSnapshot>(SNAPSHOTS);
     const snapshot = await snapshots.get(claim.metadata.namespace ?? "", name).catch((error: unknown) => {
-      // client-go names the request where the kind itself is not served
+      // If the kind itself is not served, client-go appends the request to the message.
       const text = errorMessage(error);
       const request = text === NOT_SERVED_MESSAGE ? ` (get ${SNAPSHOTS.resource}.${SNAPSHOTS.group} ${name})` : "";
       throw new Error(`error getting snapshot ${name} from api server: ${text}${request}`);

@@ -19,7 +19,7 @@ export const dataSourceOf = ({ spec }: PersistentVolumeClaim): TypedLocalObjectR
 
 /** Indexes Pending claims by their data source. */
 export const CLAIMS_BY_SOURCE = "volume.source";
-/** `key` is the key of the source claim or snapshot. */
+/** Builds the index key for a data source, from its kind and its `namespace/name`. */
 export const sourceKey = (kind: string, key: string): string => `${kind} ${key}`;
 export function sourceKeys(claim: PersistentVolumeClaim): string[] {
   const source = dataSourceOf(claim);
@@ -37,8 +37,8 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
 export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
   if (!driver.finalizer)
-    // The real provisioners without CSI ignore the source, and make an empty volume that looks like a copy. The text is
-    // that of pv_controller.go.
+    // Reject a data source, with the message from pv_controller.go. Real non-CSI provisioners ignore it, and create an
+    // empty volume that could be mistaken for a copy.
     return (
       source && `plugin "${driver.name}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`
     );

@@ -11,7 +11,7 @@ import { volumeFitsNode } from "../match.js";
 /** The allowed values for each label. A node must match at least one term of the class. */
 type TopologyTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
-/** Drivers have their own labels for the zone, which simulated nodes may lack. */
+/** Maps a driver's zone label, which simulated nodes may lack, to the standard zone label. */
 const standardKey = (key: string): string => (key.endsWith("/zone") ? ZONE : key);
 
 const matches = ({ metadata: { labels = {} } }: Node, term: TopologyTerm): boolean =>
@@ -52,8 +52,8 @@ export function chooseNode(
 }
 
 /**
- * A clone must be in the same topology as its source. Source: aws-ebs-csi-driver checkSourceTopology, gce-pd
- * cloningLocationRequirements.
+ * Returns a node in the same topology as a clone's source, preferring `chosen`. Throws if there is none. Source:
+ * aws-ebs-csi-driver checkSourceTopology, gce-pd cloningLocationRequirements.
  */
 export function moveToSource(
   chosen: Node | undefined,

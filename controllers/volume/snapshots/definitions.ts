@@ -275,8 +275,8 @@ function define({
 export const snapshotDefinitions = (): SpecAndStatus[] => structuredClone(KINDS.map(define));
 
 /**
- * Managed clusters of Google and Azure come with the snapshot controller; EKS has it as an add-on that is off by
- * default.
+ * Returns the snapshot CRDs that an environment ships. GKE and AKS include them, while on EKS they are an optional
+ * add-on.
  */
 export const snapshotDefinitionsFor = (environment: ClusterEnvironment): SpecAndStatus[] =>
   environment === "gke" || environment === "aks" ? snapshotDefinitions() : [];

@@ -267,7 +267,7 @@ function planReady(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): Snapshot
 }
 
 /**
- * With the policy Delete, the content is deleted before the snapshot. Source:
+ * Plans the next step for a deleted snapshot. With the Delete policy, its content is deleted first. Source:
  * checkandRemoveSnapshotFinalizersAndCheckandDeleteContent.
  */
 function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
