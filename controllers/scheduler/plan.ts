@@ -39,13 +39,14 @@ function postFilter(
   because: string,
   claims: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ) {
-  const found = preempt(info, facts.cluster.nodes.length, rejected, facts);
-  if ("victims" in found) return { message: `${because}.`, nominated: found.node.name, victims: found.victims };
+  const preemption = preempt(info, context.cluster.nodes.length, rejected, context);
+  if ("victims" in preemption)
+    return { message: `${because}.`, nominated: preemption.node.name, victims: preemption.victims };
   return {
-    message: `${because}. ${claims}, ${found.message}`,
-    ...(found.nomination === "ends" ? { nominated: "" } : {}),
+    message: `${because}. ${claims}, ${preemption.message}`,
+    ...(preemption.nomination === "ends" ? { nominated: "" } : {}),
     victims: [],
   };
 }
@@ -63,27 +64,31 @@ function numFeasibleNodesToFind(total: number): number {
  * Runs one scheduling cycle for a pod. The search begins at node index `start`. Pass the result's `next` to the
  * following cycle, so that searches rotate through a large cluster.
  */
-export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): SchedulePlan & { readonly next: number } {
-  const all = facts.cluster.nodes;
-  const total = all.length;
+export function planPod(
+  info: PodInfo,
+  context: SchedulingContext,
+  start = 0,
+): SchedulePlan & { readonly next: number } {
+  const nodes = context.cluster.nodes;
+  const total = nodes.length;
   const none = "no nodes available to schedule pods";
   if (total === 0) return { message: none, because: none, plugins: new Set(), nominated: "", victims: [], next: 0 };
-  const state = preFilter(info, facts);
+  const state = preFilter(info, context);
   if ("reason" in state) {
     const because = `0/${total} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
     // Upstream appends "not found", because its first PostFilter plugin has no PreFilter state to read.
     if (state.plugin !== "DynamicResources")
       return { message: `${because}. not found`, because, plugins, victims: [], next: start };
-    return { ...postFilter(info, because, NO_CLAIMS, new Map(), facts), because, plugins, next: start };
+    return { ...postFilter(info, because, NO_CLAIMS, new Map(), context), because, plugins, next: start };
   }
-  const reserved = nominatedNode(state, facts);
+  const reserved = nominatedNode(state, context);
   if (reserved) return { ...reserved, next: start };
-  const { fitting: feasible, choices, rejected, looked: evaluated } = filterAll(state, all, facts, start);
+  const { feasible, choices, rejected, evaluated } = filterAll(state, nodes, context, start);
   if (feasible.length) {
     const preferred =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode({ info, nodes: feasible, facts, choices, deviceScore: preferred });
+    const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore: preferred });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
   const counts = new Map<string, number>();
@@ -98,7 +103,7 @@ export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): Sch
   }
   const because = `0/${total} nodes are available: ${histogram(counts)}`;
   const frees = plugins.has("DynamicResources")
-    ? (claimToFree(state.devices, info.pod, rejected.keys(), facts.devices.now()) ?? state.extended?.stale)
+    ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
   const claims = frees
     ? `${frees === state.extended?.stale ? "deletion" : "deallocation"} of ResourceClaim completed`
@@ -106,7 +111,7 @@ export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): Sch
       ? "still not schedulable"
       : NO_CLAIMS;
   return {
-    ...postFilter(info, because, claims, rejected, facts),
+    ...postFilter(info, because, claims, rejected, context),
     because,
     plugins,
     next: start,
@@ -120,30 +125,30 @@ export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): Sch
  */
 function nominatedNode(
   state: CycleState,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
-  const name = facts.nominations.nodeOf(state.info.key);
-  const node = name === undefined || (state.named && !state.named.has(name)) ? undefined : facts.cluster.node(name);
-  const verdict = node && filterNode(state, node, facts);
+  const name = context.nominations.nodeOf(state.info.key);
+  const node = name === undefined || (state.named && !state.named.has(name)) ? undefined : context.cluster.node(name);
+  const verdict = node && filterNode(state, node, context);
   return verdict && "choice" in verdict ? { node, choice: verdict.choice } : undefined;
 }
 
-function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulingContext, start: number) {
+function filterAll(state: CycleState, nodes: readonly NodeInfo[], context: SchedulingContext, start: number) {
   const feasible: NodeInfo[] = [];
   /** The chosen volumes and devices, for each node on which the pod needs any. */
   const choices = new Map<NodeInfo, SchedulingChoice>();
   const rejected = new Map<NodeInfo, Rejection>();
-  const limit = numFeasibleNodesToFind(all.length);
+  const limit = numFeasibleNodesToFind(nodes.length);
   let evaluated = 0;
-  for (let i = 0; i < all.length && feasible.length < limit; i++) {
-    const node = all[(start + i) % all.length];
+  for (let i = 0; i < nodes.length && feasible.length < limit; i++) {
+    const node = nodes[(start + i) % nodes.length];
     evaluated++;
     if (state.named && !state.named.has(node.name)) continue;
-    const result = filterNode(state, node, facts);
+    const result = filterNode(state, node, context);
     if ("choice" in result) {
       feasible.push(node);
       if (result.choice !== NO_CHOICE) choices.set(node, result.choice);
     } else rejected.set(node, result);
   }
-  return { fitting: feasible, choices, rejected, looked: evaluated };
+  return { feasible: feasible, choices, rejected, evaluated: evaluated };
 }

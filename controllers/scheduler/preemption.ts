@@ -46,14 +46,14 @@ const isPreempted = (pod: Pod): boolean => {
 };
 
 /** Why the pod may not preempt others now. Source: PodEligibleToPreemptOthers. */
-function ineligible(
+function ineligibilityReason(
   info: PodInfo,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ): string | undefined {
   if (info.pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
-  const name = facts.nominations.nodeOf(info.key);
-  const node = name === undefined ? undefined : facts.cluster.node(name);
+  const name = context.nominations.nodeOf(info.key);
+  const node = name === undefined ? undefined : context.cluster.node(name);
   // If preemption can no longer help on the nominated node, the pod may preempt on another node.
   if (!node || rejected.get(node)?.unresolvable !== false) return undefined;
   return lowerPriorityPods(info, node).some((other) => isPreempted(other.pod))
@@ -75,7 +75,7 @@ function splitByBudget(
     allowed: budget.status?.disruptionsAllowed ?? 0,
   }));
   const violating: PodInfo[] = [];
-  const others: PodInfo[] = [];
+  const nonViolating: PodInfo[] = [];
   for (const info of pods) {
     const { namespace, name = "", labels = {} } = info.pod.metadata;
     let violated = false;
@@ -86,21 +86,21 @@ function splitByBudget(
       if (entry.budget.status?.disruptedPods?.[name] !== undefined) continue;
       if (--entry.allowed < 0) violated = true;
     }
-    (violated && Object.keys(labels).length > 0 ? violating : others).push(info);
+    (violated && Object.keys(labels).length > 0 ? violating : nonViolating).push(info);
   }
-  return [violating, others];
+  return [violating, nonViolating];
 }
 
 /**
  * The fewest victims that make room on the node, or the reasons why preemption does not help. Source:
  * SelectVictimsOnNode.
  */
-function victimsOn(
+function selectVictims(
   info: PodInfo,
   node: NodeInfo,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ): PreemptionCandidate | { readonly reasons: readonly string[] } {
-  const { cluster } = facts;
+  const { cluster } = context;
   const potential = lowerPriorityPods(info, node).sort(byImportance);
   if (potential.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
   const removed = new Set(potential);
@@ -110,14 +110,14 @@ function victimsOn(
     removed.delete(other);
   };
   try {
-    const without = rerunFilters(info, node, facts);
+    const without = rerunFilters(info, node, context);
     if ("reasons" in without) return { reasons: without.reasons };
-    const [violating, others] = splitByBudget(potential, facts.budgets());
+    const [violating, nonViolating] = splitByBudget(potential, context.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
-    for (const other of [...violating, ...others]) {
+    for (const other of [...violating, ...nonViolating]) {
       putBack(other);
-      if (!("reasons" in rerunFilters(info, node, facts))) continue;
+      if (!("reasons" in rerunFilters(info, node, context))) continue;
       cluster.removePod(other.key);
       removed.add(other);
       victims.push(other);
@@ -166,9 +166,9 @@ export function preempt(
   info: PodInfo,
   total: number,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulingContext,
+  context: SchedulingContext,
 ): Preemption {
-  const why = ineligible(info, rejected, facts);
+  const why = ineligibilityReason(info, rejected, context);
   if (why) return { message: `preemption: ${why}`, nomination: "stays" };
   const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
@@ -178,9 +178,9 @@ export function preempt(
   const candidates: PreemptionCandidate[] = [];
   const counts = new Map<string, number>();
   for (const node of potential) {
-    const found = victimsOn(info, node, facts);
-    if ("reasons" in found) for (const reason of found.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
-    else candidates.push(found);
+    const result = selectVictims(info, node, context);
+    if ("reasons" in result) for (const reason of result.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    else candidates.push(result);
     if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
   }
   if (candidates.length > 0) return cheapest(candidates);

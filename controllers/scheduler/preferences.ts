@@ -40,10 +40,10 @@ export interface PlacedPreference extends WeightedTerm {
  * term only once.
  */
 export class PlacedPreferences {
-  private readonly known = new Map<string, PlacedPreference>();
+  private readonly entries = new Map<string, PlacedPreference>();
 
   all(): Iterable<PlacedPreference> {
-    return this.known.values();
+    return this.entries.values();
   }
 
   /** Call this when a pod is added to or removed from a node. */
@@ -54,12 +54,12 @@ export class PlacedPreferences {
       ...affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term })),
     ]) {
       const key = JSON.stringify([pod.metadata.namespace, weight, term]);
-      const found = this.known.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };
-      const sum = (found.byNode.get(node) ?? 0) + sign;
-      if (sum === 0) found.byNode.delete(node);
-      else found.byNode.set(node, sum);
-      if (found.byNode.size === 0) this.known.delete(key);
-      else this.known.set(key, found);
+      const entry = this.entries.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };
+      const sum = (entry.byNode.get(node) ?? 0) + sign;
+      if (sum === 0) entry.byNode.delete(node);
+      else entry.byNode.set(node, sum);
+      if (entry.byNode.size === 0) this.entries.delete(key);
+      else this.entries.set(key, entry);
     }
   }
 }

@@ -108,7 +108,7 @@ export class SchedulingQueue {
   }
 
   /** Activates an unschedulable pod if a change to the pod itself may help it. */
-  changed(info: PodInfo, mayHelp: (plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
+  onPodUpdate(info: PodInfo, mayHelp: (plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     const parked = this.parked.get(info.key);
     if (!parked) return;
     this.parked.set(info.key, { ...parked, info });
@@ -116,7 +116,7 @@ export class SchedulingQueue {
   }
 
   /** Makes all pods active that have waited for longer than `ms`. */
-  stale(ms: number): void {
+  activateStale(ms: number): void {
     const before = this.clock.now() - ms;
     for (const [key, parked] of this.parked) if (parked.since <= before) this.add(key);
   }

@@ -21,7 +21,7 @@ const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>
 
 export class DeviceReservations {
   /** Maps each planned claim for extended resources to the created one. */
-  private readonly made = new WeakMap<ResourceClaim, ResourceClaim>();
+  private readonly createdClaims = new WeakMap<ResourceClaim, ResourceClaim>();
 
   constructor(
     private readonly client: Client,
@@ -32,7 +32,7 @@ export class DeviceReservations {
   async reserve(pod: Pod, choices: readonly ClaimChoice[]): Promise<readonly string[]> {
     const names: string[] = [];
     for (const { claim: wanted, allocation, mappings } of choices) {
-      const claim = mappings ? await this.make(wanted) : wanted;
+      const claim = mappings ? await this.createClaim(wanted) : wanted;
       names.push(claim.metadata.name ?? "");
       if (isReservedFor(claim, pod)) continue;
       if (allocation)
@@ -62,12 +62,12 @@ export class DeviceReservations {
     return names;
   }
 
-  private async make(wanted: ResourceClaim): Promise<ResourceClaim> {
+  private async createClaim(wanted: ResourceClaim): Promise<ResourceClaim> {
     const { name: _, uid: _uid, ...metadata } = wanted.metadata;
     const claim = await this.client
       .resource<ResourceClaim>(RESOURCE_CLAIMS)
       .create(metadata.namespace ?? "", { ...wanted, metadata });
-    this.made.set(wanted, claim);
+    this.createdClaims.set(wanted, claim);
     return claim;
   }
 
@@ -92,7 +92,7 @@ export class DeviceReservations {
   /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */
   async release(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
     for (const { claim, mappings } of choices) {
-      const created = this.made.get(claim);
+      const created = this.createdClaims.get(claim);
       if (created) await this.free(created);
       if (mappings) continue;
       await this.modify(claim, "status", (latest) => {

@@ -18,7 +18,7 @@ interface ScoreInput {
   readonly info: PodInfo;
   /** The nodes that passed the filters. */
   readonly nodes: readonly NodeInfo[];
-  readonly facts: SchedulingContext;
+  readonly context: SchedulingContext;
   /** The volumes that the pod would get on each node. */
   readonly choices: ReadonlyMap<NodeInfo, VolumeChoice>;
   /** Only for pods that claim devices. */
@@ -34,15 +34,16 @@ interface ScorePlugin {
   score(input: ScoreInput): readonly number[] | undefined;
 }
 
-const free = (wanted: number, size: number): number => (wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size));
+const freePercent = (wanted: number, size: number): number =>
+  wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size);
 
 /**
  * LeastAllocated over cpu and memory; a resource that the node does not report is left out. Source: noderesources
  * least_allocated.go.
  */
 function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: NodeInfo): number {
-  const cpu = size.cpu > 0 ? free(used.cpu + nonZero.cpu, size.cpu) : undefined;
-  const memory = size.memory > 0 ? free(used.memory + nonZero.memory, size.memory) : undefined;
+  const cpu = size.cpu > 0 ? freePercent(used.cpu + nonZero.cpu, size.cpu) : undefined;
+  const memory = size.memory > 0 ? freePercent(used.memory + nonZero.memory, size.memory) : undefined;
   return cpu === undefined || memory === undefined ? (cpu ?? memory ?? 0) : Math.floor((cpu + memory) / 2);
 }
 
@@ -97,20 +98,20 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
   {
     name: "VolumeBinding",
     weight: 1,
-    score: ({ nodes, facts, choices }) =>
-      facts.features.StorageCapacityScoring
-        ? nodes.map((node) => scoreStorage(choices.get(node) ?? NO_CHOICE, node, facts.volumes))
+    score: ({ nodes, context, choices }) =>
+      context.features.StorageCapacityScoring
+        ? nodes.map((node) => scoreStorage(choices.get(node) ?? NO_CHOICE, node, context.volumes))
         : undefined,
   },
   {
     name: "PodTopologySpread",
     weight: 2,
-    score: ({ info, nodes, facts }) => scoreSpread(info, nodes, facts.cluster, facts.serviceSelector),
+    score: ({ info, nodes, context }) => scoreSpread(info, nodes, context.cluster, context.serviceSelector),
   },
   {
     name: "InterPodAffinity",
     weight: 2,
-    score: ({ info, nodes, facts }) => scoreAffinity(info, nodes, facts.cluster, facts.namespaceLabels),
+    score: ({ info, nodes, context }) => scoreAffinity(info, nodes, context.cluster, context.namespaceLabels),
   },
   {
     name: "DynamicResources",

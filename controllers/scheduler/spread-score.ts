@@ -31,7 +31,7 @@ interface ScoredConstraint {
   includes(node: NodeInfo): boolean;
 }
 
-function ownConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
+function explicitConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
   return spreadConstraints(pod, "ScheduleAnyway").map((c) => ({
     ...c,
     pods: selectedPods(c, pod, cluster),
@@ -93,7 +93,7 @@ export function scoreSpread(
   const isDefault = !info.pod.spec.topologySpreadConstraints?.length;
   const constraints = isDefault
     ? defaultConstraints(info, cluster, serviceSelector)
-    : ownConstraints(info.pod, cluster);
+    : explicitConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
   // With the default constraints, nodes without a zone are still scored by hostname.
   const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);

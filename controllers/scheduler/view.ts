@@ -34,7 +34,7 @@ import { Nominations } from "./nominations.js";
 
 /** Indexes volumes by storage class and claim reference. */
 const VOLUMES_BY_USE = "volume.use";
-const useOf = (storageClass: string, claim = ""): string => `${storageClass} ${claim}`;
+const volumeIndexKey = (storageClass: string, claim = ""): string => `${storageClass} ${claim}`;
 
 /** Whether an update of a node may matter: most updates are heartbeats, which help no pod. */
 const isRelevantChange = (node: Node, old: Node): boolean =>
@@ -48,7 +48,7 @@ export class SchedulerCache {
   readonly nominations = new Nominations();
   readonly pods: Informer<Pod>;
   readonly devices: DeviceInventory;
-  readonly facts: SchedulingContext;
+  readonly context: SchedulingContext;
   /** The UIDs of assumed pods by key. Their node is chosen, but the binding has not been observed yet. */
   readonly assumed = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
@@ -73,9 +73,9 @@ export class SchedulerCache {
     const servicesOf = indexServices(informers.informer(SERVICES));
     this.volumes.addIndex(VOLUMES_BY_USE, (volume) => {
       const ref = volume.spec.claimRef;
-      return [useOf(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
+      return [volumeIndexKey(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
     });
-    this.facts = {
+    this.context = {
       features,
       cluster: this.cluster,
       nominations: this.nominations,
@@ -88,7 +88,7 @@ export class SchedulerCache {
         volume: (name) => this.assumedVolumes.get(name) ?? this.volumes.get("", name),
         storageClass: (name) => this.classes.get("", name),
         volumesFor: (claim) =>
-          [useOf(claimClass(claim), keyOf(claim)), useOf(claimClass(claim))]
+          [volumeIndexKey(claimClass(claim), keyOf(claim)), volumeIndexKey(claimClass(claim))]
             .flatMap((use) => this.volumes.byIndex(VOLUMES_BY_USE, use))
             .map((v) => this.assumedVolumes.get(v.metadata.name ?? "") ?? v),
         claimInUse: (key) => this.cluster.claimInUse(key),

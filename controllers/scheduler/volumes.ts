@@ -41,24 +41,24 @@ export interface VolumeListers extends CapacityListers, VolumeLimitListers {
 }
 
 function memoize<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
-  const known = new Map<Key, Value>();
+  const cache = new Map<Key, Value>();
   return (key) => {
-    if (!known.has(key)) known.set(key, find(key));
-    return known.get(key) as Value;
+    if (!cache.has(key)) cache.set(key, find(key));
+    return cache.get(key) as Value;
   };
 }
 
 /** Caches the lookups for one scheduling cycle, which repeats them for hundreds of nodes. */
-export function withCache(facts: VolumeListers): VolumeListers {
-  const claimsIn = memoize((namespace: string) => memoize((name: string) => facts.claim(namespace, name)));
+export function withCache(listers: VolumeListers): VolumeListers {
+  const claimsIn = memoize((namespace: string) => memoize((name: string) => listers.claim(namespace, name)));
   return {
-    ...facts,
+    ...listers,
     claim: (namespace, name) => claimsIn(namespace)(name),
-    volume: memoize(facts.volume),
-    storageClass: memoize(facts.storageClass),
-    volumesFor: memoize(facts.volumesFor),
-    driver: memoize(facts.driver),
-    capacities: memoize(facts.capacities),
+    volume: memoize(listers.volume),
+    storageClass: memoize(listers.storageClass),
+    volumesFor: memoize(listers.volumesFor),
+    driver: memoize(listers.driver),
+    capacities: memoize(listers.capacities),
   };
 }
 
@@ -79,7 +79,7 @@ const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
  */
 export function podClaims(
   pod: Pod,
-  facts: VolumeListers,
+  listers: VolumeListers,
 ): PodClaims | { readonly reason: string; readonly volume?: true } {
   const namespace = pod.metadata.namespace ?? "";
   const volumes = pod.spec.volumes ?? [];
@@ -88,9 +88,9 @@ export function podClaims(
   for (const volume of volumes) {
     const name = volume.persistentVolumeClaim?.claimName;
     if (name === undefined) continue;
-    const claim = facts.claim(namespace, name);
+    const claim = listers.claim(namespace, name);
     if (!claim) return { reason: `persistentvolumeclaim "${name}" not found` };
-    if (claim.spec.accessModes?.includes("ReadWriteOncePod") && facts.claimInUse(`${namespace}/${name}`))
+    if (claim.spec.accessModes?.includes("ReadWriteOncePod") && listers.claimInUse(`${namespace}/${name}`))
       conflicts = true;
   }
   const bound: PersistentVolumeClaim[] = [];
@@ -99,7 +99,7 @@ export function podClaims(
   for (const volume of volumes) {
     const name = claimNameOf(pod, volume);
     if (name === undefined) continue;
-    const claim = facts.claim(namespace, name);
+    const claim = listers.claim(namespace, name);
     if (!claim)
       return { reason: `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` };
     if (claim.status?.phase === "Lost")
@@ -114,7 +114,7 @@ export function podClaims(
     if (isFullyBound(claim)) bound.push(claim);
     else if (
       !claim.spec.volumeName &&
-      facts.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer"
+      listers.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer"
     )
       delayed.push(claim);
     else immediate = true;
@@ -123,7 +123,7 @@ export function podClaims(
   for (const claim of bound) {
     // Like the VolumeZone plugin, reject the pod if a bound volume does not exist.
     const name = claim.spec.volumeName ?? "";
-    if (!facts.volume(name)) return { reason: `persistentvolume "${name}" not found`, volume: true };
+    if (!listers.volume(name)) return { reason: `persistentvolume "${name}" not found`, volume: true };
   }
   return { bound, delayed, conflicts };
 }
@@ -157,11 +157,11 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
 export function chooseVolumes(
   claims: PodClaims,
   node: NodeInfo,
-  facts: VolumeListers,
+  listers: VolumeListers,
 ): VolumeChoice | { readonly reasons: string[] } {
   const reasons: string[] = [];
   for (const claim of claims.bound) {
-    const volume = facts.volume(claim.spec.volumeName ?? "");
+    const volume = listers.volume(claim.spec.volumeName ?? "");
     if (volume && !volumeFitsNode(volume, node.labels)) {
       reasons.push(NODE_CONFLICT);
       break;
@@ -182,7 +182,7 @@ export function chooseVolumes(
     findable.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
     const excluded = new Set<string>();
     for (const claim of findable) {
-      const volume = findMatchingVolume(claim, facts.volumesFor(claim), {
+      const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
         node: node.node,
         excluded,
         delayBinding: true,
@@ -194,13 +194,13 @@ export function chooseVolumes(
     }
     // The first claim that cannot be served gives the reason.
     for (const claim of provisions) {
-      const storageClass = facts.storageClass(claimClass(claim));
+      const storageClass = listers.storageClass(claimClass(claim));
       satisfied =
         !!storageClass?.provisioner &&
         storageClass.provisioner !== NO_PROVISIONER &&
         topologyAllows(storageClass, withDriverZones(node.labels));
       if (!satisfied || !storageClass) break;
-      if (hasEnoughCapacity(claim, storageClass, node.labels, facts)) continue;
+      if (hasEnoughCapacity(claim, storageClass, node.labels, listers)) continue;
       reasons.push(NOT_ENOUGH);
       break;
     }
@@ -215,10 +215,10 @@ export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
  * Whether a bound volume's zone labels exclude the node (the VolumeZone filter). A label can list several zones, joined
  * by `__`. A node without zone labels never conflicts.
  */
-export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeListers): boolean {
+export function zonesConflict(claims: PodClaims, node: NodeInfo, listers: VolumeListers): boolean {
   if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
   for (const claim of claims.bound) {
-    const volume = facts.volume(claim.spec.volumeName ?? "");
+    const volume = listers.volume(claim.spec.volumeName ?? "");
     for (const key of ZONE_LABELS) {
       const zones = volume?.metadata.labels?.[key];
       if (zones === undefined) continue;

@@ -83,14 +83,14 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
               .catch(ignorePermanentErrors);
             return;
           }
-          const corrected = (now: ConfigMap): ConfigMap | undefined => {
-            if (rootCAIsCorrect(now, options.caCert)) return undefined;
+          const corrected = (latest: ConfigMap): ConfigMap | undefined => {
+            if (rootCAIsCorrect(latest, options.caCert)) return undefined;
             return {
-              ...now,
+              ...latest,
               data: wanted.data,
               metadata: {
-                ...now.metadata,
-                annotations: { ...now.metadata.annotations, ...wanted.metadata.annotations },
+                ...latest.metadata,
+                annotations: { ...latest.metadata.annotations, ...wanted.metadata.annotations },
               },
             };
           };
@@ -101,12 +101,14 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
         if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME))
           queue.add(namespace.metadata.name ?? "");
       };
-      const changed = (map: ApiObject): void => {
+      const onConfigMapChange = (map: ApiObject): void => {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");
       };
       return stoppable(
         namespaces.handle({ add: enqueue, update: enqueue }),
-        configMaps.handle({ add: changed, update: changed, delete: changed }, [ROOT_CA_NAME]),
+        configMaps.handle({ add: onConfigMapChange, update: onConfigMapChange, delete: onConfigMapChange }, [
+          ROOT_CA_NAME,
+        ]),
         queue.stop,
       );
     },

@@ -13,8 +13,8 @@ function expiry(job: Job): number | undefined {
   const finished = job.status?.conditions?.find(
     (c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True",
   );
-  const at = parseTime(finished?.lastTransitionTime);
-  return at === undefined ? undefined : at + ttl * 1000;
+  const timeMs = parseTime(finished?.lastTransitionTime);
+  return timeMs === undefined ? undefined : timeMs + ttl * 1000;
 }
 
 /**
@@ -32,10 +32,10 @@ export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const job = jobs.get(namespace, name);
-        const at = job && expiry(job);
-        if (at === undefined) return undefined;
-        const left = at - ctx.clock.now();
-        if (left > 0) return { requeueAfterMs: left };
+        const timeMs = job && expiry(job);
+        if (timeMs === undefined) return undefined;
+        const remainingMs = timeMs - ctx.clock.now();
+        if (remainingMs > 0) return { requeueAfterMs: remainingMs };
         await client
           .delete(namespace, name, { propagationPolicy: "Foreground", preconditions: { uid: job?.metadata.uid ?? "" } })
           .catch(ignoreErrors(isNotFound));

@@ -29,7 +29,7 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
 });
 
 /** Explains that a claim is waiting for an external provisioner. */
-export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: string): DecisionStatement => ({
+export const explainProvisionerWait = (claim: PersistentVolumeClaim, provisioner: string): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
   because: say`${provisioner} has not created its volume`,
@@ -38,7 +38,7 @@ export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: s
 });
 
 /** Explains a claim whose data source needs a volume populator. */
-export const waitsForPopulator = (
+export const explainPopulatorWait = (
   claim: PersistentVolumeClaim,
   { kind, name }: { readonly kind: string; readonly name: string },
 ): DecisionStatement => ({
@@ -181,7 +181,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
 }
 
 /** Explains that a deleted claim is still used by pods. */
-export const protectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[]): DecisionStatement => ({
+export const explainProtectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[]): DecisionStatement => ({
   about: refOf(claim),
   state: say`is not gone`,
   because: say`it is used by ${pods.map((pod) => pod.metadata.name).join(", ")}`,
@@ -191,7 +191,7 @@ export const protectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[
 });
 
 /** Explains that a deleted volume is still bound to a claim. */
-export function protectedVolume(volume: PersistentVolume): DecisionStatement {
+export function explainProtectedVolume(volume: PersistentVolume): DecisionStatement {
   const { namespace, name } = volume.spec.claimRef ?? {};
   return {
     about: volumeRef(volume.metadata.name ?? ""),
@@ -204,7 +204,7 @@ export function protectedVolume(volume: PersistentVolume): DecisionStatement {
 }
 
 /** Explains that a claim is waiting for expansion. A resizer error, if any, replaces `because`. */
-export function waitsForResizer(claim: PersistentVolumeClaim, because: string): DecisionStatement {
+export function explainResizerWait(claim: PersistentVolumeClaim, because: string): DecisionStatement {
   const error = claim.status?.conditions?.find(({ type }) => type === "ControllerResizeError");
   return {
     about: refOf(claim),
@@ -218,7 +218,7 @@ export function waitsForResizer(claim: PersistentVolumeClaim, because: string): 
 }
 
 /** Explains that a driver failed to attach a volume. */
-export const attachFailed = (volume: string, node: string, error: string): DecisionStatement => ({
+export const explainAttachFailure = (volume: string, node: string, error: string): DecisionStatement => ({
   about: volumeRef(volume),
   state: say`is not attached to ${node}`,
   because: verbatim(error),

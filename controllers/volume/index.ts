@@ -42,14 +42,14 @@ import { createVolumeEvents, type VolumeQueues, WAITING_CLAIMS } from "./events.
 import { wantsExpansion } from "./expansion/plan.js";
 import { ExpandController, expansionMessage } from "./expansion/reconcile.js";
 import { Resizer } from "./expansion/resizer.js";
-import { waitsForResizer } from "./explanations.js";
+import { explainResizerWait } from "./explanations.js";
 import { needsModification, wantedClass } from "./modify/plan.js";
 import { VolumeModifier } from "./modify/reconcile.js";
 import { Protection } from "./protection/reconcile.js";
 import { createDirectories } from "./provisioner/directory.js";
 import { ExternalProvisioner } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./provisioner/source.js";
-import { followSnapshots } from "./snapshots/index.js";
+import { runSnapshotsWhileServed } from "./snapshots/index.js";
 
 export { type ClusterEnvironment as Environment, storageClassesFor } from "./classes.js";
 export { csiDriversFor } from "./csidrivers.js";
@@ -158,7 +158,9 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     ctx.journal.source("volume_expand", ({ kind, namespace = "", name }) => {
       const claim = kind === "PersistentVolumeClaim" ? claims.get(namespace, name) : undefined;
       const volume = claim?.spec.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
-      return claim && volume && wantsExpansion(claim, volume) ? [waitsForResizer(claim, expansionMessage(volume))] : [];
+      return claim && volume && wantsExpansion(claim, volume)
+        ? [explainResizerWait(claim, expansionMessage(volume))]
+        : [];
     }),
     claims.handle({
       canWait: true,
@@ -198,8 +200,8 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     classes.handle({ canWait: true, add: onClass, update: onClass }),
     attributesClasses.handle({
       // Claims may name the class before it exists. Upstream handles them at its next start.
-      add: (found) => {
-        for (const claim of claims.byIndex(CLAIMS_TO_MODIFY, found.metadata.name ?? "")) {
+      add: (attributesClass) => {
+        for (const claim of claims.byIndex(CLAIMS_TO_MODIFY, attributesClass.metadata.name ?? "")) {
           queues.provision.add(keyOf(claim));
           queues.modify.add(keyOf(claim));
         }
@@ -217,7 +219,12 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
 
   const snapshots =
     options.served &&
-    followSnapshots(ctx, options.served, { claims, volumes, drivers, provision: (key) => queues.provision.add(key) });
+    runSnapshotsWhileServed(ctx, options.served, {
+      claims,
+      volumes,
+      drivers,
+      provision: (key) => queues.provision.add(key),
+    });
 
   let timer: Timer;
   const resync = (): void => {

@@ -28,19 +28,19 @@ function buildChain(
     const passed = [...path, decision.about];
     const below =
       path.length < MAX_DEPTH
-        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((waited) => follow(waited, passed))
+        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((waited) => expandDependency(waited, passed))
         : [];
     return { ...decision, below };
   };
-  const follow = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
-    const all = decisions(waited).filter((decision) => !leadsBack(decision, path));
+  const expandDependency = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
+    const candidates = decisions(waited).filter((decision) => !leadsBack(decision, path));
     // prefer statements about the object itself to those about other objects
-    const own = all.filter((decision) => isSameObject(decision.of, waited));
-    const fresh = (own.length > 0 ? own : all).filter((decision) => {
+    const direct = candidates.filter((decision) => isSameObject(decision.of, waited));
+    const unseen = (direct.length > 0 ? direct : candidates).filter((decision) => {
       const id = idOf(decision);
       return !seen.has(id) && seen.add(id);
     });
-    return fresh.map((decision) => link(decision, path));
+    return unseen.map((decision) => link(decision, path));
   };
   return link(root, []);
 }

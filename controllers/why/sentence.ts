@@ -22,7 +22,7 @@ export const subject = ({ kind, name }: NamedObject): Phrase =>
     : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
 /** Formats a duration, rounding up: `20 s`, `4 min 10 s`, `2 h 5 min`. */
-function span(ms: number): Phrase {
+function formatSpan(ms: number): Phrase {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   const [minutes, hours] = [Math.floor(seconds / 60), Math.floor(seconds / 3600)];
   if (seconds < 60) return say`${seconds} s`;
@@ -32,14 +32,14 @@ function span(ms: number): Phrase {
 
 function next({ next }: ControllerDecision, now: number): Phrase | "" {
   if (!next) return "";
-  return next.at > now ? say`, ${next.what} in ${span(next.at - now)}` : say`, ${next.what} now`;
+  return next.at > now ? say`, ${next.what} in ${formatSpan(next.at - now)}` : say`, ${next.what} now`;
 }
 
-function clause(link: DecisionChain, now: number, first: boolean, translate: PhraseTranslator): Phrase {
+function formatClause(link: DecisionChain, now: number, isFirst: boolean, translate: PhraseTranslator): Phrase {
   const { about, state, because, rule } = link;
   // messages of the API server may end with a full stop
   const reason = translate(because).replace(/\.$/, "");
-  if (link.part && !first) return say`${subject(about)}'s ${reason}${next(link, now)}`;
+  if (link.part && !isFirst) return say`${subject(about)}'s ${reason}${next(link, now)}`;
   const its = link.part ? say`its ${reason}` : reason;
   return say`${subject(about)} ${state}: ${its}${next(link, now)}${rule ? say` (${rule})` : ""}`;
 }
@@ -53,7 +53,7 @@ export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.be
  */
 export const sentence = (link: DecisionChain, now: number, translate: PhraseTranslator): string =>
   chain(link)
-    .map((decision, i) => translate(clause(decision, now, i === 0, translate)))
+    .map((decision, i) => translate(formatClause(decision, now, i === 0, translate)))
     .join(". ");
 
 /**
@@ -66,7 +66,7 @@ export function paragraph(link: DecisionChain, now: number, translate: PhraseTra
       ? [
           since === undefined
             ? say`continues when ${unblocks} (${by})`
-            : say`continues when ${unblocks} (${by}, for ${span(now - since)})`,
+            : say`continues when ${unblocks} (${by}, for ${formatSpan(now - since)})`,
         ]
       : [],
   );

@@ -30,7 +30,7 @@ export class ExternalAttacher {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-attacher", "csi-attacher");
   }
 
-  private change(
+  private modifyAttachment(
     attachment: VolumeAttachment,
     change: (current: VolumeAttachment) => VolumeAttachment | undefined,
     subresource = "",
@@ -55,7 +55,7 @@ export class ExternalAttacher {
 
   /** Marks the volume as attached, for a driver without ControllerPublishVolume. Source: trivial_handler.go. */
   private async markAttached(attachment: VolumeAttachment): Promise<void> {
-    await this.change(
+    await this.modifyAttachment(
       attachment,
       (current) =>
         current.metadata.deletionTimestamp ? undefined : { ...current, status: { ...current.status, attached: true } },
@@ -87,7 +87,7 @@ export class ExternalAttacher {
         if (!hasFinalizer(updated, finalizer))
           throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
       }
-      const finalized = await this.change(attachment, (current) =>
+      const finalized = await this.modifyAttachment(attachment, (current) =>
         current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
           ? undefined
           : withFinalizer(current, finalizer),
@@ -96,7 +96,7 @@ export class ExternalAttacher {
       const secret = volume.spec.csi?.controllerPublishSecretRef;
       await requireSecret(this.client, secret, `failed to load secret "${secret?.namespace}/${secret?.name}"`);
       const metadata = await driver.attach?.({ volume, node: nodeName, readOnly: false });
-      await this.change(
+      await this.modifyAttachment(
         attachment,
         (current) => ({
           ...current,
@@ -110,7 +110,7 @@ export class ExternalAttacher {
     } catch (error) {
       if (isNotFound(error)) throw error;
       const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.change(
+      await this.modifyAttachment(
         attachment,
         (current) => ({ ...current, status: { ...current.status, attached: false, attachError } }),
         "status",
@@ -131,7 +131,7 @@ export class ExternalAttacher {
       if (volume) await driver.detach?.(volume, nodeName);
     } catch (error) {
       const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.change(
+      await this.modifyAttachment(
         attachment,
         (current) => ({
           ...current,
@@ -142,8 +142,8 @@ export class ExternalAttacher {
       throw error;
     }
     if (attachment.status?.attached)
-      await this.change(attachment, (current) => ({ ...current, status: { attached: false } }), "status");
-    await this.change(attachment, (current) =>
+      await this.modifyAttachment(attachment, (current) => ({ ...current, status: { attached: false } }), "status");
+    await this.modifyAttachment(attachment, (current) =>
       hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined,
     );
   }

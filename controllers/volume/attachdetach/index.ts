@@ -23,7 +23,7 @@ import {
   VOLUMES,
 } from "../api.js";
 import type { Drivers } from "../driver/driver.js";
-import { attachFailed } from "../explanations.js";
+import { explainAttachFailure } from "../explanations.js";
 import {
   BY_NODE,
   BY_UNIQUE_NAME,
@@ -112,7 +112,7 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
     const stops = [
       ctx.journal.source("external-attacher", ({ kind, name }) =>
         (kind === "PersistentVolume" ? attachments.byIndex(BY_VOLUME, name) : []).flatMap(({ spec, status }) =>
-          status?.attachError ? [attachFailed(name, spec.nodeName, status.attachError.message ?? "")] : [],
+          status?.attachError ? [explainAttachFailure(name, spec.nodeName, status.attachError.message ?? "")] : [],
         ),
       ),
       pods.handle({

@@ -60,7 +60,10 @@ export interface AttachPlan {
   readonly attach: readonly string[];
   readonly detach: readonly VolumeAttachment[];
   /** Nodes that must wait while other nodes use the volume, with the Event for each pod there. */
-  readonly refuse: readonly { readonly node: string; readonly texts: readonly (readonly [pod: Pod, text: string])[] }[];
+  readonly blocked: readonly {
+    readonly node: string;
+    readonly messages: readonly (readonly [pod: Pod, text: string])[];
+  }[];
   /** The delay (ms) after which to plan again, even if no object changes. */
   readonly again?: number;
 }
@@ -72,24 +75,25 @@ function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly 
   const local = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
     .map((user) => user.metadata.name);
-  const others = users.length - local.length;
-  const elsewhere = `${others} pod(s) in different namespaces`;
+  const foreignCount = users.length - local.length;
+  const elsewhere = `${foreignCount} pod(s) in different namespaces`;
   let why = features.WaitingForDetachEvent
     ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
     : "Volume is already exclusively attached to one node and can't be attached to another";
-  if (local.length) why = `Volume is already used by pod(s) ${local.join(", ")}${others ? ` and ${elsewhere}` : ""}`;
-  else if (others) why = `Volume is already used by ${elsewhere}`;
+  if (local.length)
+    why = `Volume is already used by pod(s) ${local.join(", ")}${foreignCount ? ` and ${elsewhere}` : ""}`;
+  else if (foreignCount) why = `Volume is already used by ${elsewhere}`;
   const prefix = features.WaitingForDetachEvent ? "Waiting for detach" : "Multi-Attach error";
   return `${prefix} for volume "${volume.metadata.name}" ${why}`;
 }
 
 /** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
-function detachDelay(attachment: VolumeAttachment, facts: AttachPlanInput): number | undefined {
-  const node = facts.node(attachment.spec.nodeName);
-  if (!isInUse(node, facts.attachable)) return 0;
+function detachDelay(attachment: VolumeAttachment, input: AttachPlanInput): number | undefined {
+  const node = input.node(attachment.spec.nodeName);
+  if (!isInUse(node, input.attachable)) return 0;
   if (node?.spec.taints?.some((taint) => taint.key === OUT_OF_SERVICE)) return 0;
   if (node && isNodeReady(node)) return undefined;
-  return Math.max(0, facts.unneededSince(attachment) + MAX_WAIT_FOR_UNMOUNT_MS - facts.now);
+  return Math.max(0, input.unneededSince(attachment) + MAX_WAIT_FOR_UNMOUNT_MS - input.now);
 }
 
 const byAge = (a: Pod, b: Pod): number =>
@@ -100,10 +104,10 @@ const byAge = (a: Pod, b: Pod): number =>
  * Plans a volume's attachments and detachments. A single-node volume is detached from its old node before it is
  * attached to a new one.
  */
-export function planAttachments(facts: AttachPlanInput): AttachPlan {
-  const { volume, attachments } = facts;
+export function planAttachments(input: AttachPlanInput): AttachPlan {
+  const { volume, attachments } = input;
   const podsByNode = new Map<string, Pod[]>();
-  for (const pod of [...facts.pods].sort(byAge)) {
+  for (const pod of [...input.pods].sort(byAge)) {
     const node = pod.spec.nodeName ?? "";
     podsByNode.set(node, [...(podsByNode.get(node) ?? []), pod]);
   }
@@ -111,33 +115,33 @@ export function planAttachments(facts: AttachPlanInput): AttachPlan {
   let again: number | undefined;
   for (const attachment of attachments) {
     if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
-    const wait = detachDelay(attachment, facts);
+    const wait = detachDelay(attachment, input);
     if (wait === 0) detach.push(attachment);
     else if (wait !== undefined) again = Math.min(again ?? wait, wait);
   }
   const attachmentByNode = new Map(attachments.map((a) => [a.spec.nodeName, a]));
   const missing = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
-  const plan = { detach, refuse: [], ...(again === undefined ? {} : { again }) };
+  const plan = { detach, blocked: [], ...(again === undefined ? {} : { again }) };
   if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
   if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.
   if (attachments.some((a) => a.metadata.deletionTimestamp || !a.status?.attached || detach.includes(a)))
     return { ...plan, attach: [] };
-  const refuse = missing.map((node) => ({
+  const blocked = missing.map((node) => ({
     node,
-    texts: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
+    messages: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
       const users = [...attachmentByNode.keys()].flatMap((other) => podsByNode.get(other) ?? []);
-      return [pod, multiAttachMessage(volume, pod, users, facts.features)];
+      return [pod, multiAttachMessage(volume, pod, users, input.features)];
     }),
   }));
-  return { ...plan, attach: [], refuse };
+  return { ...plan, attach: [], blocked };
 }
 
 /** The time (ms) at which the given attempt, counted from 0, times out. */
 export function attemptDeadline(since: number, attempt: number): number {
-  let at = since + ATTACH_TIMEOUT_MS;
-  for (let i = 0; i < attempt; i++) at += Math.min(FIRST_BACKOFF_MS * 2 ** i, MAX_BACKOFF_MS) + ATTACH_TIMEOUT_MS;
-  return at;
+  let deadline = since + ATTACH_TIMEOUT_MS;
+  for (let i = 0; i < attempt; i++) deadline += Math.min(FIRST_BACKOFF_MS * 2 ** i, MAX_BACKOFF_MS) + ATTACH_TIMEOUT_MS;
+  return deadline;
 }
 
 /** A volume as a Node's status lists it. */

@@ -41,7 +41,7 @@ const nameOf = (object: { metadata: { name?: string } }): string => object.metad
  * Whether this controller created the attachment. Attachments that other clients created under other names are left
  * untouched.
  */
-const isOurs = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
+const isManaged = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
   nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) &&
   attachment.spec.attacher === attachable.driver;
 
@@ -97,25 +97,28 @@ export class AttachDetach {
   async syncVolume(name: string): Promise<ReconcileResult> {
     const { volumes, attachments, nodes, drivers } = this.informers;
     const named = volumes.get("", name);
-    const known = named && translateToCsi(named);
-    if (!named || !known) return undefined;
+    const csiVolume = named && translateToCsi(named);
+    if (!named || !csiVolume) return undefined;
     const attachable = getAttachableVolume(named, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
-    const all = attachable ? volumes.byIndex(BY_UNIQUE_NAME, known.uniqueName) : [named];
-    const ours = all.flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias))).filter((a) => isOurs(a, known));
+    const aliases = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [named];
+    const managed = aliases
+      .flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias)))
+      .filter((a) => isManaged(a, csiVolume));
     const users = new Map(
-      attachable && all.flatMap((alias) => this.usersOf(alias).map((pod) => [pod, alias] as const)),
+      attachable && aliases.flatMap((alias) => this.usersOf(alias).map((pod) => [pod, alias] as const)),
     );
     const pods = [...users.keys()];
-    if (ours.length === 0 && pods.length === 0) {
-      this.multiAttachReported.delete(known.uniqueName);
+    if (managed.length === 0 && pods.length === 0) {
+      this.multiAttachReported.delete(csiVolume.uniqueName);
       return undefined;
     }
     const volumeOn = (node: string): PersistentVolume =>
       [...users].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? named;
     // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
-    const volume = [...users].find(([pod]) => !ours.some((a) => a.spec.nodeName === pod.spec.nodeName))?.[1] ?? named;
-    for (const a of ours) {
+    const volume =
+      [...users].find(([pod]) => !managed.some((a) => a.spec.nodeName === pod.spec.nodeName))?.[1] ?? named;
+    for (const a of managed) {
       if (pods.some((pod) => pod.spec.nodeName === a.spec.nodeName)) this.unneeded.delete(nameOf(a));
       else if (!this.unneeded.has(nameOf(a))) this.unneeded.set(nameOf(a), now);
     }
@@ -123,30 +126,30 @@ export class AttachDetach {
     const plan = planAttachments({
       features: this.ctx.release.features,
       volume,
-      attachable: known,
+      attachable: csiVolume,
       pods,
-      attachments: ours,
+      attachments: managed,
       node: (n) => nodes.get("", n),
       unneededSince,
       now,
     });
-    for (const attachment of plan.detach) await this.detach(attachment, known);
-    for (const node of plan.attach) await this.attach(volumeOn(node), known, node);
+    for (const attachment of plan.detach) await this.detach(attachment, csiVolume);
+    for (const node of plan.attach) await this.attach(volumeOn(node), csiVolume, node);
     // Record the Multi-Attach Event only once per node while its pods wait.
     const reportedNodes = new Set(
-      [...(this.multiAttachReported.get(known.uniqueName) ?? [])].filter((node) =>
+      [...(this.multiAttachReported.get(csiVolume.uniqueName) ?? [])].filter((node) =>
         pods.some((pod) => pod.spec.nodeName === node),
       ),
     );
-    for (const { node, texts } of plan.refuse) {
+    for (const { node, messages } of plan.blocked) {
       if (!reportedNodes.has(node))
-        for (const [pod, text] of texts) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
+        for (const [pod, text] of messages) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
       reportedNodes.add(node);
     }
-    for (const attachment of ours) reportedNodes.delete(attachment.spec.nodeName);
-    if (reportedNodes.size) this.multiAttachReported.set(known.uniqueName, reportedNodes);
-    else this.multiAttachReported.delete(known.uniqueName);
-    const waits = ours.map((a) => this.reportAttachFailures(a, volumeOn(a.spec.nodeName), known, pods));
+    for (const attachment of managed) reportedNodes.delete(attachment.spec.nodeName);
+    if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
+    else this.multiAttachReported.delete(csiVolume.uniqueName);
+    const waits = managed.map((a) => this.reportAttachFailures(a, volumeOn(a.spec.nodeName), csiVolume, pods));
     const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
     return Number.isFinite(delayMs)
       ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
@@ -254,7 +257,7 @@ export class AttachDetach {
       if (
         !volume ||
         !attachable ||
-        !isOurs(a, attachable) ||
+        !isManaged(a, attachable) ||
         !a.status?.attached ||
         a.metadata.deletionTimestamp ||
         this.detaching.has(nameOf(a))

@@ -78,20 +78,20 @@ const waitingEvent = (pods: readonly string[]): BinderEvent => {
   };
 };
 
-function planUnbound(claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction {
+function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
   const wanted = claim.spec.volumeName;
   if (!wanted) {
-    const delay = delaysBinding(claim, facts.storageClass);
-    const found = findBestMatch(claim, facts.candidates(), delay);
+    const delay = delaysBinding(claim, input.storageClass);
+    const found = findBestMatch(claim, input.candidates(), delay);
     if (found) return { do: "bind", volume: found };
     if (!claimHasClass(claim)) {
-      const fallback = defaultClass(facts.classes());
+      const fallback = defaultClass(input.classes());
       if (fallback) return { do: "assign-class", storageClass: fallback.metadata.name ?? "" };
     }
     if (delay && !hasAnnotation(claim, SELECTED_NODE))
-      return { do: "pending", note: waitingEvent(facts.waitingPods()) };
+      return { do: "pending", note: waitingEvent(input.waitingPods()) };
     const className = claimClass(claim);
-    if (className !== "") return { do: "provision", storageClass: facts.storageClass(className), className };
+    if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
     return {
       do: "pending",
       note: {
@@ -101,7 +101,7 @@ function planUnbound(claim: PersistentVolumeClaim, facts: ClaimPlanInput): Claim
       },
     };
   }
-  const volume = facts.volume(wanted);
+  const volume = input.volume(wanted);
   if (!volume) return { do: "pending" };
   if (!volume.spec.claimRef) {
     const why = volumeMismatch(volume, claim);
@@ -137,10 +137,10 @@ const lost = (reason: string, message: string): ClaimAction => ({
   note: { type: "Warning", reason, message },
 });
 
-function planBound(claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction {
+function planBound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
   if (!claim.spec.volumeName)
     return lost("ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
-  const volume = facts.volume(claim.spec.volumeName);
+  const volume = input.volume(claim.spec.volumeName);
   if (!volume) return lost("ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
   if (!volume.spec.claimRef || volume.spec.claimRef.uid === claim.metadata.uid) return { do: "bind", volume };
   return lost("ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
@@ -157,8 +157,8 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
 }
 
 /** Source: syncClaim. */
-export const planClaim = (claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction =>
-  hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, facts) : planUnbound(claim, facts);
+export const planClaim = (claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction =>
+  hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, input) : planUnbound(claim, input);
 
 export type VolumeAction =
   | { readonly do: "phase"; readonly phase: "Available" | "Bound" }
@@ -218,12 +218,12 @@ export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolu
  */
 export function migrationAnnotations(
   object: { metadata: { annotations?: Record<string, string> } },
-  of: "claim" | "volume",
+  kind: "claim" | "volume",
 ): Record<string, string> | undefined {
   const annotations = object.metadata.annotations;
   if (!annotations) return undefined;
   const provisioner =
-    of === "claim"
+    kind === "claim"
       ? (annotations[STORAGE_PROVISIONER] ?? annotations[BETA_STORAGE_PROVISIONER])
       : annotations[PROVISIONED_BY];
   if (provisioner === undefined) return undefined;
@@ -243,14 +243,15 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
   const provisioner = annotation(volume, PROVISIONED_BY);
   if (provisioner === undefined) return undefined;
   const current = volume.metadata.finalizers ?? [];
-  const has = current.includes(IN_TREE_FINALIZER);
+  const hasInTreeFinalizer = current.includes(IN_TREE_FINALIZER);
   const without = (name: string, from: string[]): string[] => from.filter((f) => f !== name);
-  if (migratedDriver(provisioner) !== undefined) return has ? without(IN_TREE_FINALIZER, current) : undefined;
+  if (migratedDriver(provisioner) !== undefined)
+    return hasInTreeFinalizer ? without(IN_TREE_FINALIZER, current) : undefined;
   if (!provisioner.startsWith("kubernetes.io/")) return undefined;
   const policy = volume.spec.persistentVolumeReclaimPolicy;
   let next = current;
-  if (policy === "Delete" && !has) next = [...next, IN_TREE_FINALIZER];
-  else if ((policy === "Retain" || policy === "Recycle") && has) next = without(IN_TREE_FINALIZER, next);
+  if (policy === "Delete" && !hasInTreeFinalizer) next = [...next, IN_TREE_FINALIZER];
+  else if ((policy === "Retain" || policy === "Recycle") && hasInTreeFinalizer) next = without(IN_TREE_FINALIZER, next);
   if (next.includes(EXTERNAL_FINALIZER)) next = without(EXTERNAL_FINALIZER, next);
   return next === current ? undefined : next;
 }

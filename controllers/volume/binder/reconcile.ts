@@ -29,7 +29,7 @@ import {
   VOLUMES,
   withoutFinalizer,
 } from "../api.js";
-import { explainClaim, explainClaimFailure, explainVolume, waitsForProvisioner } from "../explanations.js";
+import { explainClaim, explainClaimFailure, explainProvisionerWait, explainVolume } from "../explanations.js";
 import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -93,12 +93,12 @@ export class Binder {
         const annotations = migrationAnnotations(latest, "claim");
         return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
-    const facts = this.facts(claim);
-    const action = planClaim(claim, facts);
+    const input = this.planInput(claim);
+    const action = planClaim(claim, input);
     const statement =
       action.do === "bind"
         ? undefined
-        : explainClaim(claim, action, action.do === "pending" ? facts.waitingPods() : [], facts.classes());
+        : explainClaim(claim, action, action.do === "pending" ? input.waitingPods() : [], input.classes());
     this.claimNotes.state(key, statement && [statement]);
     switch (action.do) {
       case "bind":
@@ -187,7 +187,7 @@ export class Binder {
     await this.write.claimStatus(claim, "Bound", volume);
   }
 
-  private facts(claim: PersistentVolumeClaim): ClaimPlanInput {
+  private planInput(claim: PersistentVolumeClaim): ClaimPlanInput {
     const { volumes, classes, pods } = this.informers;
     const key = keyOf(claim);
     return {
@@ -240,7 +240,7 @@ export class Binder {
       return this.recordProvisioningFailure(claim, text);
     }
     const name = driver ?? provisioner;
-    this.claimNotes.state(keyOf(claim), [waitsForProvisioner(claim, name)]);
+    this.claimNotes.state(keyOf(claim), [explainProvisionerWait(claim, name)]);
     const annotated = await this.setProvisioner(claim, name);
     this.note(annotated, {
       type: "Normal",

@@ -21,7 +21,7 @@ interface VolumeCapability {
 export type AccessRule = (capability: VolumeCapability, request: ProvisionRequest) => string | undefined;
 
 /** Why the driver refuses the claim's access modes; undefined if it accepts them. */
-export function refusedAccess(rule: AccessRule, request: ProvisionRequest): string | undefined {
+export function validateAccessModes(rule: AccessRule, request: ProvisionRequest): string | undefined {
   const { accessModes = [], volumeMode } = request.claim.spec;
   for (const [index, name] of accessModes.entries()) {
     const why = rule(

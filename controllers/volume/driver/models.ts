@@ -23,7 +23,7 @@ import {
   gceDiskAccess,
   hetznerAccess,
   rbdAccess,
-  refusedAccess,
+  validateAccessModes,
 } from "./access-modes.js";
 import type { Expanded, ExpandRequest, Parameters, Provisioned, ProvisionRequest, VolumeDriver } from "./driver.js";
 import { checkEbsCreate, checkEbsExpandSize, checkEbsModify, checkEbsParameters } from "./ebs.js";
@@ -51,7 +51,7 @@ const GiB = 2 ** 30;
 const TiB = 2 ** 40;
 const requestedSize = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
 const roundUpToGiB = (size: string): string => quantityOf(Math.max(1, Math.ceil(amount(size) / GiB)) * GiB);
-const label = (node: Node | undefined, ...keys: string[]): { key: string; value: string } | undefined => {
+const findLabel = (node: Node | undefined, ...keys: string[]): { key: string; value: string } | undefined => {
   for (const key of keys) {
     const value = node?.metadata.labels?.[key];
     if (value !== undefined) return { key, value };
@@ -59,7 +59,7 @@ const label = (node: Node | undefined, ...keys: string[]): { key: string; value:
   return undefined;
 };
 const requires = (key: string, value: string): NodeSelectorRequirement => ({ key, operator: "In", values: [value] });
-const zoneOf = (node: Node | undefined): string => label(node, ZONE)?.value ?? "";
+const zoneOf = (node: Node | undefined): string => findLabel(node, ZONE)?.value ?? "";
 
 /** Throws for an unsupported size. `disk` is the name of a new volume, or the handle of an existing one. */
 type SizeCheck = (disk: string, bytes: number, parameters: Parameters) => void;
@@ -117,7 +117,7 @@ interface CsiOptions {
  * A CSI driver with its csi-provisioner sidecar. Source: kubernetes-csi/external-provisioner pkg/controller,
  * csi-translation-lib.
  */
-function csi(name: string, options: CsiOptions = {}): DriverModel {
+function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
   const rounded = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
   const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
@@ -154,7 +154,7 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
         Object.fromEntries(Object.entries(parameters).filter(([key]) => !(inTree && /^zones?$/i.test(key)))),
       );
       if (mutableParameters) checkParameters(mutable ?? {}, mutableParameters);
-      const refused = options.access && refusedAccess(options.access, request);
+      const refused = options.access && validateAccessModes(options.access, request);
       if (refused !== undefined) throw new DriverError("InvalidArgument", refused);
       options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
         ...parameters,
@@ -165,11 +165,11 @@ function csi(name: string, options: CsiOptions = {}): DriverModel {
       const fsType = block || options.fsType === "" ? undefined : (request.fsType ?? options.fsType ?? "ext4");
       const format = options.isDirectory ? undefined : fsType;
       const capacity = rounded(requestedSize(claim));
-      const topologyLabel = options.topology ? label(node, ...options.topology, ZONE) : undefined;
+      const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
       if (inTree) {
         // Like csi-translation-lib, put the standard zone and region keys in both the labels and the node affinity.
-        const zone = label(node, ZONE);
-        const region = label(node, REGION);
+        const zone = findLabel(node, ZONE);
+        const region = findLabel(node, REGION);
         return {
           source: inTree.source(handle, fsType, request),
           format,
@@ -232,7 +232,7 @@ const LOCAL_PATH: DriverModel = {
     if (claim.spec.accessModes?.some((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod"))
       throw new Error("NodePath only supports ReadWriteOnce and ReadWriteOncePod (1.22+) access modes");
     if (!annotation(claim, SELECTED_NODE)) throw new Error("configuration error, no node was specified");
-    const hostname = label(node, HOSTNAME);
+    const hostname = findLabel(node, HOSTNAME);
     const host = node?.metadata.name ?? "";
     const path = `${storageClass.parameters?.nodePath ?? localPathRoot ?? "/opt/local-path-provisioner"}/${name}_${claim.metadata.namespace}_${claim.metadata.name}`;
     const local = localVolumeType(claim, storageClass) === "local";
@@ -246,7 +246,7 @@ const LOCAL_PATH: DriverModel = {
 };
 
 const MODELS: readonly DriverModel[] = [
-  csi("ebs.csi.aws.com", {
+  csiDriver("ebs.csi.aws.com", {
     pod: "ebs-csi-controller-7f5959c7c9-x7k2p",
     topology: [ZONE, "topology.ebs.csi.aws.com/zone"],
     checkClass: checkEbsParameters,
@@ -265,7 +265,7 @@ const MODELS: readonly DriverModel[] = [
       source: (volumeID, fsType) => ({ awsElasticBlockStore: { volumeID, ...(fsType && { fsType }) } }),
     },
   }),
-  csi("pd.csi.storage.gke.io", {
+  csiDriver("pd.csi.storage.gke.io", {
     pod: "gke-pd-csi-controller-0",
     access: gceDiskAccess,
     ...sizeLimit(() => 64 * TiB),
@@ -282,8 +282,8 @@ const MODELS: readonly DriverModel[] = [
       source: (_handle, fsType, { name }) => ({ gcePersistentDisk: { pdName: name, ...(fsType && { fsType }) } }),
     },
   }),
-  csi("filestore.csi.storage.gke.io", { fsType: "", skipsNodeExpansion: true, capabilities: ["snapshots"] }),
-  csi("disk.csi.azure.com", {
+  csiDriver("filestore.csi.storage.gke.io", { fsType: "", skipsNodeExpansion: true, capabilities: ["snapshots"] }),
+  csiDriver("disk.csi.azure.com", {
     pod: "csi-azuredisk-controller-6d8c6b9d5f-4tqzk",
     topology: ["topology.disk.csi.azure.com/zone"],
     handle: ({ name }) => `${azureGroup}/providers/Microsoft.Compute/disks/${name}`,
@@ -319,7 +319,7 @@ const MODELS: readonly DriverModel[] = [
       }),
     },
   }),
-  csi("file.csi.azure.com", {
+  csiDriver("file.csi.azure.com", {
     pod: "csi-azurefile-controller-5c9b7d8f6c-m2xwd",
     handle: ({ name }) => `mc_mockube_mockube_eastus#f${digest("azure-account").slice(0, 20)}#${name}###default`,
     fsType: "",
@@ -336,21 +336,25 @@ const MODELS: readonly DriverModel[] = [
       }),
     },
   }),
-  csi("efs.csi.aws.com", {
+  csiDriver("efs.csi.aws.com", {
     fsType: "",
     rounds: false,
     skipsNodeExpansion: true,
   }),
-  csi("fsx.csi.aws.com", { fsType: "", skipsNodeExpansion: true }),
-  csi("cinder.csi.openstack.org", {
+  csiDriver("fsx.csi.aws.com", { fsType: "", skipsNodeExpansion: true }),
+  csiDriver("cinder.csi.openstack.org", {
     topology: ["topology.cinder.csi.openstack.org/zone"],
     capabilities: CLONES_AND_SNAPSHOTS,
   }),
-  csi("csi.vsphere.vmware.com", { capabilities: ["snapshots"] }),
-  csi("dobs.csi.digitalocean.com", { topology: ["region"], access: digitalOceanAccess, capabilities: ["snapshots"] }),
-  csi("linodebs.csi.linode.com", { topology: ["topology.linode.com/region"], capabilities: ["clones"] }),
-  csi("csi.hetzner.cloud", { topology: ["csi.hetzner.cloud/location"], access: hetznerAccess }),
-  csi("hostpath.csi.k8s.io", {
+  csiDriver("csi.vsphere.vmware.com", { capabilities: ["snapshots"] }),
+  csiDriver("dobs.csi.digitalocean.com", {
+    topology: ["region"],
+    access: digitalOceanAccess,
+    capabilities: ["snapshots"],
+  }),
+  csiDriver("linodebs.csi.linode.com", { topology: ["topology.linode.com/region"], capabilities: ["clones"] }),
+  csiDriver("csi.hetzner.cloud", { topology: ["csi.hetzner.cloud/location"], access: hetznerAccess }),
+  csiDriver("hostpath.csi.k8s.io", {
     topology: ["topology.hostpath.csi/node", HOSTNAME],
     isDirectory: true,
     rounds: false,
@@ -358,12 +362,21 @@ const MODELS: readonly DriverModel[] = [
     capabilities: CLONES_AND_SNAPSHOTS,
     mutable: { iops: "iops", throughput: "throughput" },
   }),
-  csi("driver.longhorn.io", { rounds: false, capabilities: CLONES_AND_SNAPSHOTS }),
-  csi("rook-ceph.rbd.csi.ceph.com", RBD),
-  csi("rook-ceph.cephfs.csi.ceph.com", { fsType: "", skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
-  csi("rbd.csi.ceph.com", RBD),
-  csi("cephfs.csi.ceph.com", { fsType: "", skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
-  csi("nfs.csi.k8s.io", { fsType: "", rounds: false, skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
+  csiDriver("driver.longhorn.io", { rounds: false, capabilities: CLONES_AND_SNAPSHOTS }),
+  csiDriver("rook-ceph.rbd.csi.ceph.com", RBD),
+  csiDriver("rook-ceph.cephfs.csi.ceph.com", {
+    fsType: "",
+    skipsNodeExpansion: true,
+    capabilities: CLONES_AND_SNAPSHOTS,
+  }),
+  csiDriver("rbd.csi.ceph.com", RBD),
+  csiDriver("cephfs.csi.ceph.com", { fsType: "", skipsNodeExpansion: true, capabilities: CLONES_AND_SNAPSHOTS }),
+  csiDriver("nfs.csi.k8s.io", {
+    fsType: "",
+    rounds: false,
+    skipsNodeExpansion: true,
+    capabilities: CLONES_AND_SNAPSHOTS,
+  }),
   LOCAL_PATH,
   { ...LOCAL_PATH, name: NODE_VOLUMES, pod: "mockube-nodes" },
   {
@@ -390,7 +403,7 @@ function localVolumeType(claim: PersistentVolumeClaim, storageClass: StorageClas
 const BY_NAME: ReadonlyMap<string, DriverModel> = new Map(MODELS.map((model) => [model.name, model]));
 
 /** The model with this name; undefined for a driver that is not simulated. */
-export const modelOf = (name: string | undefined): DriverModel | undefined =>
+export const findDriverModel = (name: string | undefined): DriverModel | undefined =>
   name === undefined ? undefined : BY_NAME.get(name);
 
 /** A driver's name as the source of Events: `<driver>_<pod>_<uid>`. */

@@ -7,7 +7,7 @@ import { volumeCapacity } from "../match.js";
 import type { Directories } from "../provisioner/directory.js";
 import type { ContentSource, Drivers, SnapshotStorage, TakenSnapshot, VolumeDriver } from "./driver.js";
 import { DriverError } from "./errors.js";
-import { type DriverModel, modelOf } from "./models.js";
+import { type DriverModel, findDriverModel } from "./models.js";
 
 /** Creates the simulated drivers. `localPathRoot` is the node directory in which local-path creates volumes. */
 export function createSimulatedDrivers(directories: Directories, localPathRoot?: string): Drivers {
@@ -15,7 +15,7 @@ export function createSimulatedDrivers(directories: Directories, localPathRoot?:
   return (name) => {
     const existing = cache.get(name ?? "");
     if (existing) return existing;
-    const model = modelOf(name);
+    const model = findDriverModel(name);
     if (!model) return undefined;
     const driver = createDriver(model, directories, localPathRoot);
     cache.set(model.name, driver);
@@ -40,7 +40,10 @@ async function populate(directories: Directories, name: string, source: ContentS
 }
 
 /** Creates a driver's snapshot storage, in which snapshots are ready immediately. */
-function storageOf(directories: Directories, handleOf: NonNullable<DriverModel["snapshotHandle"]>): SnapshotStorage {
+function createSnapshotStorage(
+  directories: Directories,
+  handleOf: NonNullable<DriverModel["snapshotHandle"]>,
+): SnapshotStorage {
   const { snapshots } = directories;
   return {
     async take({ name, volume, parameters, now }) {
@@ -79,6 +82,6 @@ function createDriver(model: DriverModel, directories: Directories, localPathRoo
     ...(attaches && { attach: async () => ({}), detach: async () => {} }),
     ...(expand && { expand: async (request) => expand(request) }),
     ...(modify && { modify: async (volume, parameters) => modify(volume, parameters) }),
-    ...(snapshotHandle && { snapshots: storageOf(directories, snapshotHandle) }),
+    ...(snapshotHandle && { snapshots: createSnapshotStorage(directories, snapshotHandle) }),
   };
 }

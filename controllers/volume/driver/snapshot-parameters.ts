@@ -4,48 +4,48 @@ import { DriverError, type GrpcCode } from "./errors.js";
 
 interface SnapshotParameters {
   /** The accepted parameter names, in lower case because drivers ignore case. */
-  readonly known: readonly string[];
+  readonly accepted: readonly string[];
   /** Any parameter with this prefix is accepted too. */
   readonly prefix?: string;
   readonly code: GrpcCode;
-  readonly text: (name: string) => string;
+  readonly formatError: (name: string) => string;
 }
 
 /** Throws for the first parameter that the driver does not know. */
 export function checkSnapshotParameters(
-  { known, prefix, code, text }: SnapshotParameters,
+  { accepted, prefix, code, formatError }: SnapshotParameters,
   parameters: Parameters,
 ): void {
   const unknown = Object.keys(parameters).find(
-    (name) => !known.includes(name.toLowerCase()) && !(prefix !== undefined && name.startsWith(prefix)),
+    (name) => !accepted.includes(name.toLowerCase()) && !(prefix !== undefined && name.startsWith(prefix)),
   );
-  if (unknown !== undefined) throw new DriverError(code, text(unknown));
+  if (unknown !== undefined) throw new DriverError(code, formatError(unknown));
 }
 
 const splitNames = (names: string): string[] => names.split(" ");
 
 /** Source: aws-ebs-csi-driver pkg/driver/controller.go CreateSnapshot. */
 export const EBS_SNAPSHOTS: SnapshotParameters = {
-  known: splitNames(
+  accepted: splitNames(
     "fastsnapshotrestoreavailabilityzones outpostarn lockmode lockduration lockexpirationdate lockcooloffperiod",
   ),
   prefix: "tagSpecification",
   code: "InvalidArgument",
-  text: (name) => `Invalid parameter key ${name} for CreateSnapshot`,
+  formatError: (name) => `Invalid parameter key ${name} for CreateSnapshot`,
 };
 
 /** Source: gcp-compute-persistent-disk-csi-driver pkg/parameters ExtractAndDefaultSnapshotParameters. */
 export const GCE_DISK_SNAPSHOTS: SnapshotParameters = {
-  known: splitNames("storage-locations snapshot-type image-family labels resource-tags"),
+  accepted: splitNames("storage-locations snapshot-type image-family labels resource-tags"),
   code: "InvalidArgument",
-  text: (name) => `Invalid snapshot parameters: parameters contains invalid option "${name}"`,
+  formatError: (name) => `Invalid snapshot parameters: parameters contains invalid option "${name}"`,
 };
 
 /** Source: azuredisk-csi-driver pkg/azuredisk/controllerserver.go CreateSnapshot. */
 export const AZURE_DISK_SNAPSHOTS: SnapshotParameters = {
-  known: splitNames(
+  accepted: splitNames(
     "tags incremental resourcegroup location useragent subscriptionid dataaccessauthmode networkaccesspolicy publicnetworkaccess tagvaluedelimiter instantaccessdurationminutes",
   ),
   code: "Internal",
-  text: (name) => `AzureDisk - invalid option ${name} in VolumeSnapshotClass`,
+  formatError: (name) => `AzureDisk - invalid option ${name} in VolumeSnapshotClass`,
 };

@@ -85,7 +85,7 @@ const condition = (type: string, time: string, message?: string): PersistentVolu
 });
 
 /** The status before the driver is asked for `size`. */
-export function resizeBegun(
+export function markResizeStarted(
   claim: PersistentVolumeClaim,
   plan: ResizePlan & { do: "resize" },
   time: string,
@@ -111,7 +111,7 @@ export function nodeResizePending(claim: PersistentVolumeClaim, time: string): P
 }
 
 /** Marks the expansion as complete, with an annotation that tells kubelets not to expand the filesystem. */
-export function resizeDone(claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim {
+export function markControllerResizeDone(claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim {
   const done = markResizeFinished(claim, size);
   return {
     ...done,
@@ -123,7 +123,7 @@ export function resizeDone(claim: PersistentVolumeClaim, size: string): Persiste
 }
 
 /** The claim after a driver error. `infeasible` means that retrying cannot succeed. */
-export function resizeFailed(
+export function markResizeFailed(
   claim: PersistentVolumeClaim,
   error: string,
   infeasible: boolean,

@@ -34,12 +34,12 @@ import {
   claimCapacity,
   clearPreResizeCapacity,
   expandedVolume,
+  markControllerResizeDone,
+  markResizeFailed,
+  markResizeStarted,
   nodeResizePending,
   planResize,
   type ResizePlan,
-  resizeBegun,
-  resizeDone,
-  resizeFailed,
   wantsExpansion,
 } from "./plan.js";
 import { RETRY_MAX_MS, RETRY_START_MS, SlowSet } from "./slow-set.js";
@@ -140,7 +140,7 @@ export class Resizer {
   ): Promise<boolean> {
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     const claim = await this.write.updateClaimStatus(planned, (current) =>
-      resizeBegun(current, plan, this.currentTimestamp()),
+      markResizeStarted(current, plan, this.currentTimestamp()),
     );
     if (this.inUse.has(key) && this.isInUse(key)) {
       const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
@@ -154,7 +154,7 @@ export class Resizer {
       await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
       expanded = await driver.expand({ volume, size: plan.size, parameters: this.parametersOf(volume) });
     } catch (error) {
-      await this.failed(key, claim, error);
+      await this.recordFailure(key, claim, error);
       const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${errorMessage(error)}`;
       events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
       return true;
@@ -174,13 +174,13 @@ export class Resizer {
         "Require file system resize of volume on node",
       );
     } else {
-      await this.write.updateClaimStatus(claim, (current) => resizeDone(current, expanded.capacity));
+      await this.write.updateClaimStatus(claim, (current) => markControllerResizeDone(current, expanded.capacity));
       events.event(asClaim(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
     }
     return false;
   }
 
-  private async failed(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
+  private async recordFailure(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
     if (error instanceof DriverError && error.code === "FailedPrecondition") this.inUse.add(key);
     if (!DriverError.isFinal(error)) {
       this.slowSet.end(key);
@@ -191,7 +191,7 @@ export class Resizer {
     const infeasible = DriverError.isInfeasible(error);
     if (!infeasible) this.slowSet.end(key);
     await this.write.updateClaimStatus(claim, (current) =>
-      resizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
+      markResizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
     );
   }
 

@@ -36,15 +36,15 @@ export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
 
 /** Decides whether to add or remove a claim's protection finalizer. `pods` are the pods that refer to the claim. */
 export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly Pod[]): ProtectionAction {
-  const has = claim.metadata.finalizers?.includes(CLAIM_PROTECTION) ?? false;
+  const isProtected = claim.metadata.finalizers?.includes(CLAIM_PROTECTION) ?? false;
   if (claim.metadata.deletionTimestamp)
-    return has && !pods.some((pod) => podHoldsClaim(pod, claim)) ? "remove" : "leave";
-  return has ? "leave" : "add";
+    return isProtected && !pods.some((pod) => podHoldsClaim(pod, claim)) ? "remove" : "leave";
+  return isProtected ? "leave" : "add";
 }
 
 /** A volume is protected while it is Bound. */
 export function planVolumeProtection(volume: PersistentVolume): ProtectionAction {
-  const has = volume.metadata.finalizers?.includes(VOLUME_PROTECTION) ?? false;
-  if (volume.metadata.deletionTimestamp) return has && volume.status?.phase !== "Bound" ? "remove" : "leave";
-  return has ? "leave" : "add";
+  const isProtected = volume.metadata.finalizers?.includes(VOLUME_PROTECTION) ?? false;
+  if (volume.metadata.deletionTimestamp) return isProtected && volume.status?.phase !== "Bound" ? "remove" : "leave";
+  return isProtected ? "leave" : "add";
 }

@@ -18,7 +18,7 @@ import {
   withFinalizer,
   withoutFinalizer,
 } from "../api.js";
-import { protectedClaim, protectedVolume } from "../explanations.js";
+import { explainProtectedClaim, explainProtectedVolume } from "../explanations.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import { type ProtectionAction, planClaimProtection, planVolumeProtection, podHoldsClaim } from "./plan.js";
 import { planUnusedCondition } from "./unused.js";
@@ -57,7 +57,7 @@ export class Protection {
     if (!claim || planClaimProtection(claim, users) === "leave") {
       const isProtected = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
       const holders = isProtected ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
-      this.claimNotes.state(key, isProtected ? [protectedClaim(claim, holders)] : undefined);
+      this.claimNotes.state(key, isProtected ? [explainProtectedClaim(claim, holders)] : undefined);
       if (claim) await this.syncUnusedCondition(claim, users);
       return;
     }
@@ -84,7 +84,7 @@ export class Protection {
     const volume = this.volumes.get("", name);
     if (!volume || planVolumeProtection(volume) === "leave") {
       const isProtected = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
-      this.volumeNotes.state(name, isProtected ? [protectedVolume(volume)] : undefined);
+      this.volumeNotes.state(name, isProtected ? [explainProtectedVolume(volume)] : undefined);
       return;
     }
     this.volumeNotes.state(name);

@@ -72,7 +72,7 @@ function findTemplates(use: SecretUse, parameters: Parameters): SecretName | und
 const MAX_TOKEN_LENGTH = 256;
 
 /** Replaces tokens such as `${pvc.name}`, and validates the result. Source: resolveTemplate. */
-function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, of: "secret" | "namespace"): string {
+function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, kind: "secret" | "namespace"): string {
   const missing = new Set<string>();
   const resolved = template.replace(/\$(?:\{([^${}]+)\}|(\w+))/g, (_, braced?: string, bare?: string) => {
     const token = braced ?? bare ?? "";
@@ -83,9 +83,9 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
     throw new Error(
       `error resolving value ${quote(template)}: invalid tokens: [${[...missing].sort().map(quote).join(" ")}]`,
     );
-  if ((of === "secret" ? isDNS1123Subdomain : isDNS1123Label)(resolved).length === 0) return resolved;
+  if ((kind === "secret" ? isDNS1123Subdomain : isDNS1123Label)(resolved).length === 0) return resolved;
   const subject = resolved === template ? quote(template) : `${quote(template)} resolved to ${quote(resolved)} which`;
-  throw new Error(`${subject} is not a valid ${of} name`);
+  throw new Error(`${subject} is not a valid ${kind} name`);
 }
 
 function findSecret(
@@ -98,11 +98,11 @@ function findSecret(
   if (!templates) return undefined;
   // The author of a claim must not be able to choose the Secret's namespace.
   const trusted = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
-  const all = new Map(trusted).set("pvc.name", name);
-  for (const [key, value] of Object.entries(annotations)) all.set(`pvc.annotations['${key}']`, value);
+  const allTokens = new Map(trusted).set("pvc.name", name);
+  for (const [key, value] of Object.entries(annotations)) allTokens.set(`pvc.annotations['${key}']`, value);
   return {
     namespace: resolveTemplate(templates.namespace, trusted, "namespace"),
-    name: resolveTemplate(templates.name, all, "secret"),
+    name: resolveTemplate(templates.name, allTokens, "secret"),
   };
 }
 

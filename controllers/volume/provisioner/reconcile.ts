@@ -41,7 +41,7 @@ import type {
   VolumeDriver,
 } from "../driver/driver.js";
 import { driverComponent } from "../driver/models.js";
-import { explainClaimFailure, waitsForPopulator } from "../explanations.js";
+import { explainClaimFailure, explainPopulatorWait } from "../explanations.js";
 import { requireSecret } from "../secrets.js";
 import { SNAPSHOT_CONTENTS, SNAPSHOTS, type VolumeSnapshot, type VolumeSnapshotContent } from "../snapshots/api.js";
 import { createWriter, type VolumeWriter } from "../write.js";
@@ -196,7 +196,7 @@ export class ExternalProvisioner {
         "Provisioning",
         "Assuming an external populator will provision the volume",
       );
-      this.notes.state(key, [waitsForPopulator(claim, from)]);
+      this.notes.state(key, [explainPopulatorWait(claim, from)]);
       return;
     }
     try {
@@ -240,7 +240,7 @@ export class ExternalProvisioner {
     const { nodes } = this.informers;
     const selected = annotation(claim, SELECTED_NODE);
     const chosen = selected ? nodes.get("", selected) : chooseNode(claim, storageClass, nodes.list());
-    const source = await this.sourceOf(claim, storageClass);
+    const source = await this.resolveDataSource(claim, storageClass);
     const sidecar = driver.finalizer ? readSidecarParameters(storageClass.parameters ?? {}, name, claim) : undefined;
     if (sidecar?.provisionerSecret) await requireSecret(this.client, sidecar.provisionerSecret);
     const request: ProvisionRequest = {
@@ -258,7 +258,10 @@ export class ExternalProvisioner {
   }
 
   /** What the claim's dataSource names; undefined for an empty volume. */
-  private async sourceOf(claim: PersistentVolumeClaim, storageClass: StorageClass): Promise<ContentSource | undefined> {
+  private async resolveDataSource(
+    claim: PersistentVolumeClaim,
+    storageClass: StorageClass,
+  ): Promise<ContentSource | undefined> {
     const wanted = dataSourceOf(claim);
     if (!wanted) return undefined;
     const { claims, volumes } = this.informers;
@@ -325,13 +328,13 @@ export class ExternalProvisioner {
   private mutableParameters(claim: PersistentVolumeClaim, driver: VolumeDriver): Parameters | undefined {
     const name = claim.spec.volumeAttributesClassName;
     if (!name || !driver.finalizer) return undefined;
-    const found = this.informers.attributesClasses.get("", name);
-    if (!found) throw new Error(`volumeattributesclasses.storage.k8s.io "${name}" not found`);
-    if (found.driverName !== driver.name)
+    const attributesClass = this.informers.attributesClasses.get("", name);
+    if (!attributesClass) throw new Error(`volumeattributesclasses.storage.k8s.io "${name}" not found`);
+    if (attributesClass.driverName !== driver.name)
       throw new Error(
-        `VAC ${name} referenced in PVC is for driver ${found.driverName} which does not match driver name ${driver.name}`,
+        `VAC ${name} referenced in PVC is for driver ${attributesClass.driverName} which does not match driver name ${driver.name}`,
       );
-    return found.parameters ?? {};
+    return attributesClass.parameters ?? {};
   }
 
   async syncVolume(name: string): Promise<ReconcileResult> {
@@ -364,10 +367,10 @@ export class ExternalProvisioner {
   /** A volume with the reclaim policy Delete gets the finalizer when it is bound. Source: handleProtectionFinalizer. */
   private async syncFinalizer(volume: PersistentVolume, driver: VolumeDriver): Promise<void> {
     if (!driver.finalizer) return;
-    const has = hasFinalizer(volume, EXTERNAL_FINALIZER);
-    const should = volume.spec.persistentVolumeReclaimPolicy === "Delete";
-    if (has && !should) await this.write.volume(volume, removeExternalFinalizer);
-    else if (!has && should && !volume.metadata.deletionTimestamp && volume.status?.phase === "Bound")
+    const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);
+    const needsProtection = volume.spec.persistentVolumeReclaimPolicy === "Delete";
+    if (isProtected && !needsProtection) await this.write.volume(volume, removeExternalFinalizer);
+    else if (!isProtected && needsProtection && !volume.metadata.deletionTimestamp && volume.status?.phase === "Bound")
       await this.write.volume(volume, (current) =>
         hasFinalizer(current, EXTERNAL_FINALIZER) ? undefined : withFinalizer(current, EXTERNAL_FINALIZER),
       );

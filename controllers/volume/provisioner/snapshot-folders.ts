@@ -35,10 +35,13 @@ function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
 
 /** Creates the snapshot storage under `root`. `path` maps a volume name to its directory there. */
 export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
-  const ofVolume = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
-  const nameOf = (handle: string): string =>
+  const volumeFolder = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
+  const folderName = (handle: string): string =>
     `snapshot_${createHash("sha256").update(handle).digest("hex").slice(0, 32)}`;
-  const within = (folder: string): RecordedFolder => ({ files: join(folder, "files"), owners: join(folder, "owners") });
+  const snapshotContents = (folder: string): RecordedFolder => ({
+    files: join(folder, "files"),
+    owners: join(folder, "owners"),
+  });
   const metadataFile = (folder: string): string => join(folder, "about.json");
   /**
    * Fills a staging folder, then renames it. Leftovers such as `.pvc-1.gone` are removed at the next start
@@ -52,19 +55,19 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
     renameSync(staging, target);
   };
   const fillVolume = (from: RecordedFolder, to: string): void =>
-    createAtomically(to, (files) => copyRecorded(from, { ...ofVolume(to), files }));
+    createAtomically(to, (files) => copyRecorded(from, { ...volumeFolder(to), files }));
   return {
-    copy: (from, to) => fillVolume(ofVolume(from), to),
+    copy: (from, to) => fillVolume(volumeFolder(from), to),
     take: (handle, volumeName, metadata) =>
-      createAtomically(nameOf(handle), (folder) => {
-        copyRecorded(ofVolume(volumeName), within(folder));
+      createAtomically(folderName(handle), (folder) => {
+        copyRecorded(volumeFolder(volumeName), snapshotContents(folder));
         writeFileSync(metadataFile(folder), JSON.stringify(metadata));
       }),
     find(handle) {
-      const file = metadataFile(join(root, nameOf(handle)));
+      const file = metadataFile(join(root, folderName(handle)));
       return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : undefined;
     },
-    restore: (handle, volumeName) => fillVolume(within(join(root, nameOf(handle))), volumeName),
-    remove: (handle) => rmSync(join(root, nameOf(handle)), { recursive: true, force: true }),
+    restore: (handle, volumeName) => fillVolume(snapshotContents(join(root, folderName(handle))), volumeName),
+    remove: (handle) => rmSync(join(root, folderName(handle)), { recursive: true, force: true }),
   };
 }

@@ -109,7 +109,7 @@ export const clearedStatus = ({ error }: ContentStatus = {}): ContentStatus => (
  * The Event for a failure. The first attempt to create a snapshot has its own reason. Source: createSnapshot,
  * checkandUpdateContentStatus.
  */
-export const failureOf = (
+export const failureEvent = (
   { spec, status }: VolumeSnapshotContent,
   error: string,
 ): { readonly reason: string; readonly message: string } =>

@@ -175,7 +175,7 @@ interface SnapshotKind {
   readonly required: readonly string[];
   /** Names, types and paths of the columns. */
   readonly columns: readonly (readonly [string, string, string])[];
-  readonly approved: number;
+  readonly approvalPullRequest: number;
 }
 
 const KINDS: readonly SnapshotKind[] = [
@@ -190,7 +190,7 @@ const KINDS: readonly SnapshotKind[] = [
       ["Driver", "string", ".driver"],
       ["DeletionPolicy", "string", ".deletionPolicy"],
     ],
-    approved: 814,
+    approvalPullRequest: 814,
   },
   {
     kind: "VolumeSnapshotContent",
@@ -208,7 +208,7 @@ const KINDS: readonly SnapshotKind[] = [
       ["VolumeSnapshot", "string", ".spec.volumeSnapshotRef.name"],
       ["VolumeSnapshotNamespace", "string", ".spec.volumeSnapshotRef.namespace"],
     ],
-    approved: 955,
+    approvalPullRequest: 955,
   },
   {
     kind: "VolumeSnapshot",
@@ -226,11 +226,11 @@ const KINDS: readonly SnapshotKind[] = [
       ["SnapshotContent", "string", ".status.boundVolumeSnapshotContentName"],
       ["CreationTime", "date", ".status.creationTime"],
     ],
-    approved: 814,
+    approvalPullRequest: 814,
   },
 ];
 
-function define({
+function buildDefinition({
   kind,
   description,
   shortNames,
@@ -238,7 +238,7 @@ function define({
   properties,
   required,
   columns,
-  approved,
+  approvalPullRequest,
 }: SnapshotKind): SpecAndStatus {
   const singular = kind.toLowerCase();
   const plural = singular.endsWith("s") ? `${singular}es` : `${singular}s`;
@@ -259,7 +259,7 @@ function define({
     metadata: {
       name: `${plural}.${SNAPSHOT_GROUP}`,
       annotations: {
-        "api-approved.kubernetes.io": `https://github.com/kubernetes-csi/external-snapshotter/pull/${approved}`,
+        "api-approved.kubernetes.io": `https://github.com/kubernetes-csi/external-snapshotter/pull/${approvalPullRequest}`,
       },
     },
     spec: {
@@ -272,7 +272,7 @@ function define({
 }
 
 /** Returns fresh copies of the snapshot CRDs. */
-export const snapshotDefinitions = (): SpecAndStatus[] => structuredClone(KINDS.map(define));
+export const snapshotDefinitions = (): SpecAndStatus[] => structuredClone(KINDS.map(buildDefinition));
 
 /**
  * Returns the snapshot CRDs that an environment ships. GKE and AKS include them, while on EKS they are an optional

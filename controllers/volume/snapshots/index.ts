@@ -25,7 +25,7 @@ interface SnapshotOptions extends Pick<SnapshotInformers, "claims" | "volumes"> 
 }
 
 /** Runs the snapshot controller while its kinds are served. */
-export function followSnapshots(
+export function runSnapshotsWhileServed(
   ctx: ControllerContext,
   served: ServedResources,
   options: SnapshotOptions,

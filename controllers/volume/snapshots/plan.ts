@@ -58,21 +58,21 @@ const fail = (reason: string, message: string, isReady = false): SnapshotAction 
   isReady,
 });
 
-export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
+export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const { metadata, spec } = snapshot;
   const claim =
     spec.source.persistentVolumeClaimName === undefined
       ? undefined
-      : facts.claim(spec.source.persistentVolumeClaimName);
-  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !facts.isBeingTaken(claim.metadata.name ?? ""))
+      : input.claim(spec.source.persistentVolumeClaimName);
+  if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.isBeingTaken(claim.metadata.name ?? ""))
     return { do: "release-claim", claim };
-  if (metadata.deletionTimestamp) return planDeletion(snapshot, facts);
-  const classAction = planClass(snapshot, facts);
+  if (metadata.deletionTimestamp) return planDeletion(snapshot, input);
+  const classAction = planClass(snapshot, input);
   if (classAction) return classAction;
   const found =
     spec.source.volumeSnapshotContentName === undefined
-      ? findDynamicContent(snapshot, facts)
-      : findPreprovisionedContent(snapshot, facts);
+      ? findDynamicContent(snapshot, input)
+      : findPreprovisionedContent(snapshot, input);
   if (found && "do" in found) return found;
   const missing = [
     AS_SOURCE_PROTECTION,
@@ -81,21 +81,21 @@ export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotPlanInput)
       : []),
   ].filter((finalizer) => !hasFinalizer(snapshot, finalizer));
   if (missing.length > 0) return { do: "set-finalizers", finalizers: [...(metadata.finalizers ?? []), ...missing] };
-  if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, facts);
+  if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, input);
   if (found) return planBinding(snapshot, found);
   if (spec.source.volumeSnapshotContentName !== undefined)
     return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
-  return planContent(snapshot, claim, facts);
+  return planContent(snapshot, claim, input);
 }
 
 /** The name of the content that the controller makes for a snapshot. */
 const contentNameOf = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid}`;
 
 /** Finds the snapshot's class, or the default one for its driver. Source: checkAndUpdateSnapshotClass. */
-function planClass(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction | undefined {
+function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction | undefined {
   const { volumeSnapshotClassName: name, source } = snapshot.spec;
   if (name !== undefined) {
-    if (facts.classes().some(({ metadata }) => metadata.name === name)) return undefined;
+    if (input.classes().some(({ metadata }) => metadata.name === name)) return undefined;
     return fail(
       "GetSnapshotClassFailed",
       `Failed to get snapshot class with error volumesnapshotclass.${SNAPSHOT_GROUP} "${name}" not found`,
@@ -105,11 +105,11 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): Snapshot
   if (source.volumeSnapshotContentName !== undefined) return undefined;
   const failed = (why: string): SnapshotAction =>
     fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${why}`, true);
-  const volume = volumeOf(snapshot, facts);
+  const volume = findSourceVolume(snapshot, input);
   if (typeof volume === "string") return failed(volume);
   const driver = volume.spec.csi?.driver;
   if (driver === undefined) return failed(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
-  const defaults = facts
+  const defaults = input
     .classes()
     .filter(
       (snapshotClass) =>
@@ -121,15 +121,15 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): Snapshot
 }
 
 /** The volume to take the snapshot of, or why there is none. Source: getVolumeFromVolumeSnapshot. */
-function volumeOf(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): PersistentVolume | string {
+function findSourceVolume(snapshot: VolumeSnapshot, input: SnapshotPlanInput): PersistentVolume | string {
   const name = snapshot.spec.source.persistentVolumeClaimName ?? "";
-  const claim = facts.claim(name);
+  const claim = input.claim(name);
   if (!claim)
     return `failed to retrieve PVC ${name} from the lister: ${quote(`persistentvolumeclaim "${name}" not found`)}`;
   if (claim.status?.phase !== "Bound")
     return `the PVC ${name} is not yet bound to a PV, will not attempt to take a snapshot`;
   const volumeName = claim.spec.volumeName ?? "";
-  const volume = facts.volume(volumeName);
+  const volume = input.volume(volumeName);
   if (!volume)
     return `failed to retrieve PV ${volumeName} from the API server: ${quote(`persistentvolumes "${volumeName}" not found`)}`;
   return isVolumeBoundToClaim(volume, claim) ? volume : "claim in dataSource not bound or invalid";
@@ -141,9 +141,9 @@ const misbound = (name: string | undefined): SnapshotAction =>
 /** The content that was made for the snapshot. Source: getDynamicallyProvisionedContentFromStore. */
 function findDynamicContent(
   snapshot: VolumeSnapshot,
-  facts: SnapshotPlanInput,
+  input: SnapshotPlanInput,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
-  const content = facts.content(contentNameOf(snapshot));
+  const content = input.content(contentNameOf(snapshot));
   if (!content) return undefined;
   const { name } = content.metadata;
   if (content.spec.source.volumeHandle === undefined)
@@ -157,9 +157,9 @@ function findDynamicContent(
 /** The snapshot's pre-provisioned content. Source: getPreprovisionedContentFromStore. */
 function findPreprovisionedContent(
   snapshot: VolumeSnapshot,
-  facts: SnapshotPlanInput,
+  input: SnapshotPlanInput,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
-  const content = facts.content(snapshot.spec.source.volumeSnapshotContentName ?? "");
+  const content = input.content(snapshot.spec.source.volumeSnapshotContentName ?? "");
   if (!content) return undefined;
   if (content.spec.source.snapshotHandle === undefined)
     return fail(
@@ -178,7 +178,7 @@ function findPreprovisionedContent(
 function planContent(
   snapshot: VolumeSnapshot,
   claim: PersistentVolumeClaim | undefined,
-  facts: SnapshotPlanInput,
+  input: SnapshotPlanInput,
 ): SnapshotAction {
   const failed = (why: string): SnapshotAction =>
     fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
@@ -190,13 +190,13 @@ function planContent(
     if (!claim.metadata.deletionTimestamp) return { do: "protect-claim", claim };
     return updateFailed(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
   }
-  const volume = volumeOf(snapshot, facts);
+  const volume = findSourceVolume(snapshot, input);
   if (typeof volume === "string")
     return failed(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
   const { csi, volumeMode: sourceVolumeMode } = volume.spec;
   if (!csi) return failed(`cannot find CSI PersistentVolumeSource for volume ${volume.metadata.name}`);
   const { volumeSnapshotClassName } = snapshot.spec;
-  const found = facts.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
+  const found = input.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
   if (!found) return { do: "nothing" };
   const spec = {
     volumeSnapshotRef: {
@@ -233,7 +233,7 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
     ...kept,
     boundVolumeSnapshotContentName: before.boundVolumeSnapshotContentName ?? content.metadata.name,
     readyToUse,
-    ...(creationTime !== undefined && !before.creationTime && { creationTime: timeOf(creationTime) }),
+    ...(creationTime !== undefined && !before.creationTime && { creationTime: formatNanoseconds(creationTime) }),
     ...(restoreSize !== undefined && !before.restoreSize && { restoreSize: quantityOf(Number(restoreSize)) }),
     ...(error && { error }),
   };
@@ -254,12 +254,12 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
 }
 
 /** Nanoseconds since the epoch as metav1.Time. */
-const timeOf = (nanoseconds: number | bigint): string =>
+const formatNanoseconds = (nanoseconds: number | bigint): string =>
   `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, 19)}Z`;
 
 /** Source: syncReadySnapshot. */
-function planReady(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
-  const content = facts.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
+function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
+  const content = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
   if (!content) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   return isContentOf(content, snapshot)
     ? { do: "nothing" }
@@ -270,15 +270,15 @@ function planReady(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): Snapshot
  * Plans the next step for a deleted snapshot. With the Delete policy, its content is deleted first. Source:
  * checkandRemoveSnapshotFinalizersAndCheckandDeleteContent.
  */
-function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
+function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const { finalizers = [] } = snapshot.metadata;
   if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))
     return { do: "nothing" };
-  const found = facts.content(snapshot.status?.boundVolumeSnapshotContentName ?? contentNameOf(snapshot));
+  const found = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? contentNameOf(snapshot));
   const content = found && isContentOf(found, snapshot) ? found : undefined;
   const deleteContentFirst = content?.spec.deletionPolicy === "Delete";
   if (content) {
-    if (facts.isBeingRestored())
+    if (input.isBeingRestored())
       return {
         do: "wait",
         event: { type: "Warning", reason: "SnapshotDeletePending", message: "Snapshot is being used to restore a PVC" },

@@ -58,7 +58,7 @@ export class SnapshotBinder {
   async sync(key: string): Promise<ReconcileResult> {
     const { namespace, name } = splitKey(key);
     const snapshot = this.informers.snapshots.get(namespace, name);
-    const action = snapshot && planSnapshot(snapshot, this.facts(snapshot));
+    const action = snapshot && planSnapshot(snapshot, this.planInput(snapshot));
     const because = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
     const statement =
       because === undefined
@@ -66,13 +66,13 @@ export class SnapshotBinder {
         : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
     this.notes.state(key, statement && [statement]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
-    await this.act(snapshot, action).catch(ignoreErrors(isNotFound));
+    await this.applyAction(snapshot, action).catch(ignoreErrors(isNotFound));
     if (because !== undefined) throw new Error(because);
     // A change to a claim's finalizers does not enqueue the snapshot, so requeue it here.
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
   }
 
-  private facts({ metadata: { namespace, name } }: VolumeSnapshot): SnapshotPlanInput {
+  private planInput({ metadata: { namespace, name } }: VolumeSnapshot): SnapshotPlanInput {
     const { claims, volumes, snapshots, contents, classes } = this.informers;
     return {
       claim: (claim) => claims.get(namespace ?? "", claim),
@@ -97,7 +97,7 @@ export class SnapshotBinder {
     );
   }
 
-  private async act(snapshot: VolumeSnapshot, action: SnapshotAction): Promise<unknown> {
+  private async applyAction(snapshot: VolumeSnapshot, action: SnapshotAction): Promise<unknown> {
     switch (action.do) {
       case "nothing":
         return;

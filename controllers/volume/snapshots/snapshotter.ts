@@ -9,7 +9,7 @@ import { withFinalizer, withoutFinalizer } from "../api.js";
 import type { Drivers, SnapshotStorage, TakenSnapshot } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { CONTENT_PROTECTION, SNAPSHOT_CONTENTS, SNAPSHOT_GROUP, type VolumeSnapshotContent } from "./api.js";
-import { type ContentAction, clearedStatus, failureOf, planContentStep, readyStatus } from "./content-plan.js";
+import { type ContentAction, clearedStatus, failureEvent, planContentStep, readyStatus } from "./content-plan.js";
 import type { SnapshotInformers } from "./reconcile.js";
 
 export class Snapshotter {
@@ -34,7 +34,7 @@ export class Snapshotter {
     const action = planContentStep(content, { hasDriver: storage !== undefined, snapshotClass });
     if (action.do === "nothing") return;
     try {
-      await this.act(content, action, storage);
+      await this.applyAction(content, action, storage);
     } catch (error) {
       if (isNotFound(error)) return;
       if (action.do !== "delete") await this.fail(content, errorMessage(error));
@@ -43,7 +43,7 @@ export class Snapshotter {
     }
   }
 
-  private async act(
+  private async applyAction(
     content: VolumeSnapshotContent,
     action: ContentAction,
     storage: SnapshotStorage | undefined,
@@ -58,7 +58,10 @@ export class Snapshotter {
       case "fail":
         throw new Error(action.error);
       case "take":
-        return this.markReady(content, await this.take(content, action.volumeHandle, action.parameters, storage));
+        return this.markReady(
+          content,
+          await this.takeSnapshot(content, action.volumeHandle, action.parameters, storage),
+        );
       case "find": {
         const found = await storage?.find(action.snapshotHandle);
         if (found) return this.markReady(content, found);
@@ -76,7 +79,7 @@ export class Snapshotter {
     }
   }
 
-  private async take(
+  private async takeSnapshot(
     { spec }: VolumeSnapshotContent,
     volumeHandle: string,
     parameters: Readonly<Record<string, string>>,
@@ -110,7 +113,7 @@ export class Snapshotter {
 
   /** Records an error, unless the status already has it. Source: updateContentErrorStatusWithEvent. */
   private async fail(content: VolumeSnapshotContent, error: string): Promise<void> {
-    const { reason, message } = failureOf(content, error);
+    const { reason, message } = failureEvent(content, error);
     if (content.status?.error?.message === message) return;
     const status = { ...content.status, readyToUse: false, error: { time: timestamp(this.ctx.clock.now()), message } };
     await modifyIfSameUid(this.contents, content, (current) => ({ ...current, status }), "status").catch(

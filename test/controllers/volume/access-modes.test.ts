@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ProvisionRequest } from "../../../controllers/volume/driver/driver.js";
-import { modelOf } from "../../../controllers/volume/driver/models.js";
+import { findDriverModel } from "../../../controllers/volume/driver/models.js";
 import { claim, storageClass, volume } from "./support.js";
 
 const AZURE = "disk.csi.azure.com";
@@ -86,13 +86,13 @@ describe("CSI driver access modes", () => {
     ],
     ["accepts ReadWriteMany on NFS", "nfs.csi.k8s.io", ["ReadWriteMany"], {}, {}, undefined],
   ])("%s", (_title, name, modes, spec, parameters, refusal) => {
-    const provision = (): unknown => modelOf(name)?.provision(request(name, modes, spec, parameters));
+    const provision = (): unknown => findDriverModel(name)?.provision(request(name, modes, spec, parameters));
     if (refusal === undefined) expect(provision()).toHaveProperty("capacity");
     else expect(provision).toThrow(`rpc error: code = InvalidArgument desc = ${refusal}`);
   });
 
   it("accepts a ReadOnlyMany clone on GCE PD", () => {
     const copied = { ...request(GCE, ["ReadOnlyMany"], {}, {}), source: { volume: volume("v") } };
-    expect(modelOf(GCE)?.provision(copied)).toHaveProperty("capacity");
+    expect(findDriverModel(GCE)?.provision(copied)).toHaveProperty("capacity");
   });
 });

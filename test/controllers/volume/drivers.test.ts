@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { modelOf } from "../../../controllers/volume/driver/models.js";
+import { findDriverModel } from "../../../controllers/volume/driver/models.js";
 import { claimOf, classOf, EBS, podOf, secretOf, sized, staticPair, usingClaim, VolumeScenario } from "./scenario.js";
 
 const RBD = "rbd.csi.ceph.com";
@@ -245,6 +245,6 @@ describe("a fault injected for a claim", () => {
 
 describe("the Ceph RBD driver", () => {
   it.each([RBD, `rook-ceph.${RBD}`])("supports clones and snapshots as %s", (name) => {
-    expect(modelOf(name)).toMatchObject({ clones: true, snapshotHandle: expect.any(Function) });
+    expect(findDriverModel(name)).toMatchObject({ clones: true, snapshotHandle: expect.any(Function) });
   });
 });

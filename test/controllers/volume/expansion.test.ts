@@ -8,7 +8,7 @@ import { schedulerController } from "../../../controllers/scheduler/index.js";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../controllers/volume/api.js";
 import type { VolumeDriver } from "../../../controllers/volume/driver/driver.js";
 import { DriverError, type GrpcCode } from "../../../controllers/volume/driver/errors.js";
-import { planResize, resizeBegun } from "../../../controllers/volume/expansion/plan.js";
+import { markResizeStarted, planResize } from "../../../controllers/volume/expansion/plan.js";
 import { Resizer } from "../../../controllers/volume/expansion/resizer.js";
 import { RETRY_MAX_MS, RETRY_START_MS } from "../../../controllers/volume/expansion/slow-set.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
@@ -126,7 +126,7 @@ describe("volume expansion planning", () => {
     const conditions = ["Other", "ControllerResizeError", "Resizing"].map((type) => ({ type, status: "True" }));
     const before = asClaim(small);
     const types = (fresh: boolean) =>
-      resizeBegun(
+      markResizeStarted(
         { ...before, status: { ...before.status, conditions } },
         { do: "resize", size: "3Gi", fresh },
         "t",

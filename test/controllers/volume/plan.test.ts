@@ -13,7 +13,7 @@ import {
   waitingKeys,
 } from "../../../controllers/volume/binder/plan.js";
 import { storageClassesFor } from "../../../controllers/volume/classes.js";
-import { modelOf } from "../../../controllers/volume/driver/models.js";
+import { findDriverModel } from "../../../controllers/volume/driver/models.js";
 import { createSimulatedDrivers } from "../../../controllers/volume/driver/simulated.js";
 import { findBestMatch, findMatchingVolume, volumeMismatch } from "../../../controllers/volume/match.js";
 import { planClaimProtection, planVolumeProtection } from "../../../controllers/volume/protection/plan.js";
@@ -448,24 +448,24 @@ describe("simulated storage drivers", () => {
     node: zoned as never,
   });
   it("provisions with each driver's volume source, size rounding and topology", () => {
-    expect(modelOf("ebs.csi.aws.com")?.provision(request("ebs.csi.aws.com"))).toMatchObject({
+    expect(findDriverModel("ebs.csi.aws.com")?.provision(request("ebs.csi.aws.com"))).toMatchObject({
       capacity: "2Gi",
       source: { csi: { driver: "ebs.csi.aws.com", fsType: "ext4" } },
       topology: [{ key: "topology.kubernetes.io/zone", operator: "In", values: ["z1"] }],
     });
-    expect(modelOf("pd.csi.storage.gke.io")?.provision(request("pd.csi.storage.gke.io"))).toMatchObject({
+    expect(findDriverModel("pd.csi.storage.gke.io")?.provision(request("pd.csi.storage.gke.io"))).toMatchObject({
       source: { csi: { volumeHandle: "projects/mockube/zones/z1/disks/pvc-u" } },
       topology: [{ key: "topology.gke.io/zone" }],
     });
-    expect(modelOf("rancher.io/local-path")?.provision(request("rancher.io/local-path"))).toMatchObject({
+    expect(findDriverModel("rancher.io/local-path")?.provision(request("rancher.io/local-path"))).toMatchObject({
       capacity: "1500M",
       source: { hostPath: { path: "/opt/local-path-provisioner/pvc-u_default_c", type: "DirectoryOrCreate" } },
       topology: [{ key: "kubernetes.io/hostname", values: ["n1"] }],
     });
-    expect(modelOf("k8s.io/minikube-hostpath")?.provision(request("k8s.io/minikube-hostpath")).source).toEqual({
+    expect(findDriverModel("k8s.io/minikube-hostpath")?.provision(request("k8s.io/minikube-hostpath")).source).toEqual({
       hostPath: { path: "/tmp/hostpath-provisioner/default/c", type: "" },
     });
-    expect(modelOf("csi.example.com")).toBeUndefined();
+    expect(findDriverModel("csi.example.com")).toBeUndefined();
   });
 
   it.each([
@@ -479,7 +479,7 @@ describe("simulated storage drivers", () => {
       "rpc error: code = InvalidArgument desc = VolumeCapabilities is invalid: specified multi writer with mount access type",
     ],
   ])("rejects a ReadWriteMany filesystem on %s", (name, message) => {
-    const model = modelOf(name);
+    const model = findDriverModel(name);
     const { claim, ...others } = request(name);
     const shared = { ...claim, spec: { ...claim.spec, accessModes: ["ReadWriteMany"] } };
     expect(() => model?.provision({ ...others, claim: shared })).toThrow(message);
@@ -514,7 +514,8 @@ describe("simulated storage drivers", () => {
       "kubernetes.io/aws-ebs": "ebs.csi.aws.com",
       "kubernetes.io/gce-pd": "pd.csi.storage.gke.io",
     };
-    for (const c of classes) expect(modelOf(migrated[c.provisioner] ?? c.provisioner), c.provisioner).toBeDefined();
+    for (const c of classes)
+      expect(findDriverModel(migrated[c.provisioner] ?? c.provisioner), c.provisioner).toBeDefined();
   });
 
   it("defines the gp2 class as EKS does", () => {

@@ -49,7 +49,7 @@ const plan = (facts: Partial<AttachPlanInput>): AttachPlan =>
     ...facts,
   });
 const texts = (p: AttachPlan): string[] =>
-  p.refuse.flatMap((r) => r.texts.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
+  p.blocked.flatMap((r) => r.messages.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
 
 describe("attach/detach planning", () => {
   it("derives a per-node VolumeAttachment name and a sanitized finalizer", () => {
@@ -121,14 +121,14 @@ describe("attach/detach planning", () => {
   });
   it("reports no Multi-Attach error while an attach or detach is in progress", () => {
     const pods = [pod("a", "n1"), pod("late", "n2")];
-    expect(plan({ pods, attachments: [attachment("n1", false)] })).toEqual({ attach: [], detach: [], refuse: [] });
+    expect(plan({ pods, attachments: [attachment("n1", false)] })).toEqual({ attach: [], detach: [], blocked: [] });
     const going = attachment("n1", true, { deletionTimestamp: "2025-01-01T00:00:00Z" });
-    expect(plan({ pods: [pod("late", "n2")], attachments: [going] })).toEqual({ attach: [], detach: [], refuse: [] });
+    expect(plan({ pods: [pod("late", "n2")], attachments: [going] })).toEqual({ attach: [], detach: [], blocked: [] });
     const free = attachment("n1");
     expect(plan({ pods: [pod("late", "n2")], attachments: [free] })).toEqual({
       attach: [],
       detach: [free],
-      refuse: [],
+      blocked: [],
     });
   });
   it("detaches a mounted volume only after six minutes on an unhealthy node, or at once if out of service", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../../controllers/volume/api.js";
-import { modelOf } from "../../../../controllers/volume/driver/models.js";
+import { findDriverModel } from "../../../../controllers/volume/driver/models.js";
 import type {
   VolumeSnapshot,
   VolumeSnapshotClass,
@@ -292,7 +292,7 @@ describe("VolumeSnapshotContent planning", () => {
       'InvalidArgument desc = Invalid snapshot parameters: parameters contains invalid option "x"',
     ],
   ])("rejects unknown snapshot parameters on %s", (name, known, message) => {
-    const model = modelOf(name);
+    const model = findDriverModel(name);
     expect(model?.snapshotHandle?.("snapshot-u", known)).toMatch(/snap/);
     expect(() => model?.snapshotHandle?.("snapshot-u", { ...known, x: "y" })).toThrow(`rpc error: code = ${message}`);
   });
