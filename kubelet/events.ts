@@ -168,3 +168,10 @@ export const mountFailedEvent = (volume: string, message: string): PodEvent => (
   reason: "FailedMount",
   message: `MountVolume.SetUp failed for volume "${volume}" : ${message}`,
 });
+
+/** A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod. */
+export function missingSecretEvents(secrets: readonly string[]): PodEvent[] {
+  if (secrets.length === 0) return [];
+  const message = `Unable to retrieve some image pull secrets (${secrets.join(", ")}); attempting to pull the image may not succeed.`;
+  return [{ type: "Warning", reason: "FailedToRetrieveImagePullSecret", message }];
+}

@@ -1,13 +1,23 @@
 /** Pulls images to nodes, or tells why that fails. Source: pkg/kubelet/images/image_manager.go. */
+
+import type { Features } from "../api/kinds/releases/types.js";
 import type { Pod } from "../client/api.js";
 import type { Behaviour } from "./behaviour.js";
 import { type Lookup, missingPullSecrets } from "./config.js";
-import { type NeededImage, type PodEvent, pulledEvents, pullFailedEvents, unusableImageEvents } from "./events.js";
+import {
+  missingSecretEvents,
+  type NeededImage,
+  type PodEvent,
+  pulledEvents,
+  pullFailedEvents,
+  unusableImageEvents,
+} from "./events.js";
 import { resolveImage } from "./identity.js";
 import { PerNode } from "./per-node.js";
 import type { ContainerRuntime } from "./runtime-manager/runtime.js";
 
 interface ImageManagerOptions {
+  readonly features: Features;
   /** All nodes have all images, so that a pull takes no time. */
   readonly areAllPresent: boolean;
   /**
@@ -42,6 +52,8 @@ export interface ImageManager {
   adopt(node: string, image: string): void;
   /** Image pull secrets of the pod that do not exist. */
   missingSecrets(pod: Pod): readonly string[];
+  /** Returns the Events about pull secrets that the kubelet repeats at every sync of the pod. */
+  syncWarnings(pod: Pod): PodEvent[];
   forgetNode(node: string): void;
 }
 
@@ -52,9 +64,10 @@ const MAX_BACKOFF_MS = 300_000;
 /** Returns the image pull backoff, which starts at 10 s and doubles with each failure. */
 const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), MAX_BACKOFF_MS);
 
-export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {
+export function createImageManager({ features, areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {
   /** The images that pods have used on each node, by their full names. */
   const imagesByNode = new PerNode(() => new Set<string>());
+  const missingSecrets = (pod: Pod): readonly string[] => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? ""));
   return {
     ensureImageExists({ pod, container, needed, behaviour, now }) {
       const { image } = needed;
@@ -75,13 +88,15 @@ export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageMan
           fault: { reason, pull: { failures: 1, retryAt: now + SYNC_MS, message, needed } },
         };
       const failures = (container.pull?.failures ?? 0) + 1;
+      const warnings = features.PullSecretWarningOnlyOnFailure ? missingSecretEvents(missingSecrets(pod)) : [];
       return {
-        events: pullFailedEvents(container, needed, message),
+        events: [...pullFailedEvents(container, needed, message), ...warnings],
         fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
       };
     },
     adopt: (node, image) => void imagesByNode.of(node).add(resolveImage(image).full),
-    missingSecrets: (pod) => missingPullSecrets(pod, lookup(pod.metadata.namespace ?? "")),
+    missingSecrets,
+    syncWarnings: (pod) => (features.PullSecretWarningOnlyOnFailure ? [] : missingSecretEvents(missingSecrets(pod))),
     forgetNode: (node) => imagesByNode.forget(node),
   };
 }

@@ -89,7 +89,12 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   const isLoaded = (node: string, image: string): boolean =>
     inside?.containers.isOwn(image) === true ||
     (nodes.get("", node)?.status?.images?.some(({ names }) => names?.includes(image)) ?? false);
-  const images = createImageManager({ areAllPresent: pace === "instant", isLoaded, lookup });
+  const images = createImageManager({
+    features: ctx.release.features,
+    areAllPresent: pace === "instant",
+    isLoaded,
+    lookup,
+  });
   const certificates = runCertificateProjections(ctx, inside?.place.folders, {
     recordEvents,
     retryMounts: (namespace) => workers.retry("config", namespace),

@@ -32,6 +32,7 @@ export interface NoFit {
 type SchedulePlan = { readonly node: NodeInfo; readonly choice: SchedulingChoice } | NoFit;
 
 const NO_CLAIMS = "no new claims to deallocate";
+const NO_CLAIM_RELEASED = "still not schedulable";
 
 /** The result of the PostFilter plugins: first devices, then preemption. Source: RunPostFilterPlugins. */
 function postFilter(
@@ -42,10 +43,15 @@ function postFilter(
   context: SchedulingContext,
 ) {
   const preemption = preempt(info, context.cluster.nodes.length, rejected, context);
-  if ("victims" in preemption)
-    return { message: `${because}.`, nominated: preemption.node.name, victims: preemption.victims };
+  const isReworded = context.features.RewordedPostFilterMessages;
+  if ("victims" in preemption) {
+    const { node, victims } = preemption;
+    const outcome = ` preemption: found a potential placement for pod on node ${node.name}, preempting ${victims.length} victims`;
+    return { message: `${because}.${isReworded ? outcome : ""}`, nominated: node.name, victims };
+  }
+  const omitsClaims = isReworded && [NO_CLAIMS, NO_CLAIM_RELEASED].includes(claims);
   return {
-    message: `${because}. ${claims}, ${preemption.message}`,
+    message: `${because}. ${omitsClaims ? "" : `${claims}, `}${preemption.message}`,
     ...(preemption.nomination === "ends" ? { nominated: "" } : {}),
     victims: [],
   };
@@ -108,7 +114,7 @@ export function planPod(
   const claims = frees
     ? `${frees === state.extended?.stale ? "deletion" : "deallocation"} of ResourceClaim completed`
     : state.devices.length || state.extended
-      ? "still not schedulable"
+      ? NO_CLAIM_RELEASED
       : NO_CLAIMS;
   return {
     ...postFilter(info, because, claims, rejected, context),

@@ -17,7 +17,7 @@ export interface PodView {
   readonly pace: Pace;
   /** The shortest time of a graceful stop, in milliseconds. */
   readonly shortestStopMs: number;
-  readonly images: Pick<ImageManager, "ensureImageExists" | "missingSecrets">;
+  readonly images: Pick<ImageManager, "ensureImageExists" | "syncWarnings">;
   readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "faults" | "setUp">;
   /** Reports why a pod's claimed devices are unavailable, if they are. */
   readonly devices: { faultOf(pod: Pod): string | undefined };

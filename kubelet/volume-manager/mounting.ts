@@ -1,5 +1,4 @@
 /** The stages in which a pod's volumes are mounted. */
-import type { PodEvent } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { Interrupt } from "../pod-workers/interrupts.js";
 import type { PodStage } from "../pod-workers/stages.js";
@@ -7,16 +6,6 @@ import type { PodView } from "../pod-workers/view.js";
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { isBackingOff } from "../runtime-manager/start-order.js";
 import { createFailedMountEvent } from "./volumes.js";
-
-/**
- * A missing pull secret is only a warning, as the image may be public. Source: kubelet_pods.go getPullSecretsForPod.
- */
-function missingSecretEvents({ images, pod }: PodView): PodEvent[] {
-  const missing = images.missingSecrets(pod);
-  if (missing.length === 0) return [];
-  const message = `Unable to retrieve some image pull secrets (${missing.join(", ")}); attempting to pull the image may not succeed.`;
-  return [{ type: "Warning", reason: "FailedToRetrieveImagePullSecret", message }];
-}
 
 /** The stages between a pod's admission and the creation of its sandbox. */
 export const MOUNTING: readonly PodStage[] = [
@@ -39,7 +28,7 @@ export const MOUNTING: readonly PodStage[] = [
     duration: () => ({ brisk: 200, real: 1000 }),
     apply: (view) => {
       view.runtime.mounted = true;
-      return [...view.volumes.setUp(view.pod), ...missingSecretEvents(view)];
+      return [...view.volumes.setUp(view.pod), ...view.images.syncWarnings(view.pod)];
     },
     silent: true,
   },
@@ -64,7 +53,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     const { runtime, now, pod, volumes, images } = view;
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
     const isMounted = runtime.mounted;
-    if (isMounted ? images.missingSecrets(pod).length === 0 : volumes.unprocessed(pod).length === 0) return undefined;
+    if (isMounted ? images.syncWarnings(pod).length === 0 : volumes.unprocessed(pod).length === 0) return undefined;
     const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
     let check = checks.get(runtime);
     if (check?.isMounted !== isMounted) {
@@ -75,7 +64,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
       at: check.at,
       apply() {
         checks.set(runtime, { isMounted, at: now + period });
-        if (isMounted) return { events: missingSecretEvents(view), silent: true };
+        if (isMounted) return { events: images.syncWarnings(pod), silent: true };
         const failed = volumes.faults(pod).map((f) => f.volume);
         return {
           events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))],

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Pod } from "../../client/api.js";
 import { createImageBehaviour, type Pull } from "../../kubelet/behaviour.js";
 import { createImageManager, type ImageRequest } from "../../kubelet/image-manager.js";
@@ -10,6 +11,7 @@ const pod: Pod = {
 };
 const manager = (areAllPresent = false) =>
   createImageManager({
+    features: DEFAULT_RELEASE.features,
     areAllPresent,
     isLoaded: (node, image) => node === "n" && image === "docker.io/library/loaded:1",
     lookup: (namespace) => (_, name) => (name === "there" && namespace === "a" ? { metadata: {} } : undefined),

@@ -38,7 +38,7 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     behaviourOn: () => createImageBehaviour("any"),
     recordEvents: () => {},
     onEviction: () => {},
-    images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
+    images: { ensureImageExists: () => ({ events: [] }), syncWarnings: () => [] },
     devices: { faultOf: () => undefined },
     volumes: {
       areReady: () => true,

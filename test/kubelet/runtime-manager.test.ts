@@ -32,7 +32,7 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
     behaviour: createImageBehaviour("any"),
     pace: "real",
     shortestStopMs: 0,
-    images: { ensureImageExists: () => ({ events: [] }), missingSecrets: () => [] },
+    images: { ensureImageExists: () => ({ events: [] }), syncWarnings: () => [] },
     devices: { faultOf: () => undefined },
     volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [] },
     runtimes: {
@@ -60,7 +60,7 @@ describe("the runtime manager", () => {
       "waits for an image",
       {
         images: {
-          missingSecrets: () => [],
+          syncWarnings: () => [],
           ensureImageExists: () => ({
             events: [],
             fault: { reason: "ErrImagePull", pull: { failures: 1, retryAt: 7, message: "no", needed } },

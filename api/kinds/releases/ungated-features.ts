@@ -88,6 +88,10 @@ export const UNGATED_FEATURES = {
   HPASyncOnCreate: "1.37",
   /** Only bound claims get the Unused condition. */
   PersistentVolumeClaimUnusedOnlyWhenBound: "1.37",
+  /** The kubelet warns about missing pull secrets only when a pull fails, instead of at every sync. */
+  PullSecretWarningOnlyOnFailure: "1.37",
+  /** FailedScheduling messages name the outcome of a preemption, and mention ResourceClaims only if one is released. */
+  RewordedPostFilterMessages: "1.37",
   /** The kubelet allows the sysctls `tcp_slow_start_after_idle` and `tcp_notsent_lowat`. */
   SafeTCPLatencySysctls: "1.37",
   /** The Event `Multi-Attach error` is called `Waiting for detach`. */

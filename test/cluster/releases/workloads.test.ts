@@ -144,7 +144,28 @@ describe("a claim in 1.37", () => {
   });
 });
 
+it("omits ResourceClaims from the message of an unschedulable pod since 1.37", async () => {
+  const messages = await inBoth(async (version) => {
+    const cluster = await forkWith(version, pod({ nodeSelector: { no: "node" } }));
+    return /selector\. (.*?):/.exec((await cluster.get("pod/a")).status?.conditions?.[0].message ?? "")?.[1];
+  });
+  expect(messages).toEqual(["no new claims to deallocate, preemption", "preemption"]);
+});
+
 describe("the kubelet of 1.37", () => {
+  it("warns about a missing pull secret only if the pull fails, unlike 1.36", async () => {
+    const warns = (image: string) =>
+      inBoth(async (version) => {
+        const cluster = await forkWith(
+          version,
+          pod({ imagePullSecrets: [{ name: "gone" }], containers: [{ name: "a", image }] }),
+        );
+        return (await cluster.events("pod/a")).some(({ reason }) => reason === "FailedToRetrieveImagePullSecret");
+      });
+    expect(await warns("nginx")).toEqual([true, false]);
+    expect(await warns("nginx:no-such-tag")).toEqual([true, true]);
+  });
+
   it("allows net.ipv4.tcp_notsent_lowat, unlike 1.36", async () => {
     const tuned = pod({ securityContext: { sysctls: [{ name: "net.ipv4.tcp_notsent_lowat", value: "16384" }] } });
     const phases = await inBoth(async (version) => (await (await forkWith(version, tuned)).get("pod/a")).status?.phase);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, getRelease } from "../../../../api/kinds/releases/index.js";
 import { translateToCsi } from "../../../../client/helpers/attachable-volumes.js";
 import { attacherFinalizer } from "../../../../controllers/volume/attachdetach/attacher.js";
 import {
@@ -52,6 +52,13 @@ const texts = (p: AttachPlan): string[] =>
   p.blocked.flatMap((r) => r.messages.map(([of, text]) => `${r.node} ${of.metadata.name}: ${text}`));
 
 describe("attach/detach planning", () => {
+  it("reports a volume that another node uses as waiting for detach since 1.37", () => {
+    const { features } = getRelease("1.37");
+    const pods = [pod("first", "n1"), pod("late", "n2")];
+    expect(texts(plan({ features, pods, attachments: [attachment("n1")] }))).toEqual([
+      expect.stringMatching(/^n2 late: Waiting for detach for volume ".*" Volume is already used by pod\(s\) first$/),
+    ]);
+  });
   it("derives a per-node VolumeAttachment name and a sanitized finalizer", () => {
     // sha256 of "vol-1ebs.csi.aws.comnode-0"
     expect(attachmentName(attachable, "node-0")).toMatch(/^csi-[0-9a-f]{64}$/);
