@@ -90,7 +90,9 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
     response.setHeader("content-encoding", "gzip").setHeader("vary", "Accept-Encoding");
     begin(mediaType);
   };
-  output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level: 1 })], onSent);
+  // Go's gzip reader holds back the end of a member until it has read the next header.
+  const emptyMember = gzipSync("");
+  output.send = (events, onSent) => send([gzipSync(Buffer.concat(events), { level: 1 }), emptyMember], onSent);
   return output;
 }
 

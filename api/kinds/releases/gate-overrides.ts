@@ -56,7 +56,7 @@ export const formatGateSettings = (settings: GateOverrides): string =>
     .join(",");
 
 /** Returns the reason why a gate cannot have a value, or undefined if it can. A gate's default is always accepted. */
-export function validateGate(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
+function validateGate(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
   if (name === "AllAlpha" && !isOn) return undefined;
   if (name === "AllAlpha" || name === "AllBeta") return "mockube switches only individual gates";
   if (!isFeatureGate(name)) return `Kubernetes ${version} has no such gate`;

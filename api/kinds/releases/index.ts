@@ -14,7 +14,7 @@ import type {
 } from "./types.js";
 import { UNGATED_FEATURES } from "./ungated-features.js";
 
-export type { Feature, Features, KubernetesVersion, Release } from "./types.js";
+export type { Features, KubernetesVersion, Release } from "./types.js";
 
 const keysOf = <Key extends string>(table: Partial<Record<Key, unknown>>): Key[] => Object.keys(table) as Key[];
 

@@ -1,8 +1,11 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { get } from "node:https";
 import { createInterface } from "node:readline";
 import { createGunzip } from "node:zlib";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { type Wired, wire } from "../../support/cluster.js";
+import { hasTool } from "../../support/tools.js";
 
 let clusters: Wired[];
 beforeAll(async () => {
@@ -67,6 +70,15 @@ it("compresses a watch with initial events since 1.37", async () => {
     [undefined, "ADDED"],
     ["gzip", "ADDED"],
   ]);
+});
+
+it.runIf(hasTool("kubectl"))("delivers the last batch of a compressed watch to a Go client", async () => {
+  const path = `${DEFAULT}/services?watch=1&allowWatchBookmarks=true`;
+  const kubectl = spawn("kubectl", ["--kubeconfig", clusters[1].cluster.kubeconfigFile, "get", "--raw", path]);
+  onTestFinished(() => void kubectl.kill());
+  const lines = createInterface(kubectl.stdout);
+  lines.on("line", (line) => line.includes("initial-events-end") && lines.emit("synced", JSON.parse(line).type));
+  expect(await once(lines, "synced")).toEqual(["BOOKMARK"]);
 });
 
 it("proxies to a Service that has only an EndpointSlice since 1.37", async () => {
