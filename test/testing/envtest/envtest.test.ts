@@ -229,7 +229,7 @@ describe("the envtest launcher", () => {
   it("applies the node port range, and warns about ignored flags on stderr and in the first response", async () => {
     const running = await suite([
       "--service-node-port-range=8000-8000",
-      "--feature-gates=WatchList=true,MaxUnavailableStatefulSet=true",
+      "--feature-gates=WatchList=true,MaxUnavailableStatefulSet=true,CrossNamespaceVolumeDataSource=true",
       "--service-cluster-ip-range=10.0.0.0/24,fd00::/108",
     ]);
     const create = (name: string, nodePort?: number) =>
@@ -243,7 +243,7 @@ describe("the envtest launcher", () => {
     expect(second.body.message).toContain("The range of valid ports is 8000-8000");
     const warnings = [
       "mockube ignores --service-cluster-ip-range=fd00::/108: dual-stack is not supported",
-      "mockube ignores --feature-gates=MaxUnavailableStatefulSet=true",
+      "mockube ignores --feature-gates=CrossNamespaceVolumeDataSource=true",
     ];
     expect([first.warning, second.warning]).toEqual([warnings.map((text) => `299 - "${text}"`).join(", "), undefined]);
     expect(running.stderr().match(/mockube ignores[^"]*/g)).toEqual(warnings);
