@@ -208,6 +208,10 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     // wait again, so that a fork created right after startup includes the pending Events
     await settle();
     await upgrade?.commit();
+    if (upgrade && upgrade.previous.version !== release.version)
+      onNotice(
+        `the cluster was upgraded permanently from Kubernetes ${upgrade.previous.version} to ${release.version}`,
+      );
     const stop = async (): Promise<void> => {
       await plane.childForks.stopAll();
       await shutdown.unwind();

@@ -117,7 +117,7 @@ export interface StoreEvent {
   /** The previous entry; undefined after a creation. */
   readonly previous: KeyValue | undefined;
   /**
-   * The encoded event by representation. The first watcher that needs a representation adds it, and the others use it.
+   * Caches the encoded event for each wire format, so that all watchers of that format share one encoding.
    */
   readonly encoded: Map<string, Buffer>;
 }

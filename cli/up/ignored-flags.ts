@@ -1,4 +1,4 @@
-import { NODES, STORAGE_CLASSES } from "../../api/kinds/resources.js";
+import { DEPLOYMENTS, NODES, SERVICE_CIDRS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import type { Cluster, NodePool } from "../../cluster/index.js";
 import { platformOf } from "../../cluster/options/index.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
@@ -46,6 +46,18 @@ export async function ignoredByExistingCluster(
     if (!allExist || (expected.length === 0 && items.length > 0))
       warnings.push(
         `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
+      );
+  }
+  if (isSetForExisting("environment") && flags.environment === "kind-full") {
+    const { items } = await client.resource(DEPLOYMENTS).list("kube-system");
+    if (!items.some(({ metadata }) => metadata.name === "coredns"))
+      warnings.push("--environment kind-full adds no system pods: the cluster already exists");
+  }
+  if (isSetForExisting("serviceClusterIpRange")) {
+    const { items } = await client.resource(SERVICE_CIDRS).list("");
+    if (!items.some(({ spec }) => spec.cidrs?.some((cidr) => cidr === flags.serviceClusterIpRange)))
+      warnings.push(
+        "--service-cluster-ip-range has no effect on Services: the cluster already exists and keeps its range",
       );
   }
   if (warnings.length > 0)

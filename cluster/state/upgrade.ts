@@ -14,6 +14,7 @@ import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
 import { writeVersionFile } from "./version-file.js";
 
 export interface Upgrade {
+  readonly previous: Release;
   /** Makes the upgrade permanent after a successful start. */
   commit(): Promise<void>;
   /**
@@ -27,6 +28,7 @@ export interface Upgrade {
 export function beginUpgrade(folder: string, opened: Store, previous: Release): Upgrade {
   const before = opened.fork();
   return {
+    previous,
     commit: () => before.close(),
     async rollBack() {
       let store: Store | undefined;

@@ -2,7 +2,12 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
-import { formatGateSettings, parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
+import {
+  formatGateSettings,
+  parseGateSettings,
+  toGateOverrides,
+  validateGate,
+} from "../../api/kinds/releases/gate-overrides.js";
 import { getRelease, isOlderVersion, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
 import type { KubernetesVersion, Release } from "../../api/kinds/releases/types.js";
 import type { ClusterOptions } from "../options/index.js";
@@ -29,8 +34,15 @@ export function resolveRelease(
   const { version } = getRelease(kubernetesVersion ?? stored?.version);
   if (stored && isOlderVersion(version, stored.version))
     throw new Error(
-      `the cluster in ${folder} is Kubernetes ${stored.version} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
+      `the cluster in ${folder} is Kubernetes ${stored.version} and cannot be downgraded to ${version}. For a new cluster, use another --name or --state`,
     );
+  for (const [gate, isOn] of Object.entries(stored?.gates ?? {})) {
+    const reason = featureGates?.[gate] === undefined && validateGate(gate, isOn, version);
+    if (reason)
+      throw new Error(
+        `the cluster in ${folder} has the feature gate ${gate}=${isOn}, but ${reason}. To upgrade it, pass --feature-gates ${gate}=${!isOn}`,
+      );
+  }
   return getRelease(version, toGateOverrides({ ...stored?.gates, ...featureGates }, version));
 }
 

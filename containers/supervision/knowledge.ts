@@ -10,7 +10,7 @@ import { INCOMPLETE_MARKER, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/fin
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
 /** Where packages put their files. */
 const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
-/** Folders whose contents are incomplete even in simulated images. */
+/** Matches library and certificate files. A real image has many that the simulated image lacks. */
 const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 /** Paths in /sys and /proc, of which mockube simulates only the most common. */

@@ -41,7 +41,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const startedAt = ctx.clock.now();
   /** The uids of nodes whose kubelet has recorded its start. */
   const announced = new Set<string>();
-  /** The names of nodes whose kubelet restarts and has not reported yet. */
+  /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
   const starting = new Set<string>();
 
   /** Records the events of a kubelet's start. NodeReady comes only where the node was not Ready. */

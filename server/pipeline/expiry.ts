@@ -17,7 +17,7 @@ interface ExpiryOptions {
   readonly clock: ExpiryClock;
   /** How long an Event lives after its last write, in milliseconds; default: one hour, as in --event-ttl. */
   readonly ttlMs?: number;
-  /** With more Events than this, they are sorted in the background after startup. Default: 20,000. */
+  /** The most Events to sort during startup. A larger number is sorted in the background. Default: 20,000. */
   readonly sortedAtOnce?: number;
   /** Background sorting waits for this promise, because other startup work is more urgent. */
   readonly sortsAfter?: Promise<void> | undefined;

@@ -48,6 +48,12 @@ describe("flags that have no effect", () => {
       "mockube: --nodes 5 has no effect: the cluster already exists and has 2 nodes\nmockube: --environment gke has no effect on storage classes: the cluster already exists and keeps its own\nmockube: for a new cluster, use another folder: --state DIR\n\nStopping\n",
     );
   });
+  it("warns that an existing cluster gets neither system pods nor another Service range", async () => {
+    const state = ["--state", path.join(home, "kind")];
+    await stopped(await up(...state, "--environment", "kind"));
+    const changed = await up(...state, "--environment", "kind-full", "--service-cluster-ip-range", "10.50.0.0/16");
+    expect(await stopped(changed)).toMatch(/kind-full adds no system pods.*\n.*ip-range has no effect on Services/);
+  });
   it("warns if --node-pools differs from an existing cluster", async () => {
     const state = path.join(home, "pooled");
     const file = path.join(home, "pools.yaml");

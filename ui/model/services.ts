@@ -126,8 +126,8 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
 
 /**
  * Compares a pod's labels with a Service's selector. Returns an empty list unless the pod matches or nearly matches. A
- * near miss, which can explain a missing endpoint, matches one label, or merely has one of the keys if the Service
- * selects no pods.
+ * near miss can explain a missing endpoint: the pod matches at least one label. If the Service selects no pods, having
+ * one of the selector's keys is enough.
  */
 export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];

@@ -1,4 +1,5 @@
 /** Parses and validates `--feature-gates`. */
+import { didYouMean } from "../nearest.js";
 import { FEATURE_GATES } from "./feature-gates.js";
 import { getGateState } from "./index.js";
 import type { FeatureGate, GateOverrides, KubernetesVersion } from "./types.js";
@@ -56,10 +57,10 @@ export const formatGateSettings = (settings: GateOverrides): string =>
     .join(",");
 
 /** Returns the reason why a gate cannot have a value, or undefined if it can. A gate's default is always accepted. */
-function validateGate(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
+export function validateGate(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
   if (name === "AllAlpha" && !isOn) return undefined;
   if (name === "AllAlpha" || name === "AllBeta") return "mockube switches only individual gates";
-  if (!isFeatureGate(name)) return `Kubernetes ${version} has no such gate`;
+  if (!isFeatureGate(name)) return `Kubernetes ${version} has no such gate.${didYouMean(name, SWITCHABLE_GATES)}`;
   const state = getGateState(name, version);
   if (state.endsWith("on") === isOn) return undefined;
   if (state.startsWith("unknown")) return `Kubernetes ${version} has no such gate`;

@@ -77,7 +77,7 @@ export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   const specs = selectedPodSpecs(informers, service);
   const declared = specs.flatMap(declaredPorts);
   // The clients of a headless Service connect to the pods directly. While one of its ports has endpoints, DNS has the
-  // pods' addresses, and an unknown name costs only the SRV records of that port.
+  // pods' addresses, so a port with an unknown `targetPort` name only loses its SRV records.
   const isHeadless = clusterIP === "None";
   const hasEndpoints = ports.some(
     ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),

@@ -67,6 +67,8 @@ const STATE_AND_DATA = {
     type: types.filePath,
     argument: "dir",
     description: "load objects from this folder or file at startup: your manifests, or the output of `mockube export`",
+    // repeating the import unasked would revert the user's changes
+    isTransient: true,
   },
   exportOnExit: {
     type: types.filePath,

@@ -38,6 +38,14 @@ describe("planUp", () => {
     expect([first.flags.fromSnapshot, second.flags.fromSnapshot]).toEqual(["f", undefined]);
   });
 
+  it("does not repeat an import when a named cluster resumes", () => {
+    const first = plan({ name: "a", config: { from: "manifests" } });
+    expect([first.flags.from, plan({ name: "a", previous: first.record }).flags.from]).toEqual([
+      "manifests",
+      undefined,
+    ]);
+  });
+
   it("reports the options that an unnamed cluster loses, apart from defaults and stored settings", () => {
     const commandLine = { anonymousAuth: false, san: ["a", "b"], controllers: ["gc", "job"], port: 6443, nodes: 1 };
     const { record } = plan({ commandLine });

@@ -33,6 +33,7 @@ describe("feature gates", () => {
 
   it.each([
     ["an unknown gate", { Nonsense: false }, "Nonsense to false: Kubernetes 1.36 has no such gate"],
+    ["a misspelt gate", { Watchlist: false }, /Did you mean "?WatchList/],
     ["a gate of a newer version", { WatchListCompression: true }, "Kubernetes 1.36 has no such gate"],
     ["a locked gate", { ImageVolume: false }, "ImageVolume to false: it is locked to true"],
     ["a gate with one behaviour", { ContainerStopSignals: true }, "mockube simulates only ContainerStopSignals=false"],
@@ -60,7 +61,9 @@ describe("feature gates", () => {
   it("block an upgrade to a version that has locked them", async () => {
     const { withCluster, recorded } = useStateFolder();
     await withCluster({ kubernetesVersion: "1.35", featureGates: { ImageVolume: false } }, async () => {});
-    await expect(withCluster({ kubernetesVersion: "1.36" }, async () => {})).rejects.toThrow("locked to true");
+    await expect(withCluster({ kubernetesVersion: "1.36" }, async () => {})).rejects.toThrow(
+      /locked to true.* pass --feature-gates ImageVolume=true/,
+    );
     expect(recorded()).toBe("1.35\nImageVolume=false\n");
   });
 });
@@ -80,7 +83,9 @@ describe("an upgrade from 1.36 to 1.37", () => {
       return listPods(cluster);
     });
     expect([before.length, recorded()]).toEqual([3, "1.36\n"]);
-    await withCluster({ kubernetesVersion: "1.37" }, async (cluster) => {
+    const notices: string[] = [];
+    await withCluster({ kubernetesVersion: "1.37", onNotice: (notice) => notices.push(notice) }, async (cluster) => {
+      expect(notices).toEqual(["the cluster was upgraded permanently from Kubernetes 1.36 to 1.37"]);
       const set = await cluster.patch("statefulset/db", { metadata: { labels: { a: "b" } } });
       expect([set.spec.updateStrategy?.rollingUpdate?.maxUnavailable, set.metadata.generation]).toEqual([1, 1]);
       expect(await listPods(cluster)).toEqual(before);
