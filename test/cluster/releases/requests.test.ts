@@ -47,6 +47,18 @@ it("treats a field that 1.37 has removed as unknown", async () => {
   ).toEqual([201, 400]);
 });
 
+it("lists a repeated validation error only once since 1.37", async () => {
+  const counts = await inBoth(async ({ request }) => {
+    await request("post", `${DEFAULT}/configmaps`).send({ metadata: { name: "held", finalizers: ["example.com/a"] } });
+    const { body: held } = await request("delete", `${DEFAULT}/configmaps/held`).then(() =>
+      request("get", `${DEFAULT}/configmaps/held`),
+    );
+    held.metadata.finalizers.push("example.com/b");
+    return (await request("put", `${DEFAULT}/configmaps/held`).send(held)).body.details.causes.length;
+  });
+  expect(counts).toEqual([2, 1]);
+});
+
 it("creates the default roles of each version", async () => {
   const path = "/apis/rbac.authorization.k8s.io/v1/clusterroles/system:cluster-trust-bundle-discovery";
   expect(await inBoth(async ({ api }) => (await api.get(path)).code)).toEqual([404, 200]);

@@ -159,7 +159,10 @@ export function withDeclarativeErrors(
   old?: object,
 ): FieldError[] {
   const errors = collectErrors(() => validateStruct({ k: "struct", name: struct }, object, old, ""));
-  if (errors.length === 0) return handwritten;
+  // The strategies of CRDs and APIServices have no declarative validation.
+  if (errors.length === 0 && (handwritten.length === 0 || !struct.startsWith("io.k8s.api."))) return handwritten;
+  // Upstream's ErrorList.Filter also removes repeated errors.
+  const isRepeated = repeats(handwritten.map(({ field, message }) => `${field}: ${message}`));
   const covered = new Set(errors.map(matchKey));
-  return [...handwritten.filter((error) => !covered.has(matchKey(error))), ...errors];
+  return [...handwritten.filter((error, i) => !isRepeated[i] && !covered.has(matchKey(error))), ...errors];
 }
