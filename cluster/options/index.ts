@@ -241,17 +241,11 @@ export interface ClusterOptions extends ServiceAccountOptions {
   onStateLost?(error: Error): void;
 }
 
-/** The values of the `environment` option. */
-export const ENVIRONMENTS: readonly (Environment | "kind-full")[] = [
-  "eks",
-  "gke",
-  "aks",
-  "kind",
-  "kind-full",
-  "minikube",
-  "k3s",
-  "none",
-];
+/** The platforms that the `environment` option can imitate. It also accepts `kind-full`, a variant of `kind`. */
+export const ENVIRONMENTS: readonly Environment[] = ["eks", "gke", "aks", "kind", "minikube", "k3s", "none"];
+
+/** All values of the `environment` option. Users' programs rely on the contents of `ENVIRONMENTS`, which is public. */
+export const ENVIRONMENT_CHOICES = ENVIRONMENTS.flatMap((name) => (name === "kind" ? [name, "kind-full"] : [name]));
 
 /** Returns the platform whose storage and load balancers an environment has. */
 export const platformOf = (environment: ClusterOptions["environment"]): Environment =>

@@ -17,7 +17,7 @@ import {
   AUTHORIZATION_MODES,
   type ClusterOptions,
   type DnsSettings,
-  ENVIRONMENTS,
+  ENVIRONMENT_CHOICES,
   IMAGE_MODES,
   PACES,
   WEBHOOKS_MODES,
@@ -142,7 +142,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     expected: "an object with true or false for each gate",
     isValid: (value) => isObject(value) && Object.values(value ?? {}).every((isOn) => typeof isOn === "boolean"),
   },
-  environment: oneOf(ENVIRONMENTS),
+  environment: oneOf(ENVIRONMENT_CHOICES),
   nodes: {
     expected: "a whole number up to 50000",
     isValid: (value) => isNonNegativeInteger(value) && Number(value) <= 50_000,

@@ -5,7 +5,7 @@
 import { DEFAULT_RELEASE, KUBERNETES_VERSIONS, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import { PODS_MODES } from "../../../dns/plugins/kubernetes/answer.js";
 import { CONTAINER_MODES } from "../../../kubelet/programs/types.js";
-import { AUTHORIZATION_MODES, ENVIRONMENTS, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "../index.js";
+import { AUTHORIZATION_MODES, ENVIRONMENT_CHOICES, IMAGE_MODES, PACES, WEBHOOKS_MODES } from "../index.js";
 import type { FlagDefinition, FlagKey, FlagValues } from "./types.js";
 import * as types from "./value-types.js";
 
@@ -98,7 +98,7 @@ const CLUSTER = {
     isTransient: true,
   },
   environment: {
-    type: types.choice(ENVIRONMENTS),
+    type: types.choice(ENVIRONMENT_CHOICES),
     argument: "name",
     description: "platform to imitate: sets the StorageClasses, CSI drivers and load balancers",
   },
