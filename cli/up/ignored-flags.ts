@@ -55,7 +55,7 @@ export async function ignoredByExistingCluster(
   }
   if (isSetForExisting("serviceClusterIpRange")) {
     const { items } = await client.resource(SERVICE_CIDRS).list("");
-    if (!items.some(({ spec }) => spec.cidrs?.some((cidr) => cidr === flags.serviceClusterIpRange)))
+    if (!items.some(({ spec }) => spec.cidrs?.includes(flags.serviceClusterIpRange)))
       warnings.push(
         "--service-cluster-ip-range has no effect on Services: the cluster already exists and keeps its range",
       );
