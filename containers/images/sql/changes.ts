@@ -1,7 +1,7 @@
 /** Translates INSERT, UPDATE and DELETE. */
 import { fail, SqlError } from "./errors.js";
-import { expression, type SqlContext } from "./expressions.js";
-import { readAlias, readColumns, readCondition } from "./queries.js";
+import { expression, type SqlContext, type SqlValue } from "./expressions.js";
+import { readAlias, readColumns, readCondition, translateQuery } from "./queries.js";
 import {
   assignable,
   findColumn,
@@ -17,6 +17,12 @@ import {
 import { quoteName } from "./tokens.js";
 import { formatValue, type SqlScalar } from "./types.js";
 
+interface InsertTarget {
+  readonly columns: readonly SqlColumn[];
+  /** Whether the statement names the columns. */
+  readonly isListed: boolean;
+}
+
 const addToScope = ({ scope }: SqlContext, table: SqlTable, alias = table.name): number =>
   scope.sources.push({ ...sourceOf(table), alias, sql: sqliteName(table) });
 
@@ -25,9 +31,12 @@ function defaultOf({ isPostgres }: SqlContext, column: SqlColumn): string {
   return column.default?.sql ?? "NULL";
 }
 
-function readValue(context: SqlContext, column: SqlColumn): string {
-  return context.tokens.take("DEFAULT") ? defaultOf(context, column) : assignable(context, expression(context), column);
-}
+/** Reads an expression. Returns undefined for DEFAULT. */
+const readValue = (context: SqlContext): SqlValue | undefined =>
+  context.tokens.take("DEFAULT") ? undefined : expression(context);
+
+const valueOrDefault = (context: SqlContext, column: SqlColumn, value?: SqlValue): string =>
+  value ? assignable(context, value, column) : defaultOf(context, column);
 
 /** Returns the SET clause, and the condition under which it changes a row. */
 function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string] {
@@ -37,7 +46,7 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     const column = findColumn(context, table, tokens.name());
     tokens.expect("=");
     scope.used.length = 0;
-    const sql = readValue(context, column);
+    const sql = valueOrDefault(context, column, readValue(context));
     // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
     // its old one.
     if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
@@ -60,20 +69,32 @@ function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: s
   };
 }
 
-function readRows(context: SqlContext, columns: readonly SqlColumn[], isListed: boolean): string[] {
-  const { tokens, isPostgres } = context;
-  let row = 0;
-  const tooMany = (): never => fail("valueCount", row, "expressions than target columns");
-  return tokens.list(() => {
-    let i = 0;
-    row++;
-    const values = tokens.parenthesized(() =>
-      tokens.key() === ")" ? [] : tokens.list(() => readValue(context, columns[i++] ?? tooMany())),
-    );
-    if (i < columns.length && (isListed || (i > 0 && !isPostgres)))
-      fail("valueCount", row, "target columns than expressions");
-    return `(${[...values, ...columns.slice(i).map((column) => defaultOf(context, column))]})`;
-  });
+/** Prepares the values of an inserted row for their columns. An undefined value stands for DEFAULT. */
+function completeRow(
+  context: SqlContext,
+  { columns, isListed }: InsertTarget,
+  values: readonly (SqlValue | undefined)[],
+  row: number,
+): string[] {
+  if (values.length > columns.length) fail("valueCount", row, "expressions than target columns");
+  const mayBeShort = !isListed && (context.isPostgres || values.length === 0);
+  if (values.length < columns.length && !mayBeShort) fail("valueCount", row, "target columns than expressions");
+  return columns.map((column, i) => valueOrDefault(context, column, values[i]));
+}
+
+function readRows(context: SqlContext, target: InsertTarget): string[] {
+  const { tokens } = context;
+  const readRow = () => (tokens.take("( )") ? [] : tokens.parenthesized(() => tokens.list(() => readValue(context))));
+  return tokens.list(readRow).map((values, i) => `(${completeRow(context, target, values, i + 1)})`);
+}
+
+/** Reads the query of INSERT … SELECT, and names its columns as SQLite names those of VALUES. */
+function readSelectedRows(context: SqlContext, target: InsertTarget): string {
+  const { tokens } = context;
+  const query = tokens.key() === "(" ? tokens.parenthesized(() => translateQuery(context)) : translateQuery(context);
+  const selected = query.columns.map(({ type }, i) => ({ sql: `value${i}`, type }));
+  const values = completeRow(context, target, selected, 1).map((sql, i) => `${sql} AS column${i + 1}`);
+  return `WITH selected(${selected.map(({ sql }) => sql)}) AS MATERIALIZED (${query.sql}) SELECT ${values} FROM selected`;
 }
 
 export function translateInsert(context: SqlContext): SqlPlan {
@@ -84,19 +105,20 @@ export function translateInsert(context: SqlContext): SqlPlan {
   const isListed = !tokens.take("( )") && tokens.key() === "(" && tokens.key(1) !== "SELECT";
   const listed = isListed ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
   if (new Set(listed).size < listed.length) fail("other", "a column is specified more than once");
-  tokens.expect("VALUES", "VALUE");
-  const rows = readRows(context, listed, isListed);
+  const rows = tokens.take("VALUES", "VALUE") ? readRows(context, { columns: listed, isListed }) : undefined;
+  const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: listed, isListed });
+  const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
   const values = table.columns.map((column) => {
     // SQLite names the columns of VALUES column1, column2 and so on
     const value = listed.includes(column) ? `column${listed.indexOf(column) + 1}` : defaultOf(context, column);
-    return column.isAutoIncrement ? `nullif(${stored(value, column)}, 0)` : stored(value, column);
+    return column.isAutoIncrement && !keepsZero ? `nullif(${stored(value, column)}, 0)` : stored(value, column);
   });
-  let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (VALUES ${rows}) WHERE TRUE`;
+  let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE`;
   if (ignores) sql += " ON CONFLICT DO NOTHING";
   else if (tokens.take("ON CONFLICT"))
     sql += ` ON CONFLICT ${tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : ""} ${tokens.expect("DO NOTHING")}`;
   addToScope(context, table);
-  return { ...withReturning(context, "INSERT", table, sql), records: rows.length };
+  return { ...withReturning(context, "INSERT", table, sql), records: rows?.length };
 }
 
 export function translateUpdate(context: SqlContext): SqlPlan {

@@ -40,12 +40,22 @@ class TableBuilder {
     readonly table: SqlTable,
   ) {}
 
+  /** Both servers append a number if the name is taken. */
+  private generateIndexName(kind: SqlIndex["kind"], columns: readonly string[]): string {
+    const { context, table } = this;
+    const parts = { "PRIMARY KEY": ["pkey"], UNIQUE: [...columns, "key"], INDEX: [...columns, "idx"] }[kind];
+    const base = context.isPostgres ? [table.name, ...parts].join("_") : columns[0];
+    let name = base;
+    for (let n = 1; table.indexes.some((index) => index.name === name); n++)
+      name = context.isPostgres ? `${base}${n}` : `${base}_${n + 1}`;
+    return name;
+  }
+
   addIndex(kind: SqlIndex["kind"], names: readonly string[], given?: string): void {
     const { context, table } = this;
     const columns = names.map((name) => findColumn(context, table, name));
     const isPrimary = kind === "PRIMARY KEY";
-    const generated = `${table.name}_${isPrimary ? "pkey" : `${names.join("_")}_${kind === "UNIQUE" ? "key" : "idx"}`}`;
-    const name = context.isPostgres ? (given ?? generated) : isPrimary ? "PRIMARY" : (given ?? names[0]);
+    const name = isPrimary && !context.isPostgres ? "PRIMARY" : (given ?? this.generateIndexName(kind, names));
     table.indexes.push({ name, kind, columns: columns.map((column) => column.name) });
     if (isPrimary) for (const column of columns) column.isRequired = true;
     else
@@ -128,6 +138,28 @@ class TableBuilder {
     return isGenerated ? Object.assign(column, { isRequired: true, isAutoIncrement: !isPostgres }) : column;
   }
 
+  /** Reads options such as ENGINE and AUTO_INCREMENT. Returns false if none follows. */
+  readTableOptions(): boolean {
+    const { tokens, isPostgres } = this.context;
+    const start = tokens.position;
+    for (;;) {
+      if (!isPostgres && tokens.take("AUTO_INCREMENT =", "AUTO_INCREMENT")) this.setNextId(tokens.integer());
+      else if (!readOption(this.context)) return tokens.position > start;
+      tokens.take(",");
+    }
+  }
+
+  /** As in InnoDB, the counter never goes below the highest ID in the table. */
+  private setNextId(id: number): void {
+    const { table } = this;
+    if (!table.columns.some((column) => column.isAutoIncrement)) return;
+    const name = quoteText(`${table.database}.${table.name}`);
+    this.statements.push(
+      `DELETE FROM sqlite_sequence WHERE name = ${name}`,
+      `INSERT INTO sqlite_sequence SELECT ${name}, max(${id - 1}, ifnull(max(_rowid_), 0)) FROM ${sqliteName(table)}`,
+    );
+  }
+
   columnSql({ name, type, isRequired, isAutoIncrement }: SqlColumn): string {
     if (isAutoIncrement) return `${quoteName(name)} INTEGER PRIMARY KEY AUTOINCREMENT`;
     return `${quoteName(name)} ${AFFINITY[type.kind] ?? "TEXT"}${collation(this.context, type)}${isRequired ? " NOT NULL" : ""}`;
@@ -159,11 +191,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
   const table: SqlTable = { database, name, owner, columns: [], indexes: [], parents: [] };
   const builder = new TableBuilder(context, table);
   tokens.parenthesized(() => tokens.list(() => builder.readConstraint() || builder.readColumn()));
-  while (readOption(context) || tokens.take("AUTO_INCREMENT ="))
-    if (tokens.key(-1) === "=")
-      builder.statements.push(
-        `INSERT INTO sqlite_sequence VALUES (${quoteText(`${database}.${name}`)}, ${tokens.integer() - 1})`,
-      );
+  builder.readTableOptions();
   if (catalog.get(tableKey(table)))
     return mayExist
       ? { tag: "CREATE TABLE", statements: [], notice: `relation "${name}" already exists, skipping` }
@@ -198,6 +226,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   const alter = `ALTER TABLE ${sqliteName(table)}`;
   // dumps contain these, which have no effect on InnoDB
   if (tokens.take("DISABLE KEYS", "ENABLE KEYS")) return builder.plan("ALTER TABLE");
+  if (builder.readTableOptions()) return builder.plan("ALTER TABLE");
   if (tokens.take("DROP COLUMN")) {
     const column = findColumn(context, table, tokens.name());
     if (table.indexes.some(({ columns }) => columns.includes(column.name)))

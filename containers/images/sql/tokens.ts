@@ -30,13 +30,13 @@ const lexer = (...dialectPatterns: readonly string[]): RegExp => {
 // MySQL executes the contents of comments that start with `/*!`.
 const MYSQL = lexer(
   String.raw`#.*|--(?!\S).*|/\*!\d*|\*/|/\*[^]*?\*/`,
-  `${escaped("'")}|${escaped('"')}`,
+  `[nN]?${escaped("'")}|${escaped('"')}`,
   quoted("`"),
   "['\"`]|/\\*",
 );
 const POSTGRES = lexer(
   String.raw`--.*|/\*[^]*?\*/`,
-  String.raw`${quoted("'")}|[eE]${escaped("'")}|(?<tag>\$\w*\$)[^]*?\k<tag>`,
+  String.raw`[nN]?${quoted("'")}|[eE]${escaped("'")}|(?<tag>\$\w*\$)[^]*?\k<tag>`,
   quoted('"'),
   String.raw`[eE]?'|"|/\*|\$\w*\$`,
 );
@@ -115,7 +115,7 @@ export class SqlTokens {
     if (text[0] === "$") return text.replace(/^(\$\w*\$)([\s\S]*)\1$/, "$2");
     const mark = text.slice(-1);
     const inner = text.slice(text.indexOf(mark) + 1, -1);
-    if (kind === "name" || (this.dialect.isPostgres && text[0] === "'")) return inner.replaceAll(mark + mark, mark);
+    if (kind === "name" || (this.dialect.isPostgres && !/^e/i.test(text))) return inner.replaceAll(mark + mark, mark);
     return inner.replace(mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g, (all, char = mark) =>
       /[\dZxu]/.test(char) ? failAt(undefined, "notSimulated", `the escape sequence ${all}`) : (ESCAPES[char] ?? char),
     );

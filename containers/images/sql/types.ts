@@ -42,9 +42,9 @@ const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number
   ["DECIMAL,NUMERIC", "decimal", "decimal", "numeric"],
   ["DOUBLE PRECISION,DOUBLE,FLOAT,FLOAT8,REAL", "float", "", "double precision"],
   ["BOOLEAN,BOOL", "boolean", "", "boolean"],
-  ["CHARACTER VARYING,VARCHAR", "text", "varchar", "character varying"],
-  ["CHARACTER,CHAR", "text", "char", "character"],
-  ["TEXT,TINYTEXT,MEDIUMTEXT,LONGTEXT,ENUM,JSON,JSONB,UUID", "text", "", ""],
+  ["CHARACTER VARYING,VARCHAR,NVARCHAR", "text", "varchar", "character varying"],
+  ["CHARACTER,CHAR,NCHAR", "text", "char", "character"],
+  ["TEXT,TINYTEXT,MEDIUMTEXT,LONGTEXT,ENUM,JSON,JSONB,UUID,BYTEA", "text", "", ""],
   ["DATE", "date", "", ""],
   ["TIMESTAMP WITH TIME ZONE,TIMESTAMPTZ", "timestamp", "", TIMESTAMP.name],
   ["TIMESTAMP WITHOUT TIME ZONE,TIMESTAMP,DATETIME", "timestamp", "", "timestamp without time zone"],
@@ -79,7 +79,8 @@ export const round = (value: number, scale: number): number =>
   (Math.sign(value) * Math.round(Number((Math.abs(value) * 10 ** scale).toPrecision(15)))) / 10 ** scale;
 
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i;
-const MOMENT = /^(\d{4})-(\d\d?)-(\d\d?)(?:[ T](\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?)? ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?$/;
+const MOMENT =
+  /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T](\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?)? ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?$/;
 
 /** Normalizes a date or time to sortable text. Returns undefined if it is invalid. */
 function parseMoment(text: string, type: SqlType, digits: number): string | undefined {
@@ -95,6 +96,13 @@ function parseMoment(text: string, type: SqlType, digits: number): string | unde
   const [date, time] = new Date(local + offset).toISOString().split(/[T.]/);
   const exact = time + fraction.slice(0, digits + 1).replace(/\.?0*$/, "");
   return type.kind === "date" ? date : type.kind === "time" ? exact : `${date} ${exact}`;
+}
+
+/** Normalizes a `bytea` to PostgreSQL's hex format, which sorts like the bytes themselves. */
+function parseBytes(text: string): string {
+  if (/^\\x[\da-fA-F]*$/.test(text) && text.length % 2 === 0) return text.toLowerCase();
+  if (text.includes("\\")) fail("notSimulated", "this escape sequence in a bytea");
+  return `\\x${Buffer.from(text).toString("hex")}`;
 }
 
 function isJson(text: string): boolean {
@@ -137,6 +145,7 @@ export function convert(value: SqlScalar, type: SqlType, isPostgres: boolean, co
     );
   }
   if (values) return values.find((member) => member.toLowerCase() === text.toLowerCase()) ?? refuse("truncated");
+  if (name === "bytea") return parseBytes(text);
   if (name === "uuid")
     return /^[\da-f]{8}(?:-[\da-f]{4}){4}[\da-f]{8}$/i.test(text) ? text.toLowerCase() : refuse("badValue");
   if (name.startsWith("json") && !isJson(text)) refuse("badValue", "json");

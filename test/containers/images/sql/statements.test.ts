@@ -82,7 +82,6 @@ describe("everyday statements", () => {
       "SELECT 1 EXCEPT SELECT 1",
       "SELECT group_concat(DISTINCT 'a' ORDER BY 1)",
       "WITH a AS (SELECT 1) SELECT * FROM a",
-      `INSERT INTO ${NAME[image]} SELECT 1`,
       `INSERT INTO ${NAME[image]} VALUES (1) ON DUPLICATE KEY UPDATE a = 2`,
       `INSERT INTO ${NAME[image]} VALUES (1) ON CONFLICT (a) DO UPDATE SET a = 2`,
       `REPLACE INTO ${NAME[image]} VALUES (1)`,
