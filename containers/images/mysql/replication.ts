@@ -3,89 +3,50 @@
  * batch: mockube applies DNS and NetworkPolicies to new connections only.
  */
 import type { Child, Process } from "../../program.js";
-import { isGranted } from "../sql/accounts.js";
+import { createUser, SUPERUSER } from "../sql/accounts.js";
+import type { BinlogEntry } from "../sql/binlog.js";
 import { dialSql, SqlChannel, type SqlReply, tableReply } from "../sql/channel.js";
 import { fail, SqlError } from "../sql/errors.js";
+import type { BinlogEvent } from "../sql/events.js";
 import type { SqlServer } from "../sql/server.js";
-import { type SqlSession, throttled } from "../sql/session.js";
-import { LOG_START, type SqlLogEntry, setEntry } from "../sql/store.js";
+import { SqlSession, throttled } from "../sql/session.js";
+import { setEntry } from "../sql/store.js";
 import type { SqlTokens } from "../sql/tokens.js";
+import { applyEvent, describeConflict } from "./applier.js";
+import {
+  changeSource,
+  checkHistory,
+  type MysqlSource,
+  mariadbGtidPosition,
+  savedPosition,
+  shouldSkip,
+  withoutPosition,
+} from "./positioning.js";
 import { MYSQL_PORT } from "./settings.js";
+import type { BinlogBatch, BinlogSummary } from "./source.js";
 
-/** The settings of CHANGE MASTER. */
-interface MysqlSource {
-  readonly HOST?: string;
-  readonly PORT?: string;
-  readonly USER?: string;
-  readonly PASSWORD?: string;
-  readonly LOG_FILE?: string;
-  /** If absent, replication resumes after the last applied transaction, as with GTIDs. */
-  readonly LOG_POS?: string;
-}
-
-export interface BinlogRequest {
-  readonly position?: number;
-}
-
-interface BinlogBatch {
-  readonly serverId: string;
-  readonly file: string;
-  readonly entries: readonly SqlLogEntry[];
-  readonly error?: string;
-}
-
-const BATCH_BYTES = 256 * 1024;
 const MAX_RETRY_MS = 5000;
 /** How often an idle replica checks that it can still reach its source. */
 const HEARTBEAT_MS = 30_000;
 const OPTIONS =
-  /^(?:MASTER|SOURCE)_(HOST|PORT|USER|PASSWORD|LOG_FILE|LOG_POS|CONNECT_RETRY|RETRY_COUNT|AUTO_POSITION|USE_GTID|SSL)$|^GET_\w+_PUBLIC_KEY$/;
+  /^(?:MASTER|SOURCE)_(HOST|PORT|USER|PASSWORD|LOG_FILE|LOG_POS|CONNECT_RETRY|RETRY_COUNT|AUTO_POSITION|USE_GTID|DEMOTE_TO_SLAVE|SSL)$|^GET_\w+_PUBLIC_KEY$/;
 
-/** Responds to a replica. A request without a position returns only the source's identity. */
-export async function sendBinlog(
-  { server, process, user }: SqlSession,
-  channel: SqlChannel,
-  { position }: BinlogRequest,
-): Promise<void> {
-  const { store, variables } = server;
-  await store.open();
-  const entries: SqlLogEntry[] = [];
-  for (let at = position; at !== undefined && at - Number(position) < BATCH_BYTES; at = entries.at(-1)?.end) {
-    const entry = store.logEntry(at);
-    if (!entry) break;
-    entries.push(entry);
-  }
-  const problems = [
-    !isGranted(user, "REPLICATION SLAVE") &&
-      "Access denied; you need (at least one of) the REPLICATION SLAVE privilege(s) for this operation",
-    variables.get("@@log_bin") !== 1 && "Binary log is not open",
-    position !== undefined &&
-      entries.length === 0 &&
-      position !== store.position() &&
-      "Client requested source to start replication from impossible position",
-  ];
-  const batch = {
-    serverId: String(variables.get("@@server_id")),
-    file: variables.get("binlog file"),
-    entries,
-    error: problems.find(Boolean) || undefined,
-  };
-  await channel.send(batch);
-  if (position === undefined || entries.length > 0 || batch.error) return;
-  const { stream } = channel.connection;
-  const onClose = (done: () => void) => {
-    stream.once("close", done);
-    return () => void stream.off("close", done);
-  };
-  while (store.position() === position && !stream.destroyed) await store.waitForChange(process, onClose);
-  stream.end();
+function readSourceOptions(tokens: SqlTokens): MysqlSource {
+  const options = tokens.list(() => {
+    const [, option = "PUBLIC_KEY"] = OPTIONS.exec(tokens.key()) ?? tokens.unexpected();
+    tokens.next();
+    tokens.expect("=");
+    return [option, tokens.string()];
+  });
+  return Object.fromEntries(options);
 }
 
 export class MysqlReplica {
   private worker: Child | undefined;
   private io: "No" | "Connecting" | "Yes" = "No";
   private ioError = "";
-  private sqlError = "";
+  private isSqlRunning = false;
+  private conflict: { readonly errno: number; readonly text: string } | undefined;
 
   constructor(
     private readonly server: SqlServer,
@@ -108,45 +69,56 @@ export class MysqlReplica {
   async control(session: SqlSession, statement: string, tokens: SqlTokens): Promise<void> {
     const { store } = this.server;
     const [verb, name] = statement.split(" ");
-    const changes: Record<string, string | undefined> = {};
-    if (verb === "CHANGE")
-      tokens.list(() => {
-        const [, option = "KEY"] = OPTIONS.exec(tokens.key()) ?? tokens.unexpected();
-        tokens.next();
-        tokens.expect("=");
-        changes[option] = tokens.string();
-      });
+    const changes = verb === "CHANGE" ? readSourceOptions(tokens) : {};
+    const stopsOnlyIo = verb === "STOP" && tokens.take("IO_THREAD");
     const isErased = verb === "RESET" && tokens.take("ALL");
     tokens.end();
     session.commit();
     await session.lock();
-    const old = this.source;
-    if (verb === "START" && !old?.HOST) fail("noSource", name === "SLAVE" ? "MASTER" : "REPLICATION SOURCE");
-    if (this.worker && (verb === "CHANGE" || verb === "RESET"))
+    if (verb === "STOP") {
+      // There is no relay log, so the SQL thread has nothing left to apply.
+      this.isSqlRunning &&= Boolean(stopsOnlyIo);
+      return this.stopWorker();
+    }
+    const old = this.source ?? {};
+    if (verb === "START" && !old.HOST) fail("noSource", name === "SLAVE" ? "MASTER" : "REPLICATION SOURCE");
+    if (this.isSqlRunning && !this.worker && verb === "CHANGE")
+      fail("notSimulated", "changing the source while the SQL thread runs");
+    if ((this.worker || this.isSqlRunning) && verb !== "START")
       fail("replicaRuns", /MASTER|SLAVE/.test(name) ? "SLAVE" : "REPLICA");
-    const forgotten = verb === "RESET" || changes.HOST ? { LOG_FILE: undefined, LOG_POS: undefined } : {};
-    const source = { ...old, ...forgotten, ...changes };
+    const source = verb === "RESET" ? withoutPosition(old) : changeSource(old, changes);
     store.begin();
     store.writer.query(setEntry(this.key, isErased || !source.HOST ? undefined : source));
-    store.commit([]);
+    store.commit();
     this.setRunning(verb === "START");
   }
 
   setRunning(isRunning: boolean): void {
+    this.stopWorker();
+    this.ioError = "";
+    this.conflict = undefined;
+    this.isSqlRunning = isRunning;
+    if (!isRunning) return;
+    this.io = "Connecting";
+    this.worker = this.server.spawn((process) => this.replicate(process));
+  }
+
+  private stopWorker(): void {
     this.worker?.signal("KILL");
-    [this.io, this.ioError, this.sqlError] = [isRunning ? "Connecting" : "No", "", ""];
-    this.worker = isRunning ? this.server.spawn((process) => this.replicate(process)) : undefined;
+    this.worker = undefined;
+    this.io = "No";
   }
 
   private async replicate(process: Process): Promise<void> {
-    for (let wait = 500; this.io !== "No" && this.sqlError === ""; await process.turn()) {
+    const session = new SqlSession(this.server, process, createUser("system user", "", "", SUPERUSER), "", undefined);
+    for (let wait = 500; this.io !== "No" && this.isSqlRunning; await process.turn()) {
       const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
       const channel = await dialSql(process, HOST, Number(PORT), 0);
       let problem = `Can't connect to MySQL server on '${HOST}:${PORT}'`;
       if (channel instanceof SqlChannel)
         try {
           const { error } = await channel.login({ user: USER, password: PASSWORD });
-          problem = error?.message ?? ((await this.fetchBatch(process, channel)) ? "" : problem);
+          problem = error?.message ?? ((await this.fetchBatch(session, channel)) ? "" : problem);
         } finally {
           channel.close();
         }
@@ -169,47 +141,78 @@ export class MysqlReplica {
    * Applies one batch, or waits until the source has one. Returns false if the connection is lost before the source
    * replies.
    */
-  private async fetchBatch(process: Process, channel: SqlChannel): Promise<boolean> {
-    const { store, variables } = this.server;
-    const identity = await channel.request<BinlogBatch>({});
-    const applied = `applied:${identity?.serverId}`;
-    const position = Math.max(LOG_START, Number(this.source?.LOG_POS ?? store.catalog().get(applied) ?? 0));
-    const batch = await channel.request<BinlogBatch>({ position });
+  private async fetchBatch(session: SqlSession, channel: SqlChannel): Promise<boolean> {
+    const { process } = session;
+    const source = this.source ?? {};
+    const summary = await channel.request<BinlogSummary>({});
+    if (!summary) return false;
+    let position = savedPosition(source, summary);
+    const after = position === undefined && mariadbGtidPosition(this.server, source);
+    if (after) position = (await channel.request<{ position?: number }>({ after }))?.position;
+    const start = position ?? summary.start;
+    const batch = await channel.request<BinlogBatch>({ position: start });
     if (!batch) return false;
-    const isTwin = batch.serverId === String(variables.get("@@server_id"));
-    const error = isTwin
-      ? "Fatal error: The replica I/O thread stops because source and replica have equal MySQL server ids"
-      : batch.error;
+    const error = this.findFatalError(summary, checkHistory(this.server, source, summary, position) ?? batch.error);
     await this.report(error ? "No" : "Yes", error ?? "");
     if (error) return true;
+    const progressAt = (end: number) => ({
+      ...source,
+      LOG_FILE: summary.file,
+      LOG_POS: String(end),
+      origin: summary.origin,
+    });
+    if (start !== savedPosition(source, summary)) await this.commitProgress(session, progressAt(start));
     if (batch.entries.length === 0) await channel.receive().finally(process.after(HEARTBEAT_MS, () => channel.close()));
-    for (const { events, end } of batch.entries)
-      try {
-        await store.lock(process, process);
-        await throttled(() => {
-          store.begin();
-          // a larger time budget, so that a statement that barely finished on the source does not time out here
-          for (const event of events) store.writer.run(event, 4);
-          store.writer.query(
-            `${setEntry(this.key, { ...this.source, LOG_FILE: batch.file, LOG_POS: String(end) })}; ${setEntry(applied, end)}`,
-          );
-          store.commit(variables.get("@@log_bin") === 1 ? events : [], String(variables.get("@@server_id")));
-        });
-        await process.turn();
-      } catch (cause) {
-        if (!(cause instanceof SqlError)) throw cause;
-        this.sqlError = `Could not apply the transaction that ends at ${end}: ${cause.describe(false).message}`;
-        await this.log(`Replica SQL thread: ${this.sqlError}`);
-        break;
-      } finally {
-        store.release(process);
-      }
+    for (const entry of batch.entries) {
+      const isSkipped = shouldSkip(this.server, source, summary, entry);
+      // the position after skipped entries is saved once per batch
+      if (isSkipped && entry !== batch.entries.at(-1)) continue;
+      await this.commitProgress(session, progressAt(entry.end), isSkipped ? undefined : entry);
+      if (this.conflict) break;
+      await process.turn();
+    }
+    if (this.conflict) await this.log(`Replica SQL thread: ${this.conflict.text}`);
     return true;
+  }
+
+  private findFatalError(summary: BinlogSummary, logError: string | undefined): string | undefined {
+    const { variables, dialect } = this.server;
+    if (summary.serverId === String(variables.get("@@server_id")))
+      return "Fatal error: The replica I/O thread stops because source and replica have equal MySQL server ids";
+    if (summary.error) return summary.error;
+    const peer = dialect.product === "MariaDB" ? "master" : "source";
+    return logError && `Got fatal error 1236 from ${peer} when reading data from binary log: '${logError}'`;
+  }
+
+  /** Commits a new position with the transaction that ends there, or stops at a conflict and commits neither. */
+  private async commitProgress(session: SqlSession, progress: MysqlSource, entry?: BinlogEntry): Promise<void> {
+    const { store, binlog, dialect } = this.server;
+    let currentEvent: BinlogEvent | undefined;
+    try {
+      await store.lock(session.process, session);
+      store.begin();
+      if (entry) {
+        for (const event of entry.events) {
+          currentEvent = event;
+          await throttled(() => applyEvent(session, event));
+          await session.process.turn();
+        }
+        binlog.addReplicated(entry);
+      }
+      store.writer.query(setEntry(this.key, progress));
+      store.commit();
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      this.conflict = describeConflict(dialect, error, Number(progress.LOG_POS), currentEvent);
+      this.isSqlRunning = false;
+    } finally {
+      store.release(session);
+    }
   }
 
   /** The main fields of SHOW SLAVE STATUS. With `isRenamed`, they are named as in SHOW REPLICA STATUS. */
   status(isRenamed: boolean): SqlReply {
-    const { source, io, ioError, sqlError } = this;
+    const { source, io, ioError, conflict } = this;
     const fields = {
       Slave_IO_State: { Yes: "Waiting for master to send event", Connecting: "Connecting to master", No: "" }[io],
       Master_Host: source?.HOST,
@@ -218,11 +221,12 @@ export class MysqlReplica {
       Master_Log_File: source?.LOG_FILE,
       Read_Master_Log_Pos: source?.LOG_POS ?? 4,
       Slave_IO_Running: io,
-      Slave_SQL_Running: this.worker && !sqlError ? "Yes" : "No",
+      Slave_SQL_Running: this.isSqlRunning ? "Yes" : "No",
       Exec_Master_Log_Pos: source?.LOG_POS ?? 0,
-      Seconds_Behind_Master: io === "Yes" && !sqlError ? 0 : null,
+      Seconds_Behind_Master: io === "Yes" && !conflict ? 0 : null,
       Last_IO_Error: ioError,
-      Last_SQL_Error: sqlError,
+      Last_SQL_Error: conflict?.text,
+      Last_SQL_Errno: conflict?.errno ?? 0,
     };
     const rename = (text: string): string =>
       isRenamed ? text.replace("Slave", "Replica").replace("Master", "Source") : text;

@@ -13,8 +13,9 @@ import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isLike } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
-import { MysqlReplica, sendBinlog } from "./replication.js";
+import { MysqlReplica } from "./replication.js";
 import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
+import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql, parseSetting, readPersisted } from "./statements.js";
 
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
@@ -109,9 +110,11 @@ function createFlavor(replica: () => MysqlReplica): SqlFlavor {
       // xtrabackup copies the files while this session has the lock
       await session.server.store.open();
       await session.lock();
-      const { variables, store } = session.server;
+      const { variables } = session.server;
       const binlog =
-        variables.get("@@log_bin") === 1 ? `${variables.get("binlog file")}\t${store.position()}` : undefined;
+        variables.get("@@log_bin") === 1
+          ? `${variables.get("binlog file")}\t${session.server.binlog.end()}`
+          : undefined;
       const { HOST, LOG_FILE = "", LOG_POS = 4 } = replica().source ?? {};
       await channel.send({
         binlog,

@@ -129,9 +129,22 @@ const RENAMED = {
   "START SLAVE": "START REPLICA",
   "STOP SLAVE": "STOP REPLICA",
   "RESET SLAVE": "RESET REPLICA",
+  "RESET MASTER": "RESET BINARY LOGS AND GTIDS",
   "SHOW SLAVE STATUS": "SHOW REPLICA STATUS",
   "SHOW MASTER STATUS": "SHOW BINARY LOG STATUS",
 };
+
+async function resetBinlog(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {
+  const { store, binlog, dialect } = session.server;
+  tokens.end();
+  session.commit();
+  await session.lock();
+  store.begin();
+  // MySQL clears gtid_executed, whereas MariaDB keeps gtid_slave_pos.
+  binlog.reset(dialect.product === "MariaDB" ? binlog.originPrefix : "");
+  store.commit();
+  return {};
+}
 
 async function replicate(
   session: SqlSession,
@@ -139,7 +152,7 @@ async function replicate(
   replica: MysqlReplica,
   statement: string,
 ): Promise<SqlReply> {
-  const { store, variables, dialect } = session.server;
+  const { binlog, variables, dialect } = session.server;
   const isMysql = dialect.product === "MySQL";
   const isOld = statement in RENAMED;
   if (isMysql && (isOld ? isAtLeast(dialect.version, "8.4") : !isAtLeast(dialect.version, "8"))) {
@@ -149,10 +162,11 @@ async function replicate(
   const isQuestion = statement.startsWith("SHOW");
   if (!isGranted(session.user, "SUPER") && !(isQuestion && isGranted(session.user, "REPLICATION CLIENT")))
     fail("needsPrivilege", "SUPER");
+  if (/^RESET (?:MASTER|BINARY)/.test(statement)) return resetBinlog(session, tokens);
   if (!isQuestion) return replica.control(session, statement, tokens).then(() => ({}));
   if (/SLAVE|REPLICA/.test(statement)) return replica.status(isMysql && !isOld);
   const rows =
-    variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(store.position()), "", ""]] : [];
+    variables.get("@@log_bin") === 1 ? [[String(variables.get("binlog file")), String(binlog.end()), "", ""]] : [];
   return tableReply(["File", "Position", "Binlog_Do_DB", "Binlog_Ignore_DB"], rows);
 }
 
@@ -162,7 +176,8 @@ export async function executeMysql(
   replica: MysqlReplica,
 ): Promise<SqlReply | undefined> {
   const context = session.contextOf(tokens);
-  const statement = tokens.take(...Object.entries(RENAMED).flat());
+  const mariadbStatements = tokens.dialect.product === "MariaDB" ? ["START ALL SLAVES", "STOP ALL SLAVES"] : [];
+  const statement = tokens.take(...Object.entries(RENAMED).flat(), ...mariadbStatements);
   let reply: SqlReply = {};
   if (statement) reply = await replicate(session, tokens, replica, statement);
   else if (tokens.take("DESCRIBE", "DESC", "SHOW COLUMNS FROM")) reply = describe(context);

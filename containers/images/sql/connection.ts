@@ -1,8 +1,9 @@
 /** Runs translated statements in SQLite, within limits, with the functions that the translation needs. */
 import { createHash } from "node:crypto";
-import type { Database } from "@sqlite.org/sqlite-wasm";
+import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
 import { memoize } from "../../shell/memoize.js";
 import { fail, SqlError } from "./errors.js";
+import { type SqlRowObserver, watchRows } from "./preupdate.js";
 import type { SqliteFile } from "./sqlite.js";
 import { convert, formatValue, isLike, round, type SqlScalar, type SqlType } from "./types.js";
 
@@ -13,8 +14,10 @@ export const MAX_RESULT = 8 * MIB;
 const MAX_DATABASE = 64 * MIB;
 /** SQLite blocks the cluster's thread. A statement gets this much CPU time, and 1 ms more for each kB of its text. */
 const CPU_MS = 500;
+/** Recording the changed rows may take this multiple of the statement's own time limit. */
+const LOGGING_FACTOR = 2;
 
-/** A change, with everything that a replica needs to replay it deterministically. */
+/** A translated statement, with everything that is needed to repeat it deterministically. */
 export interface SqlEvent {
   readonly statements: readonly string[];
   readonly now: number;
@@ -61,7 +64,9 @@ export class SqlConnection {
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_LENGTH, MAX_RESULT);
     // Restrict SQLite itself, because a replica runs SQL from its source without passing it through the translator.
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
-    capi.sqlite3_set_authorizer(database, (_, action) => (action === capi.SQLITE_PRAGMA ? capi.SQLITE_DENY : 0), 0);
+    const authorize = (_: number, action: number, name: unknown) =>
+      action === capi.SQLITE_PRAGMA && name !== "defer_foreign_keys" ? capi.SQLITE_DENY : 0;
+    capi.sqlite3_set_authorizer(database, authorize, 0);
     capi.sqlite3_progress_handler(database, 200, () => Number(this.isPastDeadline()), 0);
     const draw = (): string =>
       createHash("sha256")
@@ -152,7 +157,11 @@ export class SqlConnection {
    * Runs an event's statements. Returns the rows of each, and the change count of the last. `timeFactor` multiplies the
    * time limit.
    */
-  run(event: SqlEvent, timeFactor = 1): { results: SqlScalar[][][]; changes: number; lastId: number } {
+  run(
+    event: SqlEvent,
+    timeFactor = 1,
+    observer?: SqlRowObserver,
+  ): { results: SqlScalar[][][]; changes: number; lastId: number } {
     const { capi } = this.file.sqlite;
     this.event = event;
     this.draws = 0;
@@ -160,14 +169,63 @@ export class SqlConnection {
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
     const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsed = stopwatch();
-    this.isPastDeadline = () => elapsed() > limit;
+    const watch = observer && watchRows(this.file.sqlite, this.database, observer);
+    // The binary log has a time budget of its own, so that it does not reduce what a statement can do.
+    this.isPastDeadline = () => elapsed() > limit + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limit);
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes, lastId]] = this.query("SELECT changes(), last_insert_rowid()") as number[][];
       return { results, changes, lastId };
     } finally {
       this.isPastDeadline = () => false;
+      watch?.stop();
     }
+  }
+
+  /**
+   * Runs many small statements like a single one: they share a time limit, and foreign keys are checked at the end.
+   * `change` runs a statement, and returns whether it changed a row. After an error, the caller must roll back.
+   */
+  runBatch(
+    checksForeignKeys: boolean,
+    timeFactor: number,
+    work: (change: (sql: string, values: readonly SqlScalar[]) => boolean) => void,
+  ): void {
+    const { capi } = this.file.sqlite;
+    const prepared = new Map<string, PreparedStatement>();
+    capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(checksForeignKeys), 0);
+    this.query("PRAGMA defer_foreign_keys = ON");
+    const elapsed = stopwatch();
+    this.isPastDeadline = () => elapsed() > timeFactor * CPU_MS;
+    try {
+      work((sql, values) => {
+        const statement = prepared.get(sql) ?? this.database.prepare(sql);
+        prepared.set(sql, statement);
+        for (const [i, value] of values.entries()) {
+          // bind() would wrap a number such as 1e30 around to a 64-bit integer
+          if (typeof value === "number") capi.sqlite3_bind_double(statement, i + 1, value);
+          else statement.bind(i + 1, value);
+        }
+        statement.stepReset();
+        return this.database.changes() > 0;
+      });
+    } catch (error) {
+      throw error instanceof SqlError ? error : this.translate((error as Error).message);
+    } finally {
+      this.isPastDeadline = () => false;
+      for (const statement of prepared.values()) statement.finalize();
+    }
+    if (this.violatesForeignKeys()) fail("other", "FOREIGN KEY constraint failed");
+    this.query("PRAGMA defer_foreign_keys = OFF");
+  }
+
+  private violatesForeignKeys(): boolean {
+    const { capi, wasm } = this.file.sqlite;
+    const result = wasm.alloc(8);
+    capi.sqlite3_db_status(this.database, capi.SQLITE_DBSTATUS_DEFERRED_FKS, result, result + 4, 0);
+    const violations = wasm.peek32(result);
+    wasm.dealloc(result);
+    return violations > 0;
   }
 
   close(): void {

@@ -60,6 +60,9 @@ const MESSAGES = {
   lockTimeout: "1205 HY000 Lock wait timeout exceeded; try restarting transaction|",
   replicaRuns: "3021 HY000 This operation cannot be performed with a running replica; run STOP $1 first|",
   noSource: "1200 HY000 The server is not configured as replica; fix in config file or with CHANGE $1 TO|",
+  noRecord: "1032 HY000 Can't find record in '$1'|",
+  badSetting: "1231 42000 Variable '$1' can't be set to the value of '$2'|",
+  setInTransaction: "1694 HY000 Cannot modify @@session.$1 inside a transaction|",
 } as const;
 
 export type SqlErrorKind = keyof typeof MESSAGES;

@@ -5,6 +5,7 @@ import { isLoopback, type SocketPeer } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";
+import { SqlBinlog } from "./binlog.js";
 import { SqlChannel, type SqlLogin, type SqlReply } from "./channel.js";
 import { MAX_STATEMENT } from "./connection.js";
 import { SqlError } from "./errors.js";
@@ -27,6 +28,7 @@ export interface SqlFlavor {
 
 export class SqlServer {
   readonly store: SqlStore;
+  readonly binlog: SqlBinlog;
   /** Global variables and constant functions, keyed as `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
   /**
@@ -45,6 +47,7 @@ export class SqlServer {
     seed: SqlSeed,
   ) {
     this.store = new SqlStore(process, folder, seed);
+    this.binlog = new SqlBinlog(this.store, this.variables);
     this.startedAt = process.now();
   }
 

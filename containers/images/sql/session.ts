@@ -8,6 +8,7 @@ import { type SqlReply, selectNumber } from "./channel.js";
 import { MAX_RESULT, type SqlEvent, stopwatch } from "./connection.js";
 import { alterTable, createIndex, createTable, dropTable, truncateTable } from "./definitions.js";
 import { fail, SqlError } from "./errors.js";
+import { type BinlogEvent, type DefinitionEvent, MAX_ROW_BYTES, RowRecorder, toLogText } from "./events.js";
 import { type SqlContext, SqlScope } from "./expressions.js";
 import { translateQuery } from "./queries.js";
 import type { SqlServer } from "./server.js";
@@ -32,7 +33,9 @@ export async function throttled<T>(work: () => T): Promise<T> {
   }
 }
 
-function translate(context: SqlContext, user: SqlUser): SqlPlan {
+const ROW_CHANGE = /^(?:INSERT|UPDATE|DELETE)$/;
+
+export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   const { tokens, isPostgres } = context;
   const kinds = isPostgres ? ["DATABASE"] : ["DATABASE", "SCHEMA"];
   const database = tokens.take(...kinds.flatMap((kind) => [`CREATE ${kind}`, `DROP ${kind}`]));
@@ -62,7 +65,9 @@ export class SqlSession {
   /** A read lock also blocks the writes of the session that holds it. */
   readLock: "global" | "tables" | undefined;
   transaction: SqlReply["transaction"];
-  private events: SqlEvent[] = [];
+  private hasWritten = false;
+  /** What the transaction will add to the binary log. */
+  private events: BinlogEvent[] = [];
   private readonly memory: Allocation;
 
   constructor(
@@ -120,7 +125,7 @@ export class SqlSession {
       return (await server.flavor.execute(this, tokens)) ?? (await this.run(tokens));
     } catch (error) {
       // after some errors, SQLite has rolled back the whole transaction
-      const isLost = this.events.length > 0 && !server.store.writer.isInTransaction;
+      const isLost = this.hasWritten && !server.store.writer.isInTransaction;
       if (this.transaction && (isPostgres || isLost)) this.finish("failed");
       throw error;
     } finally {
@@ -145,10 +150,13 @@ export class SqlSession {
   }
 
   commit(): void {
-    const { store, variables } = this.server;
-    const isLogged = variables.get("@@log_bin") === 1 && this.variables.get("@@sql_log_bin") !== 0;
+    const { store, binlog } = this.server;
     try {
-      if (this.events.length > 0) store.commit(isLogged ? this.events : [], String(variables.get("@@server_id")));
+      if (!this.hasWritten) return;
+      // a primary that is demoted during a transaction must not commit it
+      this.checkWritable();
+      if (this.events.length > 0) binlog.addLocal(this.events);
+      store.commit();
     } finally {
       this.finish();
     }
@@ -158,6 +166,7 @@ export class SqlSession {
   finish(next?: "failed"): void {
     const { store } = this.server;
     this.transaction = next;
+    this.hasWritten = false;
     this.events = [];
     this.memory.free();
     if (!this.keepsLock) store.release(this);
@@ -168,16 +177,21 @@ export class SqlSession {
     return this.server.store.lock(this.process, this, this.server.dialect.isPostgres ? undefined : LOCK_WAIT_MS);
   }
 
-  private async run(tokens: SqlTokens): Promise<SqlReply> {
+  private checkWritable(): void {
     const { variables, dialect } = this.server;
-    const verb = tokens.key();
-    const isChange = /^(?:INSERT|UPDATE|DELETE)$/.test(verb);
-    const isDefinition = /^(?:CREATE|ALTER|DROP|TRUNCATE|GRANT)$/.test(verb);
-    if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, false));
-    if (this.readLock) fail("readLock");
     if (variables.get("@@super_read_only") === 1) fail("readOnly", "super-read-only", dialect.product);
     if (variables.get("@@read_only") === 1 && !isGranted(this.user, "SUPER"))
       fail("readOnly", "read-only", dialect.product);
+  }
+
+  private async run(tokens: SqlTokens): Promise<SqlReply> {
+    const { dialect } = this.server;
+    const verb = tokens.key();
+    const isChange = ROW_CHANGE.test(verb);
+    const isDefinition = /^(?:CREATE|ALTER|DROP|TRUNCATE|GRANT)$/.test(verb);
+    if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, false));
+    if (this.readLock) fail("readLock");
+    this.checkWritable();
     if (isDefinition && !dialect.isPostgres) this.commit();
     else if (this.variables.get("@@autocommit") === 0) this.transaction = "open";
     await this.lock();
@@ -186,28 +200,63 @@ export class SqlSession {
     return reply;
   }
 
+  /** Runs a statement that writes, and keeps its event for the binary log. */
+  private runLogged(
+    { tag, table }: SqlPlan,
+    statement: SqlEvent,
+    sql: string,
+    constants: DefinitionEvent["constants"],
+  ) {
+    const { store, dialect } = this.server;
+    if (this.memory.size + toLogText(statement).length > MAX_RESULT)
+      fail("limit", `a transaction to ${MAX_RESULT / 2 ** 20} MiB of statements`);
+    let recorder: RowRecorder | undefined;
+    if (table && ROW_CHANGE.test(tag)) {
+      const generatesIds = tag === "INSERT" && table.columns.some((column) => column.isAutoIncrement);
+      recorder = new RowRecorder(
+        table,
+        MAX_ROW_BYTES - this.memory.size,
+        generatesIds ? store.counterOf(table) : undefined,
+      );
+    }
+    const result = store.writer.run(statement, 1, recorder);
+    const { now, seed, checksForeignKeys } = statement;
+    const event = recorder
+      ? recorder.toEvent(statement)
+      : { sql, dialect, database: this.database, constants, now, seed, checksForeignKeys };
+    if (event) {
+      this.events.push(event);
+      this.memory.grow(toLogText(event).length);
+    }
+    return result;
+  }
+
   private runPlan(tokens: SqlTokens, isWrite: boolean): SqlReply {
     const { store } = this.server;
     const context = this.contextOf(tokens);
-    const plan = translate(context, this.user);
+    const usedConstants: Record<string, SqlScalar | undefined> = {};
+    const constant = (name: string) => {
+      usedConstants[name] = context.constant(name);
+      return usedConstants[name];
+    };
+    const plan = translate({ ...context, constant }, this.user);
     tokens.end();
     const { tag, statements, columns, notice, records, table } = plan;
     const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !tag.startsWith("DROP");
     const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
-    const size = isWrite && !context.isPostgres ? JSON.stringify(event).length : 0;
-    if (this.memory.size + size > MAX_RESULT)
-      fail("limit", `a transaction to ${MAX_RESULT / 2 ** 20} MiB of statements`);
+    const isLogged = isWrite && context.constant("@@log_bin") === 1 && context.constant("@@sql_log_bin") !== 0;
     if (isWrite) store.begin();
     try {
-      const { results, changes, lastId } = connection.run(event);
-      if (isWrite) this.events.push(context.isPostgres ? { ...event, statements: [] } : event);
-      this.memory.grow(size);
+      const { results, changes, lastId } = isLogged
+        ? this.runLogged(plan, event, tokens.text, usedConstants)
+        : connection.run(event);
+      this.hasWritten ||= isWrite;
       if (tag === "INSERT" && changes > 0 && table?.columns.some((column) => column.isAutoIncrement))
         this.variables.set("last_insert_id()", lastId - changes + 1);
       return {
         ...{ tag, notice, records },
-        count: /^(?:INSERT|UPDATE|DELETE)$/.test(tag) ? changes : undefined,
+        count: ROW_CHANGE.test(tag) ? changes : undefined,
         matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
         columns: columns?.map(({ name, type, isRequired }) => ({
           name,

@@ -102,7 +102,11 @@ async function load(): Promise<Sqlite3Static> {
 }
 
 export async function openSqlite(files: ProcessFiles, path: string): Promise<SqliteFile> {
-  loading ??= load();
+  loading ??= load().catch((error) => {
+    // The cause may be temporary, such as a lack of memory or file descriptors, so the next statement tries again.
+    loading = undefined;
+    throw error;
+  });
   const sqlite = await loading;
   const number = ++lastNumber;
   fileSystems.set(number, files);

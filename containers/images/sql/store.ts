@@ -7,14 +7,14 @@ import { replaceFile } from "../write.js";
 import { SqlConnection, type SqlEvent } from "./connection.js";
 import { fail } from "./errors.js";
 import { openSqlite, type SqliteFile } from "./sqlite.js";
+import type { SqlTableName } from "./tables.js";
 import { quoteText } from "./tokens.js";
+import type { SqlScalar } from "./types.js";
 
 export const SEED_FILE = "mockube.json";
 export const DATA_FILE = "mockube.sqlite";
 /** The position of the first transaction in a binary log. */
 export const LOG_START = 157;
-/** How much of the binary log is kept. */
-const LOG_BYTES = 16 * 1024 * 1024;
 
 export interface SqlSeed {
   /** The server that last ran here, such as `MySQL 8.4.7`. */
@@ -29,12 +29,6 @@ export interface SqlCatalog {
   get<T>(key: string): T | undefined;
   /** The entries whose keys start with a prefix, in the order of their keys. */
   list<T>(prefix: string): T[];
-}
-
-/** A transaction in the binary log. */
-export interface SqlLogEntry {
-  readonly end: number;
-  readonly events: readonly SqlEvent[];
 }
 
 export const readSeed = ({ files }: Process, folder: string): SqlSeed | undefined =>
@@ -80,15 +74,7 @@ export class SqlStore {
     const connect = () => new SqlConnection(file, this.seed.release.startsWith("PostgreSQL"), this.nextSequenceValue);
     try {
       this.writer = connect();
-      if (this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0) {
-        const { catalog, logged = [] } = this.seed;
-        const entries = (keys: readonly string[]): string[] => keys.map((key) => setEntry(key, catalog[key]));
-        this.writer.query(`BEGIN; CREATE TABLE catalog (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
-          CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${entries(Object.keys(catalog)).join(";")}`);
-        this.commit(
-          logged.length > 0 ? [{ statements: entries(logged), now: 0, seed: "", checksForeignKeys: true }] : [],
-        );
-      }
+      if (this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0) this.createFromSeed();
       this.reader = connect();
       this.file = file;
     } catch (error) {
@@ -96,6 +82,20 @@ export class SqlStore {
       file.detach();
       throw error;
     }
+  }
+
+  private createFromSeed(): void {
+    const { catalog, logged = [] } = this.seed;
+    const entries = (keys: readonly string[]): string[] => keys.map((key) => setEntry(key, catalog[key]));
+    this.writer.query(`BEGIN; CREATE TABLE catalog (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID;
+      CREATE TABLE log (start INTEGER PRIMARY KEY, next INT, events TEXT); ${entries(Object.keys(catalog)).join(";")}`);
+    if (logged.length > 0) {
+      // This transaction has no number, so that servers with the same environment variables count it as the same one.
+      const events: SqlEvent[] = [{ statements: entries(logged), now: 0, seed: "", checksForeignKeys: true }];
+      const text = JSON.stringify(events);
+      this.writer.query("INSERT INTO log VALUES (?, ?, ?)", LOG_START, LOG_START + text.length, text);
+    }
+    this.commit();
   }
 
   private readonly nextSequenceValue = (key: string): number => {
@@ -147,18 +147,8 @@ export class SqlStore {
     if (!this.writer.isInTransaction) this.writer.query("BEGIN IMMEDIATE");
   }
 
-  /**
-   * Commits, and appends the events to the binary log. The log positions are stored with the data, so backups include
-   * them.
-   */
-  commit(events: readonly SqlEvent[], serverId = "0"): void {
+  commit(): void {
     const { writer } = this;
-    if (events.length > 0) {
-      const [start, text] = [this.position(writer), JSON.stringify(events)];
-      writer.query("INSERT INTO log VALUES (?, ?, ?)", start, start + text.length, text);
-      writer.query("DELETE FROM log WHERE start < ?", start - LOG_BYTES);
-      writer.query(setEntry(`applied:${serverId}`, start + text.length));
-    }
     for (const [key, value] of this.sequences)
       writer.query("UPDATE catalog SET value = ? WHERE key = ?", String(value), key);
     writer.query("COMMIT");
@@ -173,15 +163,14 @@ export class SqlStore {
     if (this.writer.isInTransaction) this.writer.query("ROLLBACK");
   }
 
-  /** The end of the binary log. */
-  position(connection = this.reader): number {
-    return Number(connection.query("SELECT next FROM log ORDER BY start DESC LIMIT 1")[0]?.[0] ?? LOG_START);
+  /** The last AUTO_INCREMENT value of a table. */
+  counterOf({ database, name }: SqlTableName): SqlScalar {
+    return this.writer.query("SELECT seq FROM sqlite_sequence WHERE name = ?", `${database}.${name}`)[0]?.[0] ?? 0;
   }
 
-  /** The transaction at a position of the binary log. */
-  logEntry(start: number): SqlLogEntry | undefined {
-    const [row] = this.reader.query("SELECT next, events FROM log WHERE start = ?", start);
-    return row && { end: Number(row[0]), events: JSON.parse(row[1] as string) };
+  setCounter({ database, name }: SqlTableName, value: SqlScalar): void {
+    this.writer.query("DELETE FROM sqlite_sequence WHERE name = ?", `${database}.${name}`);
+    this.writer.query("INSERT INTO sqlite_sequence VALUES (?, CAST(? AS INT))", `${database}.${name}`, value);
   }
 
   close(): void {

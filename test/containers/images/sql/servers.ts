@@ -9,6 +9,7 @@ const PASSWORDS = { MYSQL_ROOT_PASSWORD: "secret", POSTGRES_PASSWORD: "secret" }
 interface ServerOptions {
   /** The name of its volume. */
   readonly volume?: string;
+  readonly address?: string;
   readonly path?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
@@ -22,9 +23,10 @@ export function databases(options = {}) {
   const { clock, start, containers } = cluster(state, options);
   onTestFinished(() => rmSync(state, { recursive: true }));
   let count = 0;
-  async function server(image: string, { volume, path, env, args = [], before = ":" }: ServerOptions = {}) {
+  async function server(image: string, { volume, path, env, args = [], before = ":", ...rest }: ServerOptions = {}) {
     const isPostgres = image.startsWith("postgres");
-    const address = `10.244.1.${++count}`;
+    count++;
+    const address = rest.address ?? `10.244.1.${count}`;
     const folder = join(state, "volumes", volume ?? `own-${count}`);
     const { container, out, error } = start({
       image: `docker.io/library/${image}`,

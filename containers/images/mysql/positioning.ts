@@ -1,0 +1,96 @@
+/** Decides where a replica starts to read its source's binary log, and which transactions it skips. */
+import type { BinlogEntry, Gtid } from "../sql/binlog.js";
+import type { SqlServer } from "../sql/server.js";
+import { LOG_START } from "../sql/store.js";
+import type { BinlogSummary } from "./source.js";
+
+/** The settings of CHANGE MASTER, and the replica's progress. */
+export interface MysqlSource {
+  readonly HOST?: string;
+  readonly PORT?: string;
+  readonly USER?: string;
+  readonly PASSWORD?: string;
+  readonly AUTO_POSITION?: string;
+  readonly USE_GTID?: string;
+  readonly DEMOTE_TO_SLAVE?: string;
+  readonly LOG_FILE?: string;
+  /** If absent, the replica reads the whole log, and skips what it has. */
+  readonly LOG_POS?: string;
+  /** The user chose the position to start from. */
+  readonly isPositioned?: boolean;
+  /** The origin of the server whose log LOG_POS refers to. */
+  readonly origin?: string;
+}
+
+const usesGtids = ({ isPositioned, AUTO_POSITION, USE_GTID = "", DEMOTE_TO_SLAVE }: MysqlSource): boolean =>
+  !isPositioned && (AUTO_POSITION === "1" || DEMOTE_TO_SLAVE === "1" || /_pos$/i.test(USE_GTID));
+
+export const withoutPosition = (source: MysqlSource): MysqlSource => ({
+  ...source,
+  ...{ LOG_FILE: undefined, LOG_POS: undefined, isPositioned: undefined, origin: undefined },
+});
+
+/** Applies the options of CHANGE MASTER. Naming a host or port means another source, even if the value is the same. */
+export function changeSource(old: MysqlSource, changes: MysqlSource): MysqlSource {
+  const kept = changes.HOST || changes.PORT ? withoutPosition(old) : old;
+  const source = { ...kept, ...changes };
+  if (usesGtids(changes)) return { ...source, isPositioned: false };
+  return changes.LOG_POS ? { ...source, isPositioned: true } : source;
+}
+
+/** The position to resume from. With GTIDs, it is void once the host name leads to another server. */
+export function savedPosition(source: MysqlSource, summary: BinlogSummary): number | undefined {
+  const isOtherServer = usesGtids(source) && source.origin !== undefined && source.origin !== summary.origin;
+  return source.LOG_POS === undefined || isOtherServer ? undefined : Math.max(LOG_START, Number(source.LOG_POS));
+}
+
+/** MariaDB continues after one transaction, and ignores whatever precedes it in the new source's log. */
+export function mariadbGtidPosition({ binlog, dialect }: SqlServer, source: MysqlSource): Gtid | undefined {
+  if (dialect.product !== "MariaDB") return undefined;
+  const countsOwnWrites = source.USE_GTID?.toLowerCase() === "current_pos" || source.DEMOTE_TO_SLAVE === "1";
+  return binlog.last(countsOwnWrites ? "executed" : "replicated");
+}
+
+/** Returns the error if the source's log cannot continue the replica's history from a position, or from its start. */
+export function checkHistory(
+  server: SqlServer,
+  source: MysqlSource,
+  summary: BinlogSummary,
+  position?: number,
+): string | undefined {
+  const { binlog, dialect } = server;
+  const isMariadb = dialect.product === "MariaDB";
+  const isNewSource = position === undefined;
+  const isPurged = isNewSource ? !summary.purged.every((id) => binlog.hasExecuted(id)) : position < summary.start;
+  if (isPurged)
+    return isMariadb
+      ? "Could not find GTID state requested by slave in any binlog files. Probably the slave state is too old and required binlog files have been purged."
+      : "Cannot replicate because the source purged required binary logs. Replicate the missing transactions from elsewhere, or provision a new replica from backup.";
+  if (!usesGtids(source)) return undefined;
+  // MySQL requires only that the source has its own transactions. MariaDB requires the replica's last one.
+  const required = binlog.executed().filter(({ origin }) => origin.startsWith(summary.originPrefix));
+  const last = mariadbGtidPosition(server, source);
+  if (isNewSource && last) required.push(last);
+  const isOnSource = (id: Gtid): boolean =>
+    summary.executed.some(({ origin, sequence }) => origin === id.origin && sequence >= id.sequence);
+  if (required.every(isOnSource)) return undefined;
+  return isMariadb
+    ? "Error: connecting slave requested to start from a GTID which is not in the master's binlog"
+    : "Replica has more GTIDs than the source has, using the source's SERVER_UUID.";
+}
+
+export function shouldSkip(
+  server: SqlServer,
+  source: MysqlSource,
+  summary: BinlogSummary,
+  { id, end }: BinlogEntry,
+): boolean {
+  const { binlog, store, variables } = server;
+  if (id.origin.startsWith(binlog.originPrefix)) return id.origin !== binlog.origin || binlog.hasExecuted(id);
+  // Earlier releases recorded only how far they had applied each server's log.
+  if (id.sequence === 0)
+    return binlog.hasExecuted(id) || end <= (store.catalog().get<number>(`applied:${summary.serverId}`) ?? 0);
+  // Without GTIDs, a real replica applies everything after the position that it was given.
+  const repeatsTransactions = source.isPositioned && variables.get("@@gtid_mode") !== 1;
+  return !repeatsTransactions && binlog.hasExecuted(id);
+}

@@ -1,0 +1,84 @@
+/** The source's side of replication. A replica first asks for a summary of the binary log, then for its entries. */
+import { isGranted } from "../sql/accounts.js";
+import type { BinlogEntry, Gtid } from "../sql/binlog.js";
+import type { SqlChannel } from "../sql/channel.js";
+import type { SqlSession } from "../sql/session.js";
+
+const BATCH_BYTES = 256 * 1024;
+
+/** Asks for the entries at a position, or for the position after a transaction, or else for the summary. */
+interface BinlogRequest {
+  readonly position?: number;
+  readonly after?: Gtid;
+}
+
+export interface BinlogSummary {
+  readonly serverId: string;
+  readonly origin: string;
+  readonly originPrefix: string;
+  readonly file: string;
+  readonly start: number;
+  readonly executed: readonly Gtid[];
+  readonly purged: readonly Gtid[];
+  readonly error?: string;
+}
+
+export interface BinlogBatch {
+  readonly entries: readonly BinlogEntry[];
+  readonly error?: string;
+}
+
+function checkAccess({ server, user }: SqlSession): string | undefined {
+  if (!isGranted(user, "REPLICATION SLAVE"))
+    return "Access denied; you need (at least one of) the REPLICATION SLAVE privilege(s) for this operation";
+  return server.variables.get("@@log_bin") === 1 ? undefined : "Binary log is not open";
+}
+
+function summarize(session: SqlSession): BinlogSummary {
+  const { binlog, variables } = session.server;
+  return {
+    serverId: String(variables.get("@@server_id")),
+    origin: binlog.origin,
+    originPrefix: binlog.originPrefix,
+    file: String(variables.get("binlog file")),
+    start: binlog.start(),
+    executed: binlog.executed(),
+    purged: binlog.purged(),
+    error: checkAccess(session),
+  };
+}
+
+function readBatch(session: SqlSession, position: number): BinlogBatch {
+  const { binlog } = session.server;
+  const entries: BinlogEntry[] = [];
+  const error = checkAccess(session);
+  if (error) return { entries, error };
+  for (let entry = binlog.entryAt(position); entry; entry = binlog.entryAt(entry.end)) {
+    entries.push(entry);
+    if (entry.end - position >= BATCH_BYTES) break;
+  }
+  if (entries.length > 0 || position === binlog.end()) return { entries };
+  return { entries, error: "Client requested source to start replication from impossible position" };
+}
+
+/** Responds to a replica. After an empty batch, the connection stays open until the log grows. */
+export async function sendBinlog(
+  session: SqlSession,
+  channel: SqlChannel,
+  { position, after }: BinlogRequest,
+): Promise<void> {
+  const { store, binlog } = session.server;
+  await store.open();
+  if (after) return channel.send({ position: binlog.positionAfter(after) });
+  if (position === undefined) return channel.send(summarize(session));
+  const batch = readBatch(session, position);
+  await channel.send(batch);
+  if (batch.entries.length > 0 || batch.error) return;
+  const { stream } = channel.connection;
+  const onClose = (done: () => void) => {
+    stream.once("close", done);
+    return () => void stream.off("close", done);
+  };
+  while (binlog.end() === position && !stream.destroyed) await store.waitForChange(session.process, onClose);
+  stream.end();
+}

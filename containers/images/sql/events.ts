@@ -1,0 +1,81 @@
+/** The events of the binary log, each of which describes the effect of one statement. */
+import { createHash } from "node:crypto";
+import type { SqlEvent } from "./connection.js";
+import type { SqlRowChange, SqlRowObserver } from "./preupdate.js";
+import type { SqlTable, SqlTableName } from "./tables.js";
+import type { SqlDialect } from "./tokens.js";
+import { formatType, type SqlScalar } from "./types.js";
+
+/** How many bytes of rows a transaction may log. Its remaining statements become bulk events. */
+export const MAX_ROW_BYTES = 2 * 1024 * 1024;
+
+interface TableEvent {
+  readonly table: SqlTableName;
+  readonly columnTypes: string;
+  readonly checksForeignKeys: boolean;
+}
+
+/** The rows that a statement changed. As in InnoDB, cascades are left to the replica's own foreign keys. */
+export interface RowsEvent extends TableEvent {
+  readonly rows: readonly SqlRowChange[];
+}
+
+/** A statement that changed too many rows to log. A replica repeats it, and must arrive at the same checksum. */
+export interface BulkEvent extends TableEvent, SqlEvent {
+  readonly checksum: number;
+  /** The table's AUTO_INCREMENT counter before the statement. */
+  readonly counter?: SqlScalar;
+}
+
+/** A statement such as CREATE TABLE or GRANT, which real servers also log as text. */
+export interface DefinitionEvent extends Omit<SqlEvent, "statements"> {
+  readonly sql: string;
+  readonly dialect: SqlDialect;
+  readonly database?: string;
+  /** The variables that the statement read. */
+  readonly constants: Readonly<Record<string, SqlScalar | undefined>>;
+}
+
+/** Earlier mockube releases logged every statement as a plain SqlEvent. */
+export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
+
+/** Big integers become strings, which SQLite converts back when it stores them in an integer column. */
+export const toLogText = (value: unknown): string =>
+  JSON.stringify(value, (_, item) => (typeof item === "bigint" ? String(item) : item));
+
+/** Lists a table's column types, without the display widths of integers. */
+export const columnTypesOf = ({ columns }: SqlTable): string =>
+  columns.map(({ type }) => (type.kind === "integer" ? type.name : formatType(type))).join(", ");
+
+/** Collects the rows that one statement changes. */
+export class RowRecorder implements SqlRowObserver {
+  /** Covers the contents of written rows and the number of deleted ones, in any order. */
+  checksum = 0;
+  private readonly rows: SqlRowChange[] = [];
+
+  constructor(
+    readonly table: SqlTable,
+    private bytesLeft: number,
+    private readonly counter?: SqlScalar,
+  ) {}
+
+  get needsOldValues(): boolean {
+    return this.bytesLeft > 0;
+  }
+
+  onChange(change: SqlRowChange): void {
+    const hash = change.after ? createHash("sha1").update(toLogText(change.after)).digest().readUInt32BE() : 1;
+    this.checksum = (this.checksum + hash) >>> 0;
+    if (this.bytesLeft <= 0) return;
+    this.bytesLeft -= Buffer.byteLength(toLogText(change));
+    this.rows.push(change);
+  }
+
+  /** Returns undefined if there is nothing to log. */
+  toEvent(statement: SqlEvent): RowsEvent | BulkEvent | undefined {
+    const { table, rows, checksum, counter } = this;
+    const target = { table: { database: table.database, name: table.name }, columnTypes: columnTypesOf(table) };
+    if (this.bytesLeft <= 0) return { ...target, ...statement, checksum, counter };
+    return rows.length > 0 ? { ...target, checksForeignKeys: statement.checksForeignKeys, rows } : undefined;
+  }
+}

@@ -1,0 +1,52 @@
+/** Reports the rows that a statement changes, through SQLite's pre-update hook. */
+import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
+import type { SqlTable } from "./tables.js";
+import type { SqlScalar } from "./types.js";
+
+/** An inserted row has no values before, and a deleted row none after. */
+export interface SqlRowChange {
+  readonly before?: readonly SqlScalar[];
+  readonly after?: readonly SqlScalar[];
+  /** Where SQLite stored the old row. */
+  readonly rowid?: number;
+}
+
+export interface SqlRowObserver {
+  readonly table: SqlTable;
+  readonly needsOldValues: boolean;
+  onChange(change: SqlRowChange): void;
+}
+
+export interface SqlRowWatch {
+  /** The time spent on reading and reporting rows. */
+  overheadMs: number;
+  stop(): void;
+}
+
+type HookArguments = [context: number, db: number, operation: number, schema: number, table: number, rowid: bigint];
+
+/** Watches a table for direct changes, which excludes those of foreign key actions. */
+export function watchRows({ capi, wasm }: Sqlite3Static, database: Database, observer: SqlRowObserver): SqlRowWatch {
+  const { table } = observer;
+  const readRow = (read: typeof capi.sqlite3_preupdate_old_js) =>
+    table.columns.map((_, column) => read(database, column) as SqlScalar);
+  const onUpdate = (...[, db, operation, , name, rowid]: HookArguments): void => {
+    const start = performance.now();
+    if (wasm.exports.sqlite3_preupdate_depth(db) > 0 || wasm.cstrToJs(name) !== `${table.database}.${table.name}`)
+      return;
+    const after = operation === capi.SQLITE_DELETE ? undefined : readRow(capi.sqlite3_preupdate_new_js);
+    if (operation === capi.SQLITE_INSERT || !observer.needsOldValues) observer.onChange({ after });
+    else observer.onChange({ before: readRow(capi.sqlite3_preupdate_old_js), after, rowid: Number(rowid) });
+    watch.overheadMs += performance.now() - start;
+  };
+  const hook = wasm.installFunction(onUpdate, "v(ppippjj)");
+  wasm.exports.sqlite3_preupdate_hook(database.pointer, hook, 0);
+  const watch: SqlRowWatch = {
+    overheadMs: 0,
+    stop() {
+      wasm.exports.sqlite3_preupdate_hook(database.pointer, 0, 0);
+      wasm.uninstallFunction(hook);
+    },
+  };
+  return watch;
+}
