@@ -70,6 +70,8 @@ export const SYSTEM_TESTS = [
   "test/cluster/parity/parity.test.ts",
   "test/containers/images/redis/cluster.test.ts",
   "test/containers/images/sql/cluster.test.ts",
+  "test/containers/images/sql/loading.test.ts",
+  "test/containers/images/sql/random-replication.test.ts",
   "test/controllers/statefulset/invariants/grid.test.ts",
   "test/controllers/statefulset/invariants/random.test.ts",
   "test/controllers/statefulset/invariants/restart.test.ts",

@@ -16,7 +16,8 @@ import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica } from "./replication.js";
 import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
-import { checkDatabase, executeMysql, parseSetting, readPersisted } from "./statements.js";
+import { checkDatabase, executeMysql } from "./statements.js";
+import { defaultSqlMode, parseSetting, readPersisted } from "./variables.js";
 
 const MYSQL_ACCOUNTS = { "mysql.infoschema": "8", "mysql.session": "5.7", "mysql.sys": "5.7" };
 
@@ -138,7 +139,6 @@ const DEFAULTS = {
   note_verbosity: "basic",
   sql_log_bin: 1,
   time_zone: "SYSTEM",
-  sql_mode: "STRICT_TRANS_TABLES",
   character_set_client: "utf8mb4",
   character_set_results: "utf8mb4",
   collation_connection: "utf8mb4_general_ci",
@@ -152,6 +152,7 @@ function setVariables(server: SqlServer, settings: ReadonlyMap<string, string>):
   const logName = settings.get("log_bin");
   const all = {
     ...DEFAULTS,
+    sql_mode: defaultSqlMode(dialect),
     ...Object.fromEntries([...settings].map(([name, value]) => [name, parseSetting(value)])),
     ...readPersisted(server),
     log_bin: Number(

@@ -1,17 +1,15 @@
 /** The statements that only MySQL has: USE, SHOW, SET, LOCK and those of replication. */
 import { isGranted, type SqlDatabase, type SqlUser } from "../sql/accounts.js";
 import { type SqlReply, tableReply } from "../sql/channel.js";
-import { readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
-import { expression, type SqlContext } from "../sql/expressions.js";
-import type { SqlServer } from "../sql/server.js";
+import type { SqlContext } from "../sql/expressions.js";
 import type { SqlSession } from "../sql/session.js";
 import type { SqlCatalog } from "../sql/store.js";
 import { findTable, readTableName, type SqlTable, SYSTEM_DATABASE } from "../sql/tables.js";
 import { isAtLeast, type SqlTokens } from "../sql/tokens.js";
-import { formatType, isLike, type SqlScalar } from "../sql/types.js";
-import { replaceFile } from "../write.js";
+import { formatType, isLike } from "../sql/types.js";
 import type { MysqlReplica } from "./replication.js";
+import { executeSet } from "./variables.js";
 
 const mayUse = ({ grants }: SqlUser, database: string): boolean =>
   database === "information_schema" ||
@@ -20,53 +18,6 @@ const mayUse = ({ grants }: SqlUser, database: string): boolean =>
 export function checkDatabase(catalog: SqlCatalog, user: SqlUser, database: string): string {
   if (!mayUse(user, database)) fail("databaseDenied", user.name, user.host, database);
   return catalog.get(`database:${database}`) ? database : fail("noDatabase", database);
-}
-
-/** Reads a setting: numbers and ON and OFF become numbers. */
-export const parseSetting = (text: string): SqlScalar =>
-  /^(?:on|true)$/i.test(text) ? 1 : /^(?:off|false)$/i.test(text) ? 0 : /^\d{1,15}$/.test(text) ? Number(text) : text;
-
-/** Session variables that are implemented, or that dumps set and that are safe to ignore. */
-const SESSION_VARIABLES =
-  /^(?:autocommit|foreign_key_checks|sql_log_bin|sql_notes|note_verbosity|unique_checks|character_set_\w+|collation_connection|\w+_timeout)$/;
-/** Other variables, with the only values that are accepted for them. */
-const HARMLESS_VALUES =
-  /^(?:time_zone=(?:\+00:00|UTC|SYSTEM)|sql_mode=(?:NO_AUTO_VALUE_ON_ZERO|.*STRICT_.*|TRADITIONAL))$/i;
-
-/** Reads the variables saved by SET PERSIST. */
-export const readPersisted = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
-  process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
-
-function set(session: SqlSession, context: SqlContext): void {
-  const { tokens } = context;
-  const { store, variables, folder } = session.server;
-  if (tokens.take("NAMES")) return void (tokens.next() && tokens.take("COLLATE") && tokens.next());
-  const prefix = tokens.take("GLOBAL", "PERSIST", "@@ GLOBAL .", "SESSION", "@@ SESSION .", "@@", "@") ?? "";
-  const name = tokens.name().toLowerCase();
-  tokens.expect("=", ":=");
-  const word =
-    tokens.take("ON", "OFF") ?? (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word" && tokens.name());
-  const statements = word ? [] : [`SELECT ${expression(context).sql}`];
-  const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
-  const value = word
-    ? parseSetting(word)
-    : (store.isLockedBy(session) ? store.writer : store.reader).run(event).results[0][0][0];
-  const isGlobal = /GLOBAL|PERSIST/.test(prefix);
-  const isKnown = isGlobal
-    ? /^(?:super_)?read_only$|^server_id$/.test(name)
-    : SESSION_VARIABLES.test(name) || HARMLESS_VALUES.test(`${name}=${value}`);
-  if (prefix !== "@" && !isKnown) fail("notSimulated", `setting ${name}`);
-  if (isGlobal && !isGranted(session.user, "SUPER")) fail("needsPrivilege", "SUPER");
-  if (prefix === "PERSIST") {
-    const saved = { ...readPersisted(session.server), [name]: value };
-    replaceFile(session.process, `${folder}/mysqld-auto.cnf`, JSON.stringify(saved));
-  }
-  session.process.allocate(String(value).length);
-  if (prefix === "@") session.variables.set(`@${name}`, value);
-  else (isGlobal ? variables : session.variables).set(`@@${name}`, parseSetting(String(value)));
-  if (name === "autocommit" && value === 1) session.commit();
-  if (name === "super_read_only" && value === 1) variables.set("@@read_only", 1);
-  if (name === "read_only" && value === 0) variables.set("@@super_read_only", 0);
 }
 
 function describe(context: SqlContext): SqlReply {
@@ -109,12 +60,14 @@ function show({ user, database: current, server }: SqlSession, context: SqlConte
     if (SYSTEM_DATABASE.test(database)) fail("notSimulated", `the content of the database ${database}`);
     return listNames(context, `Tables_in_${database}`, catalog.list<SqlTable>(`table:${database}.`));
   }
-  tokens.expect("VARIABLES", "GLOBAL VARIABLES");
+  const isGlobal = tokens.expect("VARIABLES", "GLOBAL VARIABLES") !== "VARIABLES";
   const pattern = tokens.take("LIKE") ? tokens.string() : "%";
   const names = [...server.variables.keys()].filter((name) => isLike(name, `@@${pattern}`));
   const rows = names.sort().map((name) => {
     const isSwitch = /read_only|log_bin|autocommit|_checks/.test(name);
-    return [name.slice(2), isSwitch ? (constant(name) ? "ON" : "OFF") : String(constant(name))];
+    const value = isGlobal ? server.variables.get(name) : constant(name);
+    const state = value ? "ON" : "OFF";
+    return [name.slice(2), isSwitch ? state : String(value)];
   });
   return rows.length > 0
     ? tableReply(["Variable_name", "Value"], rows)
@@ -182,7 +135,7 @@ export async function executeMysql(
   if (statement) reply = await replicate(session, tokens, replica, statement);
   else if (tokens.take("DESCRIBE", "DESC", "SHOW COLUMNS FROM")) reply = describe(context);
   else if (tokens.take("SHOW")) reply = show(session, context);
-  else if (tokens.take("SET")) tokens.list(() => set(session, context));
+  else if (tokens.take("SET")) reply = await executeSet(session, context);
   else if (tokens.take("USE")) {
     session.database = checkDatabase(context.catalog, session.user, tokens.name());
     reply = { tag: "USE" };

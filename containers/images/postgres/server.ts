@@ -23,6 +23,7 @@ import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import { formatType } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fatal, fullVersion, type PostgresBuild, portTaken, shutdownLog, startupLog } from "./messages.js";
+import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
 export const POSTGRES_SOCKETS = "/var/run/postgresql";
@@ -98,10 +99,6 @@ function describe(context: SqlContext): SqlReply {
     : { notice: "Did not find any relations." };
 }
 
-/** SET statements in dumps that are safe to ignore. */
-const HARMLESS =
-  /^SET (?:\w+_timeout|client_(?:encoding|min_messages)|default_(?:table\w+|with_oids|transaction_read_only\W+(?:TO\W+)?off)|check_function_bodies|row_security|xmloption|(?:standard_conforming_strings|search_path|time ?zone)\W+(?:TO\W+)?(?:on|public|UTC)\W*$)/i;
-
 const FLAVOR: SqlFlavor = {
   async greet({ connection: { input, stream } }) {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
@@ -136,7 +133,7 @@ const FLAVOR: SqlFlavor = {
   async execute(session, tokens) {
     const context = session.contextOf(tokens);
     if (tokens.take("\\")) return describe(context);
-    if (HARMLESS.test(tokens.text)) return { tag: "SET" };
+    if (tokens.take("SET")) return executePostgresSet(session, tokens);
     if (!tokens.take("SHOW")) return undefined;
     const name = tokens.name();
     return tableReply([name], [[String(context.constant(`@@${name}`) ?? fail("notSimulated", `the setting ${name}`))]]);

@@ -17,7 +17,9 @@ import { isAtLeast, SqlTokens } from "./tokens.js";
 import { formatValue, isNumeric, type SqlScalar } from "./types.js";
 
 /** The default of innodb_lock_wait_timeout. */
-const LOCK_WAIT_MS = 50_000;
+const LOCK_WAIT_SECONDS = 50;
+/** The errors that MySQL raises only in strict mode. */
+const STRICT_ERRORS = ["badValue", "badDate", "outOfRange", "tooLong", "truncated", "noDefault"];
 
 /** After a slow statement, all servers in this thread pause for as long as it took, to keep the cluster responsive. */
 let pause: Promise<void> | undefined;
@@ -127,7 +129,7 @@ export class SqlSession {
       // after some errors, SQLite has rolled back the whole transaction
       const isLost = this.hasWritten && !server.store.writer.isInTransaction;
       if (this.transaction && (isPostgres || isLost)) this.finish("failed");
-      throw error;
+      throw this.explainSqlMode(error);
     } finally {
       if (this.transaction === undefined) this.finish();
     }
@@ -174,7 +176,32 @@ export class SqlSession {
   }
 
   lock(): Promise<void> {
-    return this.server.store.lock(this.process, this, this.server.dialect.isPostgres ? undefined : LOCK_WAIT_MS);
+    const { store, dialect } = this.server;
+    const seconds = Number(this.setting("innodb_lock_wait_timeout") ?? LOCK_WAIT_SECONDS);
+    return store.lock(this.process, this, dialect.isPostgres ? undefined : 1000 * seconds);
+  }
+
+  private setting(name: string): SqlScalar | undefined {
+    return this.variables.get(`@@${name}`) ?? this.server.variables.get(`@@${name}`);
+  }
+
+  /** Logs that a setting has no effect, and returns the same text for the client. */
+  async warnIgnored(setting: string): Promise<string> {
+    const text = `mockube ignores ${setting.slice(0, 200)}: it is not simulated`;
+    await this.process.stderr.write(`${text}\n`);
+    return text;
+  }
+
+  /** Replaces an error that a real MySQL would not raise in the session's sql_mode. */
+  private explainSqlMode(error: unknown): unknown {
+    if (!(error instanceof SqlError) || this.server.dialect.isPostgres) return error;
+    const mode = String(this.setting("sql_mode"));
+    const isTolerated =
+      (STRICT_ERRORS.includes(error.kind) && !/STRICT_|TRADITIONAL/i.test(mode)) ||
+      (error.kind === "ungrouped" && !/ONLY_FULL_GROUP_BY/i.test(mode));
+    return isTolerated
+      ? new SqlError("notSimulated", `a sql_mode that tolerates "${error.describe(false).message}"`)
+      : error;
   }
 
   private checkWritable(): void {
@@ -254,8 +281,10 @@ export class SqlSession {
       this.hasWritten ||= isWrite;
       if (tag === "INSERT" && changes > 0 && table?.columns.some((column) => column.isAutoIncrement))
         this.variables.set("last_insert_id()", lastId - changes + 1);
+      const hidesNotices = /^(?:warning|error)$/.test(String(this.setting("client_min_messages")));
       return {
-        ...{ tag, notice, records },
+        notice: hidesNotices ? undefined : notice,
+        ...{ tag, records },
         count: ROW_CHANGE.test(tag) ? changes : undefined,
         matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
         columns: columns?.map(({ name, type, isRequired }) => ({

@@ -6,7 +6,7 @@ import { cluster, execute } from "../../containers.js";
 
 const PASSWORDS = { MYSQL_ROOT_PASSWORD: "secret", POSTGRES_PASSWORD: "secret" };
 
-interface ServerOptions {
+export interface ServerOptions {
   /** The name of its volume. */
   readonly volume?: string;
   readonly address?: string;

@@ -33,10 +33,10 @@ export function topology(image: string, options = {}) {
       const [, end] = (await source.sql(isMariadb ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")).split("\t");
       let text = "";
       const check = async (): Promise<string> => {
-        // Time passes only between statements, so that no login times out.
+        // A replica retries only when the clock advances, which must not happen during a login.
         await Promise.all([replica.container.whenIdle(), source.container.whenIdle()]);
         text = await status(replica);
-        if (text.includes("error connecting")) await world.clock.advance(5000);
+        if (text.includes("Running: Connecting")) await world.clock.advance(5000);
         return text;
       };
       await expect.poll(check, { interval: 1 }).toMatch(new RegExp(`Exec_\\w+: ${end}\n|Running: No`));

@@ -1,0 +1,119 @@
+/** MySQL's SET statement. A variable takes effect, is ignored with a warning, or is refused. */
+import { isGranted } from "../sql/accounts.js";
+import type { SqlReply } from "../sql/channel.js";
+import { readText } from "../sql/entrypoint.js";
+import { fail } from "../sql/errors.js";
+import { expression, type SqlContext } from "../sql/expressions.js";
+import type { SqlServer } from "../sql/server.js";
+import type { SqlSession } from "../sql/session.js";
+import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
+import type { SqlScalar } from "../sql/types.js";
+import { replaceFile } from "../write.js";
+
+const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
+const SWITCHES = /^(?:read_only|super_read_only|autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes)$/;
+/** The following patterns match `name=value`. These session settings are implemented, or change no result. */
+const EFFECTIVE = [
+  /^(?:autocommit|foreign_key_checks|unique_checks|sql_log_bin|sql_notes|note_verbosity|innodb_lock_wait_timeout)=/,
+  /^time_zone=(?:\+00:00|UTC|SYSTEM)$/i,
+  /^character_set_\w+=(?:utf8|null$|default$)/i,
+  /^collation_connection=utf8\w+_ci$/i,
+];
+/** Dumps and clients set these as a matter of course, so an error would do more harm than ignoring them. */
+const TOLERATED =
+  /^(?:character_set_\w+|collation_connection|\w+_timeout)=|^sql_mode=.*(?:NO_AUTO_VALUE_ON_ZERO|STRICT_|TRADITIONAL)/i;
+/** The modes that are implemented, apart from the server's default ones. */
+const EFFECTIVE_MODES = ["NO_AUTO_VALUE_ON_ZERO", "STRICT_ALL_TABLES", "STRICT_TRANS_TABLES", "TRADITIONAL", ""];
+
+export function defaultSqlMode({ product, version }: SqlDialect): string {
+  const autoCreateUser = product === "MySQL" && isAtLeast(version, "8") ? "" : "NO_AUTO_CREATE_USER,";
+  const isStricter = product === "MySQL" && isAtLeast(version, "5.7");
+  const strictness = isStricter
+    ? "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE"
+    : "STRICT_TRANS_TABLES";
+  return `${strictness},ERROR_FOR_DIVISION_BY_ZERO,${autoCreateUser}NO_ENGINE_SUBSTITUTION`;
+}
+
+/** Reads a setting: numbers and ON and OFF become numbers. */
+export function parseSetting(text: string): SqlScalar {
+  if (/^(?:on|true)$/i.test(text)) return 1;
+  if (/^(?:off|false)$/i.test(text)) return 0;
+  return /^\d{1,15}$/.test(text) ? Number(text) : text;
+}
+
+/** Reads the variables saved by SET PERSIST. */
+export const readPersisted = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
+  process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
+
+function evaluate(session: SqlSession, context: SqlContext): SqlScalar {
+  const { store } = session.server;
+  const statements = [`SELECT ${expression(context).sql}`];
+  const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
+  const [[[value]]] = (store.isLockedBy(session) ? store.writer : store.reader).run(event).results;
+  session.process.allocate(String(value).length);
+  return value;
+}
+
+function setGlobal({ server, process, user }: SqlSession, name: string, value: SqlScalar, isPersistent: boolean): void {
+  if (!GLOBAL_VARIABLES.test(name)) fail("notSimulated", `setting ${name}`);
+  if (!isGranted(user, "SUPER")) fail("needsPrivilege", "SUPER");
+  if (isPersistent)
+    replaceFile(
+      process,
+      `${server.folder}/mysqld-auto.cnf`,
+      JSON.stringify({ ...readPersisted(server), [name]: value }),
+    );
+  server.variables.set(`@@${name}`, value);
+  if (name === "super_read_only" && value === 1) server.variables.set("@@read_only", 1);
+  if (name === "read_only" && value === 0) server.variables.set("@@super_read_only", 0);
+}
+
+/** Returns the settings that are ignored. */
+function setSession(session: SqlSession, name: string, value: SqlScalar): string[] {
+  const setting = `${name}=${value}`;
+  const isEffective = EFFECTIVE.some((pattern) => pattern.test(setting));
+  if (!isEffective && !TOLERATED.test(setting)) fail("notSimulated", `setting ${name}`);
+  if (name === "sql_log_bin" && session.transaction) fail("setInTransaction", name);
+  if (setting === "autocommit=1" && session.variables.get("@@autocommit") === 0) session.commit();
+  session.variables.set(`@@${name}`, value);
+  if (name !== "sql_mode") return isEffective ? [] : [setting];
+  const known = [...EFFECTIVE_MODES, ...defaultSqlMode(session.server.dialect).split(",")];
+  const modes = String(value).toUpperCase().split(",");
+  return modes.filter((mode) => !known.includes(mode)).map((mode) => `sql_mode=${mode}`);
+}
+
+/** Runs one assignment, and returns the settings that are ignored. */
+function assign(session: SqlSession, context: SqlContext, scope: string): string[] {
+  const { tokens } = context;
+  if (tokens.take("NAMES")) {
+    const ignored = setSession(session, "character_set_client", tokens.string());
+    if (tokens.take("COLLATE")) ignored.push(...setSession(session, "collation_connection", tokens.string()));
+    return ignored;
+  }
+  const prefix = tokens.take("@@ GLOBAL .", "@@ PERSIST .", "@@ SESSION .", "@@", "@") ?? scope;
+  const name = tokens.name().toLowerCase();
+  tokens.expect("=", ":=");
+  if (prefix === "@") {
+    session.variables.set(`@${name}`, evaluate(session, context));
+    return [];
+  }
+  const isBareWord =
+    /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
+  const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, context)));
+  if (SWITCHES.test(name) && value !== 0 && value !== 1) fail("badSetting", name, String(value));
+  if (!/GLOBAL|PERSIST/.test(prefix)) return setSession(session, name, value);
+  setGlobal(session, name, value, prefix.includes("PERSIST"));
+  return [];
+}
+
+export async function executeSet(session: SqlSession, context: SqlContext): Promise<SqlReply> {
+  const { tokens } = context;
+  let scope = "SESSION";
+  const assignments = tokens.list(() => {
+    // a scope keyword also applies to the assignments after it
+    scope = tokens.take("GLOBAL", "PERSIST", "SESSION") ?? scope;
+    return assign(session, context, scope);
+  });
+  const ignored = assignments.flat();
+  return ignored.length > 0 ? { notice: await session.warnIgnored(ignored.join(", ")) } : {};
+}

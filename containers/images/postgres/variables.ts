@@ -1,0 +1,30 @@
+/** PostgreSQL's SET statement, for the settings that dumps contain. The patterns match `name=value`. */
+import type { SqlReply } from "../sql/channel.js";
+import { fail } from "../sql/errors.js";
+import type { SqlSession } from "../sql/session.js";
+import type { SqlTokens } from "../sql/tokens.js";
+
+/** These are implemented, or describe what the server does anyway. */
+const EFFECTIVE = [
+  /^\w+_timeout=0$/,
+  /^client_min_messages=(?:notice|warning|error)$/i,
+  /^(?:client_encoding=utf-?8|standard_conforming_strings=on|search_path=public|timezone=UTC)$/i,
+  /^default_(?:tablespace=|table_access_method=heap|(?:with_oids|transaction_read_only)=(?:off|false))$/i,
+  /^(?:check_function_bodies|row_security|xmloption)=/,
+];
+/** These are ignored with a warning. All others are refused. */
+const TOLERATED = /^(?:\w+_timeout|client_encoding|client_min_messages|default_table\w+|default_with_oids)=/;
+
+export async function executePostgresSet(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {
+  const name = tokens.take("TIME ZONE") ? "timezone" : tokens.name();
+  tokens.take("=", "TO");
+  const value = tokens.list(() => tokens.string()).join(", ");
+  tokens.end();
+  const setting = `${name}=${value}`;
+  if (EFFECTIVE.some((pattern) => pattern.test(setting))) {
+    if (name === "client_min_messages") session.variables.set(`@@${name}`, value.toLowerCase());
+    return { tag: "SET" };
+  }
+  if (!TOLERATED.test(setting)) fail("notSimulated", `setting ${name}`);
+  return { tag: "SET", notice: await session.warnIgnored(setting) };
+}
