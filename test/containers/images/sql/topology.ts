@@ -33,10 +33,10 @@ export function topology(image: string, options = {}) {
       const [, end] = (await source.sql(isMariadb ? "SHOW MASTER STATUS" : "SHOW BINARY LOG STATUS")).split("\t");
       let text = "";
       const check = async (): Promise<string> => {
-        // A replica retries only when the clock advances, which must not happen during a login.
+        // A replica needs the clock to advance, both to notice a blocked connection and to retry.
         await Promise.all([replica.container.whenIdle(), source.container.whenIdle()]);
         text = await status(replica);
-        if (text.includes("Running: Connecting")) await world.clock.advance(5000);
+        await world.clock.advance(text.includes("Running: Connecting") ? 5000 : 1);
         return text;
       };
       await expect.poll(check, { interval: 1 }).toMatch(new RegExp(`Exec_\\w+: ${end}\n|Running: No`));
