@@ -60,8 +60,8 @@ const portOf = ({ args: [address = ""] }: CorefileDirective, defaultPort: number
 /** A `forward` plugin that queries the cluster's DNS instead of a real upstream server. */
 const forwarding =
   (resolve: DnsHandler): PluginSetup =>
-  (_directive, _context, all) => {
-    const zones = all.map(({ args: [from = "."] }) => normalizeZone(from));
+  (_directive, _context, directives) => {
+    const zones = directives.map(({ args: [from = "."] }) => normalizeZone(from));
     // A real upstream server would answer NXDOMAIN for a name that the cluster's DNS refuses.
     const adjust = (answer: DnsAnswer): DnsAnswer =>
       preventCaching(answer.rcode === RCODE.REFUSED ? { ...answer, rcode: RCODE.NXDOMAIN } : answer);

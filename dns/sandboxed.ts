@@ -28,8 +28,8 @@ export const hostsWith =
     hosts(hostsOptions(directive, block.zones, "/"), { read: async () => text, every: () => noop, changed: noop });
 
 /** Refuses queries instead of forwarding them. */
-const forward: PluginSetup = (_directive, _context, all) => {
-  const zones = all.map(({ args: [from = "."] }) => normalizeZone(from));
+const forward: PluginSetup = (_directive, _context, directives) => {
+  const zones = directives.map(({ args: [from = "."] }) => normalizeZone(from));
   return {
     name: "forward",
     serve: (request, next) =>

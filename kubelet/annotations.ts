@@ -90,28 +90,28 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
         ? neverPulled(image)
         : { ok: false, message: message ?? missingImageError(image) };
     },
-    run(pod, c): ContainerEnding | undefined {
-      const readAnnotation = c.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
-      const after = parseSeconds(readAnnotation(pod, c.spec, "oom"));
+    run(pod, container): ContainerEnding | undefined {
+      const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
+      const after = parseSeconds(readAnnotation(pod, container.spec, "oom"));
       if (after !== undefined) return { exitCode: 137, seconds: after, reason: "OOMKilled" };
-      return parseExit(readAnnotation(pod, c.spec, "exit")) ?? base.run(pod, c);
+      return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.run(pod, container);
     },
     readyAfter: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
-    failing(pod, c, probe) {
+    failing(pod, container, probe) {
       if (probe === "liveness") {
-        const from = parseSeconds(readContainerAnnotation(pod, c.spec, "live"));
-        return from === undefined ? base.failing(pod, c, probe) : { from, until: Number.POSITIVE_INFINITY };
+        const from = parseSeconds(readContainerAnnotation(pod, container.spec, "live"));
+        return from === undefined ? base.failing(pod, container, probe) : { from, until: Number.POSITIVE_INFINITY };
       }
       const until = parseSecondsOrNever(
-        readContainerAnnotation(pod, c.spec, probe === "startup" ? "startup" : "ready"),
+        readContainerAnnotation(pod, container.spec, probe === "startup" ? "startup" : "ready"),
       );
       // Return a window even if it is empty, so that the annotation overrides the program.
-      return until === undefined ? base.failing(pod, c, probe) : { from: 0, until };
+      return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
     },
     evictedAfter: ({ metadata: { annotations } }) => annotations && parseSeconds(annotations[`${ANNOTATION}evict`]),
-    stopCode(pod, c): number | undefined {
-      const text = readContainerAnnotation(pod, c.spec, "stop");
-      return text?.trim() === "ignored" ? undefined : (parseExit(text)?.exitCode ?? base.stopCode(pod, c));
+    stopCode(pod, container): number | undefined {
+      const text = readContainerAnnotation(pod, container.spec, "stop");
+      return text?.trim() === "ignored" ? undefined : (parseExit(text)?.exitCode ?? base.stopCode(pod, container));
     },
   };
 }

@@ -22,7 +22,7 @@ const hasKey = (object: ConfigObject, key: string): boolean =>
  */
 const validateContainerName = ({ spec }: Pod, name: string | undefined): string | undefined => {
   const known = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
-  return !name || known.some((c) => c.name === name) ? undefined : `container ${name} not found`;
+  return !name || known.some((container) => container.name === name) ? undefined : `container ${name} not found`;
 };
 
 /**
@@ -88,15 +88,16 @@ export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: Cert
       validateSource("Secret", secret),
       ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
     ].filter((error) => error !== undefined);
-  return findFallibleVolumes(pod).flatMap((v) => {
-    const sourceErrors = (v.projected?.sources ?? []).flatMap(
-      (source, i) => certificates?.resolve(pod, [projectionId(v.name, i), source])?.error ?? validateProjection(source),
+  return findFallibleVolumes(pod).flatMap((volume) => {
+    const sourceErrors = (volume.projected?.sources ?? []).flatMap(
+      (source, i) =>
+        certificates?.resolve(pod, [projectionId(volume.name, i), source])?.error ?? validateProjection(source),
     );
     // Like utilerrors.NewAggregate, remove duplicate errors and put multiple errors in brackets.
-    const errors = [...new Set([...validateProjection(v), ...sourceErrors])];
+    const errors = [...new Set([...validateProjection(volume), ...sourceErrors])];
     return errors.length === 0
       ? []
-      : [{ volume: v.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];
+      : [{ volume: volume.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];
   });
 }
 

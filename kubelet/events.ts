@@ -10,7 +10,8 @@ export interface PodEvent {
 }
 
 /** The path of the container in an Event's involvedObject. Source: pkg/kubelet/container/ref.go. */
-const fieldPath = (c: Pick<ContainerRuntime, "role" | "spec">): string => `spec.${FIELD[c.role]}{${c.spec.name}}`;
+const fieldPath = (pick: Pick<ContainerRuntime, "role" | "spec">): string =>
+  `spec.${FIELD[pick.role]}{${pick.spec.name}}`;
 const FIELD = {
   main: "containers",
   init: "initContainers",
@@ -18,17 +19,17 @@ const FIELD = {
   ephemeral: "ephemeralContainers",
 } as const;
 
-const normal = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({
+const normal = (container: ContainerRuntime, reason: string, message: string): PodEvent => ({
   type: "Normal",
   reason,
   message,
-  fieldPath: fieldPath(c),
+  fieldPath: fieldPath(container),
 });
-const warning = (c: ContainerRuntime, reason: string, message: string): PodEvent => ({
+const warning = (container: ContainerRuntime, reason: string, message: string): PodEvent => ({
   type: "Warning",
   reason,
   message,
-  fieldPath: fieldPath(c),
+  fieldPath: fieldPath(container),
 });
 
 /** Formats a duration as Go's %v does, in milliseconds. */
@@ -42,16 +43,16 @@ export interface NeededImage {
 }
 
 /** Events for an image volume refer to the pod, not the container. */
-const eventTarget = (c: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
-  isMounted ? {} : { fieldPath: fieldPath(c) };
+const eventTarget = (container: ContainerRuntime, { isMounted }: NeededImage): Pick<PodEvent, "fieldPath"> =>
+  isMounted ? {} : { fieldPath: fieldPath(container) };
 
 /**
  * Events of an image that was pulled or was already present. Source: pkg/kubelet/images/image_manager.go
  * EnsureImageExists.
  */
-export function pulledEvents(c: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
+export function pulledEvents(container: ContainerRuntime, needed: NeededImage, present: boolean): PodEvent[] {
   const { image, imagePullPolicy } = needed;
-  const target = eventTarget(c, needed);
+  const target = eventTarget(container, needed);
   if (present && !pullsAlways(image, imagePullPolicy)) {
     return [
       {
@@ -77,20 +78,20 @@ export function pulledEvents(c: ContainerRuntime, needed: NeededImage, present: 
 }
 
 /** Events of an image that cannot be pulled. Source: image_manager.go pullImage, kuberuntime_manager.go SyncPod. */
-export const pullFailedEvents = (c: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
-  { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...eventTarget(c, needed) },
+export const pullFailedEvents = (container: ContainerRuntime, needed: NeededImage, message: string): PodEvent[] => [
+  { type: "Normal", reason: "Pulling", message: `Pulling image "${needed.image}"`, ...eventTarget(container, needed) },
   {
     type: "Warning",
     reason: "Failed",
     message: `Failed to pull image "${needed.image}": ${message}`,
-    ...eventTarget(c, needed),
+    ...eventTarget(container, needed),
   },
-  warning(c, "Failed", "Error: ErrImagePull"),
+  warning(container, "Failed", "Error: ErrImagePull"),
 ];
 
 /** Events of an image that the kubelet does not try to pull. Source: image_manager.go EnsureImageExists. */
 export const unusableImageEvents = (
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   needed: NeededImage,
   reason: string,
   message: string,
@@ -99,54 +100,61 @@ export const unusableImageEvents = (
     type: "Warning",
     reason: reason === "InvalidImageName" ? "InspectFailed" : reason,
     message,
-    ...eventTarget(c, needed),
+    ...eventTarget(container, needed),
   },
-  warning(c, "Failed", `Error: ${reason}`),
+  warning(container, "Failed", `Error: ${reason}`),
 ];
 
 /** Events of the back-off between two image pulls. */
-export const pullBackOffEvents = (c: ContainerRuntime, needed: NeededImage): PodEvent[] => [
-  { type: "Normal", reason: "BackOff", message: `Back-off pulling image "${needed.image}"`, ...eventTarget(c, needed) },
-  warning(c, "Failed", "Error: ImagePullBackOff"),
+export const pullBackOffEvents = (container: ContainerRuntime, needed: NeededImage): PodEvent[] => [
+  {
+    type: "Normal",
+    reason: "BackOff",
+    message: `Back-off pulling image "${needed.image}"`,
+    ...eventTarget(container, needed),
+  },
+  warning(container, "Failed", "Error: ImagePullBackOff"),
 ];
 
 /** Source: kuberuntime_manager.go doBackOff. `pod` is `name_namespace(uid)`. */
-export const restartBackOffEvent = (c: ContainerRuntime, pod: string): PodEvent =>
-  warning(c, "BackOff", `Back-off restarting failed container ${c.spec.name} in pod ${pod}`);
+export const restartBackOffEvent = (container: ContainerRuntime, pod: string): PodEvent =>
+  warning(container, "BackOff", `Back-off restarting failed container ${container.spec.name} in pod ${pod}`);
 
 /** Source: kuberuntime_container.go startContainer. */
-export const startedEvents = (c: ContainerRuntime): PodEvent[] => [
-  normal(c, "Created", "Container created"),
-  normal(c, "Started", "Container started"),
+export const startedEvents = (container: ContainerRuntime): PodEvent[] => [
+  normal(container, "Created", "Container created"),
+  normal(container, "Started", "Container started"),
 ];
 
 /**
  * Builds the Event for a container that was created but failed to start. Source: kuberuntime_container.go
  * startContainer.
  */
-export const startFailedEvents = (c: ContainerRuntime, message: string): PodEvent[] => [
-  normal(c, "Created", "Container created"),
-  warning(c, "Failed", `Error: ${message}`),
+export const startFailedEvents = (container: ContainerRuntime, message: string): PodEvent[] => [
+  normal(container, "Created", "Container created"),
+  warning(container, "Failed", `Error: ${message}`),
 ];
 
 /** Source: kuberuntime_container.go killContainer. */
-export const killingEvent = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent =>
-  normal(c, "Killing", message);
+export const killingEvent = (
+  container: ContainerRuntime,
+  message = `Stopping container ${container.spec.name}`,
+): PodEvent => normal(container, "Killing", message);
 
 /** Builds the Event for a failed probe. Source: prober.go probe. */
-export const unhealthyEvent = (c: ContainerRuntime, what: string, output: string): PodEvent =>
-  warning(c, "Unhealthy", `${what}: ${output}`);
+export const unhealthyEvent = (container: ContainerRuntime, what: string, output: string): PodEvent =>
+  warning(container, "Unhealthy", `${what}: ${output}`);
 
 /** Builds the Event for a probe that passed with a warning. Source: prober.go probe. */
-export const createProbeWarningEvent = (c: ContainerRuntime, probe: string, output: string): PodEvent =>
-  warning(c, "ProbeWarning", `${probe} probe warning: ${output}`);
+export const createProbeWarningEvent = (container: ContainerRuntime, probe: string, output: string): PodEvent =>
+  warning(container, "ProbeWarning", `${probe} probe warning: ${output}`);
 
 /**
  * Builds the Event for a failed lifecycle hook. Omits the hook's output, which may contain secrets. Source:
  * kuberuntime_container.go startContainer, executePreStopHook.
  */
-export const hookFailedEvent = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
-  warning(c, `Failed${hook}Hook`, `${hook}Hook failed`);
+export const hookFailedEvent = (container: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
+  warning(container, `Failed${hook}Hook`, `${hook}Hook failed`);
 
 /**
  * Builds the Event for a fallback from HTTPS to HTTP. `host` includes the port. Source: lifecycle/handlers.go
@@ -159,8 +167,8 @@ export const httpFallbackEvent = (host: string): PodEvent => ({
 });
 
 /** Builds the Event for a container that cannot be created. Source: kuberuntime_container.go startContainer. */
-export const creationFailedEvent = (c: ContainerRuntime, message: string): PodEvent =>
-  warning(c, "Failed", `Error: ${message}`);
+export const creationFailedEvent = (container: ContainerRuntime, message: string): PodEvent =>
+  warning(container, "Failed", `Error: ${message}`);
 
 /** Source: operation_generator.go GenerateMountVolumeFunc. */
 export const mountFailedEvent = (volume: string, message: string): PodEvent => ({

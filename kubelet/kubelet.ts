@@ -83,7 +83,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     if (events.length === 0) return;
     const involved = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
     const { recorder } = clients.of(pod.spec.nodeName ?? "");
-    for (const e of events) recorder.event(involved, e.type, e.reason, e.message, e.fieldPath);
+    for (const event of events) recorder.event(involved, event.type, event.reason, event.message, event.fieldPath);
   };
 
   const isLoaded = (node: string, image: string): boolean =>
@@ -107,7 +107,8 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     lookup,
     history,
     recovered(pod, runtime) {
-      for (const c of allContainers(runtime)) if (c.id) images.adopt(runtime.node, c.spec.image ?? "");
+      for (const container of allContainers(runtime))
+        if (container.id) images.adopt(runtime.node, container.spec.image ?? "");
       if (runtime.mounted) volumes.setUp(pod);
       if (runtime.startTime) resizing.recover(pod, runtime);
     },

@@ -79,7 +79,7 @@ export const execErrorMessage = (id: string, program: string, code?: string): st
 
 const hasAnyEnvVar = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
   (envFrom?.length ?? 0) > 0 ||
-  names.split(" ").some((name) => env?.some((e) => e.name === name || e.name === `${name}_FILE`));
+  names.split(" ").some((name) => env?.some((variable) => variable.name === name || variable.name === `${name}_FILE`));
 
 /** Predicts a container that runs the image's own command. */
 function predictEntrypoint(

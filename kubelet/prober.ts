@@ -28,28 +28,30 @@ const TYPES = Object.keys(PROBES) as ProbeType[];
 /** When an annotation or the image makes the probe fail, in seconds after the container's start. */
 function failureWindowOf(
   { pod, behaviour }: ProbedPod,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   type: ProbeType,
 ): ProbeFailureWindow | undefined {
-  return c.spec[PROBES[type]] && c.role !== "init" ? behaviour.failing(pod, c, type) : undefined;
+  return container.spec[PROBES[type]] && container.role !== "init"
+    ? behaviour.failing(pod, container, type)
+    : undefined;
 }
 
 /** Whether the container's program handles the probe. Simulation annotations take precedence. */
-const isHandledByProgram = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => {
-  const probe = c.spec[PROBES[type]];
-  return probe !== undefined && c.role !== "init" && runner?.canProbe(runtime, c, probe) === true;
+const isHandledByProgram = ({ runtime, runner }: ProbedPod, container: ContainerRuntime, type: ProbeType): boolean => {
+  const probe = container.spec[PROBES[type]];
+  return probe !== undefined && container.role !== "init" && runner?.canProbe(runtime, container, probe) === true;
 };
 
 /** Whether the probe is run periodically. A probe that is not run is assumed to pass. */
-export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean =>
-  failureWindowOf(view, c, type) !== undefined || isHandledByProgram(view, c, type);
+export const isProbed = (view: ProbedPod, container: ContainerRuntime, type: ProbeType): boolean =>
+  failureWindowOf(view, container, type) !== undefined || isHandledByProgram(view, container, type);
 
 /**
  * Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go
  * doProbe.
  */
-const isDue = (c: ContainerRuntime, type: ProbeType): boolean =>
-  c.state.kind === "running" && c.postStart === undefined && (type === "startup") !== c.started;
+const isDue = (container: ContainerRuntime, type: ProbeType): boolean =>
+  container.state.kind === "running" && container.postStart === undefined && (type === "startup") !== container.started;
 
 /** The output of a failing probe. Sources: pkg/probe/http, tcp, grpc. Commands have no simulated output. */
 function formatFailureOutput(
@@ -68,29 +70,30 @@ function formatFailureOutput(
  * The kubelet's message when a failed probe ends a container. Source: kuberuntime_manager.go computePodActions,
  * computeInitContainerActions.
  */
-function killMessage(c: ContainerRuntime, type: ProbeType, willRestart: boolean): string {
-  if (c.role === "sidecar") return `Init container ${c.spec.name} failed ${type} probe`;
-  return `Container ${c.spec.name} failed ${type} probe${willRestart ? ", will be restarted" : ""}`;
+function killMessage(container: ContainerRuntime, type: ProbeType, willRestart: boolean): string {
+  if (container.role === "sidecar") return `Init container ${container.spec.name} failed ${type} probe`;
+  return `Container ${container.spec.name} failed ${type} probe${willRestart ? ", will be restarted" : ""}`;
 }
 
 /** The next probe of any container of the pod; undefined if none is due. */
 export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined {
   let next: Interrupt | undefined;
   let isRoutine = true;
-  for (const c of view.runtime.containers)
+  for (const container of view.runtime.containers)
     for (const type of types) {
-      const round = isDue(c, type) ? scheduleProbe(view, c, type) : undefined;
+      const round = isDue(container, type) ? scheduleProbe(view, container, type) : undefined;
       if (round && !round.isRoutine) isRoutine = false;
       if (round && (!next || round.at < next.at)) next = round;
     }
   return next && { ...next, isRoutine };
 }
 
-function scheduleProbe(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
-  const failureWindow = failureWindowOf(view, c, type);
+function scheduleProbe(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
+  const failureWindow = failureWindowOf(view, container, type);
   // a readiness probe that passes from now on needs no more rounds
-  if (failureWindow) return type === "readiness" && c.ready ? undefined : simulatedRound(view, c, type, failureWindow);
-  return isHandledByProgram(view, c, type) ? realRound(view, c, type) : undefined;
+  if (failureWindow)
+    return type === "readiness" && container.ready ? undefined : simulatedRound(view, container, type, failureWindow);
+  return isHandledByProgram(view, container, type) ? realRound(view, container, type) : undefined;
 }
 
 interface ProbeSchedule {
@@ -102,9 +105,9 @@ interface ProbeSchedule {
   readonly period: number;
 }
 
-function probeSchedule(c: ContainerRuntime, type: ProbeType): ProbeSchedule {
-  const probe = c.spec[PROBES[type]] as Probe;
-  const start = Date.parse((c.state as { startedAt: string }).startedAt);
+function probeSchedule(container: ContainerRuntime, type: ProbeType): ProbeSchedule {
+  const probe = container.spec[PROBES[type]] as Probe;
+  const start = Date.parse((container.state as { startedAt: string }).startedAt);
   return {
     probe,
     start,
@@ -124,19 +127,19 @@ const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 /** Schedules the next round of a probe with a simulated failure. Rounds before the failure window are skipped. */
 function simulatedRound(
   view: ProbedPod,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   type: ProbeType,
   failureWindow: ProbeFailureWindow,
 ): Interrupt {
-  const schedule = probeSchedule(c, type);
+  const schedule = probeSchedule(container, type);
   const { probe, start, firstRoundAt: first, period } = schedule;
-  c.probes ??= {};
-  c.probes[type] ??= {
+  container.probes ??= {};
+  container.probes[type] ??= {
     round: nextRound(schedule, Math.max(wholeSeconds(view.now), start + failureWindow.from * 1000)),
     successes: 0,
     failures: 0,
   };
-  const probeState = c.probes[type];
+  const probeState = container.probes[type];
   const at = first + probeState.round * period;
   const fails = at >= start + failureWindow.from * 1000 && at < start + failureWindow.until * 1000;
   return {
@@ -145,11 +148,12 @@ function simulatedRound(
     ...(failureWindow.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {
       probeState.round++;
-      if (failureWindow.error) return applyResult(view, c, type, { result: "errored", output: failureWindow.error });
+      if (failureWindow.error)
+        return applyResult(view, container, type, { result: "errored", output: failureWindow.error });
       const answer: ProbeResult = fails
-        ? { result: "failed", output: formatFailureOutput(view, c, probe, type, failureWindow.isRefused) }
+        ? { result: "failed", output: formatFailureOutput(view, container, probe, type, failureWindow.isRefused) }
         : { result: "passed", output: "" };
-      return applyResult(view, c, type, answer);
+      return applyResult(view, container, type, answer);
     },
   };
 }
@@ -168,30 +172,30 @@ export const hasLongInitialDelay = ({ initialDelaySeconds = 0 }: Probe): boolean
 const EARLY = { brisk: 250, real: 0 };
 
 /** The next round of a probe that the container's program answers. */
-function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interrupt | undefined {
+function realRound(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
-  const schedule = probeSchedule(c, type);
+  const schedule = probeSchedule(container, type);
   const { probe, start, firstRoundAt: first, period } = schedule;
-  c.probes ??= {};
+  container.probes ??= {};
   const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !hasLongInitialDelay(probe);
   // a container that was not probed since its start is probed at once
-  c.probes[type] ??= {
+  container.probes[type] ??= {
     round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)),
     successes: 0,
     failures: 0,
   };
-  const probeState = c.probes[type];
+  const probeState = container.probes[type];
   const { answer, round } = probeState;
   if (answer === "open") return undefined;
   if (!answer) {
     return {
       at: round < 0 ? start + atPace(EARLY, pace) : first + round * period,
-      isRoutine: type === "liveness" || c.ready,
+      isRoutine: type === "liveness" || container.ready,
       apply() {
         probeState.answer = "open";
         runner?.probe(
           runtime,
-          c,
+          container,
           probe,
           (result) => {
             probeState.answer = result;
@@ -209,7 +213,7 @@ function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inter
       probeState.round = Math.max(round + 1, nextRound(schedule, wholeSeconds(view.now)));
       return round < 0 && answer.result !== "passed"
         ? { events: [], silent: true }
-        : applyResult(view, c, type, answer);
+        : applyResult(view, container, type, answer);
     },
   };
 }
@@ -217,42 +221,42 @@ function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inter
 /** Applies the result of a probe to the container. Sources: prober/prober.go probe, prober/worker.go doProbe. */
 function applyResult(
   view: ProbedPod,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   type: ProbeType,
   { result, output }: ProbeResult,
 ): ReturnType<Interrupt["apply"]> {
-  const probe = c.spec[PROBES[type]] as Probe;
-  const probeState = c.probes?.[type] as ProbeState;
+  const probe = container.spec[PROBES[type]] as Probe;
+  const probeState = container.probes?.[type] as ProbeState;
   if (result === "errored")
     return {
-      events: [unhealthyEvent(c, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
+      events: [unhealthyEvent(container, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
       silent: true,
     };
   if (result !== "failed") {
-    const events = result === "warned" ? [createProbeWarningEvent(c, PROBE_NAME[type], output)] : [];
+    const events = result === "warned" ? [createProbeWarningEvent(container, PROBE_NAME[type], output)] : [];
     probeState.failures = 0;
-    const changesState = type === "startup" || (type === "readiness" && !c.ready);
+    const changesState = type === "startup" || (type === "readiness" && !container.ready);
     if (++probeState.successes < (probe.successThreshold ?? 1) || !changesState) return { events, silent: true };
-    if (type === "startup") c.started = true;
-    else c.ready = true;
+    if (type === "startup") container.started = true;
+    else container.ready = true;
     return { events };
   }
   probeState.successes = 0;
-  const events: PodEvent[] = [unhealthyEvent(c, `${PROBE_NAME[type]} probe failed`, output)];
+  const events: PodEvent[] = [unhealthyEvent(container, `${PROBE_NAME[type]} probe failed`, output)];
   if (++probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
   if (type === "readiness") {
-    if (!c.ready) return { events, silent: true };
-    c.ready = false;
+    if (!container.ready) return { events, silent: true };
+    container.ready = false;
     return { events };
   }
-  const willRestart = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || c.role === "sidecar";
-  events.push(killingEvent(c, killMessage(c, type, willRestart)));
-  if (willRestart) c.forceRestart = true;
-  if (c.program?.runsCommand && c.program.isRunning) {
+  const willRestart = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || container.role === "sidecar";
+  events.push(killingEvent(container, killMessage(container, type, willRestart)));
+  if (willRestart) container.forceRestart = true;
+  if (container.program?.runsCommand && container.program.isRunning) {
     const seconds = probe.terminationGracePeriodSeconds ?? view.pod.spec?.terminationGracePeriodSeconds ?? 30;
-    view.runner?.stop(view.runtime, [c], milliseconds(seconds));
+    view.runner?.stop(view.runtime, [container], milliseconds(seconds));
     return { events, silent: true };
   }
-  endContainer(view, c);
+  endContainer(view, container);
   return { events };
 }

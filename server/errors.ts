@@ -40,7 +40,8 @@ export interface GroupResource {
 }
 
 /** Formats a group-qualified resource, such as `pods` or `statefulsets.apps`. */
-export const qualifiedResource = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
+export const qualifiedResource = (resource: GroupResource): string =>
+  resource.group ? `${resource.resource}.${resource.group}` : resource.resource;
 
 /**
  * An error response from the API server. `status` is the Kubernetes Status object, `code` is the HTTP status code, and
@@ -69,41 +70,51 @@ function statusError(code: number, reason: string, message: string, details?: St
   status.code = code;
   return new ApiError(status);
 }
-const statusDetails = (r: GroupResource, name: string): StatusDetails => {
-  const d: StatusDetails = {};
-  if (name) d.name = name;
-  if (r.group) d.group = r.group;
-  if (r.resource) d.kind = r.resource;
-  return d;
+const statusDetails = (resource: GroupResource, name: string): StatusDetails => {
+  const details: StatusDetails = {};
+  if (name) details.name = name;
+  if (resource.group) details.group = resource.group;
+  if (resource.resource) details.kind = resource.resource;
+  return details;
 };
 
-export const notFound = (r: GroupResource, name: string): ApiError =>
-  statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
+export const notFound = (resource: GroupResource, name: string): ApiError =>
+  statusError(
+    404,
+    "NotFound",
+    `${qualifiedResource(resource)} ${quote(name)} not found`,
+    statusDetails(resource, name),
+  );
 /** The 404 for an unknown resource in a known group. */
 export const unknownResource = (): ApiError =>
   statusError(404, "NotFound", "the server could not find the requested resource", {});
-export const alreadyExists = (r: GroupResource, name: string): ApiError =>
-  statusError(409, "AlreadyExists", `${qualifiedResource(r)} ${quote(name)} already exists`, statusDetails(r, name));
-export const conflict = (r: GroupResource, name: string, reason: string): ApiError =>
+export const alreadyExists = (resource: GroupResource, name: string): ApiError =>
+  statusError(
+    409,
+    "AlreadyExists",
+    `${qualifiedResource(resource)} ${quote(name)} already exists`,
+    statusDetails(resource, name),
+  );
+export const conflict = (resource: GroupResource, name: string, reason: string): ApiError =>
   statusError(
     409,
     "Conflict",
-    `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${reason}`,
-    statusDetails(r, name),
+    `Operation cannot be fulfilled on ${qualifiedResource(resource)} ${quote(name)}: ${reason}`,
+    statusDetails(resource, name),
   );
 /** The message of a conflict between two writes. */
 export const OPTIMISTIC_LOCK =
   "the object has been modified; please apply your changes to the latest version and try again";
-export const forbidden = (r: GroupResource, name: string, reason: string): ApiError =>
+export const forbidden = (resource: GroupResource, name: string, reason: string): ApiError =>
   statusError(
     403,
     "Forbidden",
-    r.resource === ""
+    resource.resource === ""
       ? `forbidden: ${reason}`
       : name
-        ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${reason}`
-        : `${qualifiedResource(r)} is forbidden: ${reason}`,
-    statusDetails(r, name),
+        ? `${qualifiedResource(resource)} ${quote(name)} is forbidden: ${reason}`
+        : `${qualifiedResource(resource)} is forbidden: ${reason}`,
+    statusDetails(resource, name),
   );
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
 export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
@@ -114,12 +125,12 @@ export const methodNotSupported = (): ApiError =>
  * The error for an unsupported verb on a supported HTTP method, such as watching a list-only resource. Source:
  * errors.NewMethodNotSupported.
  */
-export const actionNotSupported = (r: GroupResource, action: string): ApiError =>
+export const actionNotSupported = (resource: GroupResource, action: string): ApiError =>
   statusError(
     405,
     "MethodNotAllowed",
-    `${action} is not supported on resources of kind ${quote(qualifiedResource(r))}`,
-    statusDetails(r, ""),
+    `${action} is not supported on resources of kind ${quote(qualifiedResource(resource))}`,
+    statusDetails(resource, ""),
   );
 export const notAcceptable = (accepted: readonly string[]): ApiError =>
   statusError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
@@ -131,9 +142,9 @@ export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
   );
 /** The 410 for reading a compacted revision, optionally with a new continue token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
-  const e = statusError(410, "Expired", message);
-  if (freshContinue !== undefined) e.status.metadata.continue = freshContinue;
-  return e;
+  const error = statusError(410, "Expired", message);
+  if (freshContinue !== undefined) error.status.metadata.continue = freshContinue;
+  return error;
 };
 /** `Internal error occurred: …` with its cause, as in NewInternalError. */
 export const internalError = (reason: string): ApiError =>
@@ -159,12 +170,13 @@ interface InvalidSubject {
  * utilerrors.Aggregate (which drops duplicates).
  */
 export function invalid(subject: InvalidSubject, name: string, errors: readonly FieldError[]): ApiError {
-  const texts = [...new Set(errors.map((e) => `${e.field}: ${e.message}`))];
+  const texts = [...new Set(errors.map((error) => `${error.field}: ${error.message}`))];
   const details: StatusDetails = {};
   if (name) details.name = name;
   if (subject.group) details.group = subject.group;
   if (subject.kind) details.kind = subject.kind;
-  if (errors.length) details.causes = errors.map((e) => ({ reason: e.type, message: e.message, field: e.field }));
+  if (errors.length)
+    details.causes = errors.map((error) => ({ reason: error.type, message: error.message, field: error.field }));
   const what = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
   const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
   return statusError(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);

@@ -83,20 +83,20 @@ export const OPERATORS: Readonly<Record<string, string>> = {
   in: "@in",
 };
 
-export function children(e: Expr): readonly Expr[] {
-  switch (e.kind) {
+export function children(expr: Expr): readonly Expr[] {
+  switch (expr.kind) {
     case "select":
-      return [e.operand];
+      return [expr.operand];
     case "call":
-      return e.target ? [e.target, ...e.args] : e.args;
+      return expr.target ? [expr.target, ...expr.args] : expr.args;
     case "list":
-      return e.elements;
+      return expr.elements;
     case "map":
-      return e.entries.flatMap((entry) => [entry.key, entry.value]);
+      return expr.entries.flatMap((entry) => [entry.key, entry.value]);
     case "struct":
-      return e.fields.map((field) => field.value);
+      return expr.fields.map((field) => field.value);
     case "comprehension":
-      return [e.range, e.init, e.condition, e.step, e.result];
+      return [expr.range, expr.init, expr.condition, expr.step, expr.result];
     default:
       return [];
   }

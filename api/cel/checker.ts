@@ -36,11 +36,11 @@ export interface Declarations {
 }
 
 /** Returns the dotted name of a field selection chain, such as `a.b.c`. */
-function qualifiedName(e: Expr): string | undefined {
-  if (e.kind === "ident") return e.name;
-  if (e.kind !== "select" || e.testOnly) return undefined;
-  const operand = qualifiedName(e.operand);
-  return operand === undefined ? undefined : `${operand}.${e.field}`;
+function qualifiedName(expr: Expr): string | undefined {
+  if (expr.kind === "ident") return expr.name;
+  if (expr.kind !== "select" || expr.testOnly) return undefined;
+  const operand = qualifiedName(expr.operand);
+  return operand === undefined ? undefined : `${operand}.${expr.field}`;
 }
 
 /** The function that a call resolves to, and its overloads that match the arguments. */
@@ -76,12 +76,12 @@ export class Checker {
   }
 
   /** Returns the type of a node after all type parameters are resolved. */
-  typeOf(e: Expr): CelType {
-    return substitute(this.unifier.bindings, this.rawType(e), true);
+  typeOf(expr: Expr): CelType {
+    return substitute(this.unifier.bindings, this.rawType(expr), true);
   }
 
-  private rawType(e: Expr): CelType {
-    return this.types.get(e) ?? ERROR;
+  private rawType(expr: Expr): CelType {
+    return this.types.get(expr) ?? ERROR;
   }
 
   private newVariable(): CelType {
@@ -102,9 +102,9 @@ export class Checker {
   }
 
   /** Returns the type of the variable that a name resolves to. A leading dot means the outermost scope. */
-  private resolveVariable(e: Expr, name: string): CelType | undefined {
+  private resolveVariable(expr: Expr, name: string): CelType | undefined {
     const found = this.findDeclaredType(name);
-    if (found) this.names.set(e, name.replace(/^\./, ""));
+    if (found) this.names.set(expr, name.replace(/^\./, ""));
     return found;
   }
 
@@ -123,37 +123,37 @@ export class Checker {
     return PATCH_FUNCTIONS.has(plain) && !this.env.patches ? undefined : overloadsOf(plain);
   }
 
-  private check(e: Expr): void {
+  private check(expr: Expr): void {
     // A macro can use the same node twice. Check the node only once, but count its errors for each use.
     const before = this.source.errorCount;
-    if (this.types.has(e) && (!this.failed.has(e) || before > MAX_REPORTED)) return;
-    this.types.set(e, this.typeFor(e));
-    if (this.source.errorCount > before) this.failed.add(e);
+    if (this.types.has(expr) && (!this.failed.has(expr) || before > MAX_REPORTED)) return;
+    this.types.set(expr, this.typeFor(expr));
+    if (this.source.errorCount > before) this.failed.add(expr);
   }
 
-  private typeFor(e: Expr): CelType {
-    switch (e.kind) {
+  private typeFor(expr: Expr): CelType {
+    switch (expr.kind) {
       case "literal":
-        return simpleType(e.type);
+        return simpleType(expr.type);
       case "ident":
-        return this.resolveVariable(e, e.name) ?? this.undeclared(e.at, e.name);
+        return this.resolveVariable(expr, expr.name) ?? this.undeclared(expr.at, expr.name);
       case "select": {
-        const name = qualifiedName(e);
-        const known = name === undefined ? undefined : this.resolveVariable(e, name);
+        const name = qualifiedName(expr);
+        const known = name === undefined ? undefined : this.resolveVariable(expr, name);
         if (known) return known;
-        const field = this.select(e, e.operand, e.field, false);
-        return e.testOnly ? BOOL : substitute(this.unifier.bindings, field, false);
+        const field = this.select(expr, expr.operand, expr.field, false);
+        return expr.testOnly ? BOOL : substitute(this.unifier.bindings, field, false);
       }
       case "call":
-        return this.call(e);
+        return this.call(expr);
       case "list":
-        return this.list(e);
+        return this.list(expr);
       case "map":
-        return this.map(e);
+        return this.map(expr);
       case "struct":
-        return this.struct(e);
+        return this.struct(expr);
       case "comprehension":
-        return this.loop(e);
+        return this.loop(expr);
       default:
         return ERROR;
     }
@@ -167,44 +167,48 @@ export class Checker {
     return found ?? ERROR;
   }
 
-  private select(e: Expr, operand: Expr, field: string, optional: boolean): CelType {
+  private select(expr: Expr, operand: Expr, field: string, optional: boolean): CelType {
     this.check(operand);
     const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
-    else if (target.kind === "struct") result = this.fieldType(e.at, target.name, field);
+    else if (target.kind === "struct") result = this.fieldType(expr.at, target.name, field);
     else if (target.kind === "param") this.isAssignable([DYN], [target]);
     else if (!isDynOrError(target))
-      this.source.report(e.at, `type '${formatType(target)}' does not support field selection`);
+      this.source.report(expr.at, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
   }
 
-  private call(e: Expr & { kind: "call" }): CelType {
-    if (e.name === "_?._") {
-      const [operand, field] = e.args as [Expr, Expr & { kind: "literal" }];
-      return substitute(this.unifier.bindings, this.select(e, operand, String(field.value), true), false);
+  private call(expr: Expr & { kind: "call" }): CelType {
+    if (expr.name === "_?._") {
+      const [operand, field] = expr.args as [Expr, Expr & { kind: "literal" }];
+      return substitute(this.unifier.bindings, this.select(expr, operand, String(field.value), true), false);
     }
-    for (const arg of e.args) this.check(arg);
-    if (!e.target) {
-      const overloads = this.overloads(e.name);
-      return overloads ? this.resolveOverload(e, e.name, overloads, undefined) : this.undeclared(e.at, e.name);
+    for (const arg of expr.args) this.check(arg);
+    if (!expr.target) {
+      const overloads = this.overloads(expr.name);
+      return overloads
+        ? this.resolveOverload(expr, expr.name, overloads, undefined)
+        : this.undeclared(expr.at, expr.name);
     }
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
-    const prefix = qualifiedName(e.target);
-    const qualified = prefix === undefined ? undefined : this.overloads(`${prefix}.${e.name}`);
-    if (qualified) return this.resolveOverload(e, `${prefix}.${e.name}`.replace(/^\./, ""), qualified, undefined);
-    this.check(e.target);
-    const overloads = this.overloads(e.name);
-    return overloads ? this.resolveOverload(e, e.name, overloads, e.target) : this.undeclared(e.at, e.name);
+    const prefix = qualifiedName(expr.target);
+    const qualified = prefix === undefined ? undefined : this.overloads(`${prefix}.${expr.name}`);
+    if (qualified) return this.resolveOverload(expr, `${prefix}.${expr.name}`.replace(/^\./, ""), qualified, undefined);
+    this.check(expr.target);
+    const overloads = this.overloads(expr.name);
+    return overloads
+      ? this.resolveOverload(expr, expr.name, overloads, expr.target)
+      : this.undeclared(expr.at, expr.name);
   }
 
   private resolveOverload(
-    e: Expr & { kind: "call" },
+    expr: Expr & { kind: "call" },
     name: string,
     overloads: readonly Overload[],
     target: Expr | undefined,
   ): CelType {
-    const { at, args } = e;
+    const { at, args } = expr;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.rawType(node));
     // Logical operators are checked directly, without overload resolution.
@@ -218,7 +222,7 @@ export class Checker {
     }
     let result: CelType | undefined;
     const matching: Overload[] = [];
-    this.calls.set(e, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
+    this.calls.set(expr, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
     for (const overload of overloads) {
       if (overload.member !== (target !== undefined)) continue;
       const typeVariables = new Map(overload.params.map((p) => [p, this.newVariable()]));
@@ -230,7 +234,7 @@ export class Checker {
       else if (!isDyn(result) && !isExact(type, result)) result = DYN;
     }
     if (result) return result;
-    const [first, ...rest] = types.map((t) => formatType(substitute(this.unifier.bindings, t, true)));
+    const [first, ...rest] = types.map((type) => formatType(substitute(this.unifier.bindings, type, true)));
     const applied = target
       ? `${first}.(${rest.join(", ")})`
       : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
@@ -245,26 +249,26 @@ export class Checker {
   }
 
   /** Returns the type that an optional element (`?x`) adds. */
-  private optionalValue(e: Expr, type: CelType): CelType {
+  private optionalValue(expr: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
-    if (!wasOptional && !isDyn(value)) this.mismatch(e.at, optionalType(value), value);
+    if (!wasOptional && !isDyn(value)) this.mismatch(expr.at, optionalType(value), value);
     return value;
   }
 
-  private list(e: Expr & { kind: "list" }): CelType {
+  private list(expr: Expr & { kind: "list" }): CelType {
     let type: CelType | undefined;
-    e.elements.forEach((element, i) => {
+    expr.elements.forEach((element, i) => {
       this.check(element);
       const elementType = this.rawType(element);
-      type = this.commonType(type, e.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
+      type = this.commonType(type, expr.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
     });
     return listType(type ?? this.newVariable());
   }
 
-  private map(e: Expr & { kind: "map" }): CelType {
+  private map(expr: Expr & { kind: "map" }): CelType {
     let keys: CelType | undefined;
     let values: CelType | undefined;
-    for (const { key, value, optional } of e.entries) {
+    for (const { key, value, optional } of expr.entries) {
       this.check(key);
       keys = this.commonType(keys, this.rawType(key));
       this.check(value);
@@ -273,17 +277,17 @@ export class Checker {
     return mapType(keys ?? this.newVariable(), values ?? this.newVariable());
   }
 
-  private struct(e: Expr & { kind: "struct" }): CelType {
-    const named = this.findDeclaredType(e.name);
-    if (!named) return this.undeclared(e.at, e.name);
+  private struct(expr: Expr & { kind: "struct" }): CelType {
+    const named = this.findDeclaredType(expr.name);
+    if (!named) return this.undeclared(expr.at, expr.name);
     let type = ERROR;
     if (named.kind !== "type") {
-      if (named.kind !== "error") this.source.report(e.at, `'${named.name}' is not a type`);
+      if (named.kind !== "error") this.source.report(expr.at, `'${named.name}' is not a type`);
     } else if (named.params[0]?.kind === "struct") type = named.params[0];
-    else this.source.report(e.at, `'${named.params[0]?.name ?? "type"}' is not a message type`);
-    for (const field of e.fields) {
+    else this.source.report(expr.at, `'${named.params[0]?.name ?? "type"}' is not a message type`);
+    for (const field of expr.fields) {
       this.check(field.value);
-      const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : e.name, field.name);
+      const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : expr.name, field.name);
       const valueType = this.rawType(field.value);
       const actual = field.optional ? this.optionalValue(field.value, valueType) : valueType;
       if (!this.isAssignable([expected], [actual]))
@@ -318,27 +322,30 @@ export class Checker {
     }
   }
 
-  private assertType(e: Expr, type: CelType): void {
-    if (!this.isAssignable([type], [this.rawType(e)])) this.mismatch(e.at, type, this.rawType(e));
+  private assertType(expr: Expr, type: CelType): void {
+    if (!this.isAssignable([type], [this.rawType(expr)])) this.mismatch(expr.at, type, this.rawType(expr));
   }
 
-  private loop(e: Comprehension): CelType {
-    this.check(e.range);
-    this.check(e.init);
-    const accu = this.rawType(e.init);
-    const [first, second] = this.loopTypes(e.range, e.iter2 !== undefined) as [CelType, CelType | undefined];
+  private loop(comprehension: Comprehension): CelType {
+    this.check(comprehension.range);
+    this.check(comprehension.init);
+    const accu = this.rawType(comprehension.init);
+    const [first, second] = this.loopTypes(comprehension.range, comprehension.iter2 !== undefined) as [
+      CelType,
+      CelType | undefined,
+    ];
     const outer = this.scopes;
-    const withAccu = [new Map([[e.accu, accu]]), ...outer];
-    const inner = new Map([[e.iter, first]]);
-    if (e.iter2 !== undefined && second) inner.set(e.iter2, second);
+    const withAccu = [new Map([[comprehension.accu, accu]]), ...outer];
+    const inner = new Map([[comprehension.iter, first]]);
+    if (comprehension.iter2 !== undefined && second) inner.set(comprehension.iter2, second);
     this.scopes = [inner, ...withAccu];
-    this.check(e.condition);
-    this.assertType(e.condition, BOOL);
-    this.check(e.step);
-    this.assertType(e.step, accu);
+    this.check(comprehension.condition);
+    this.assertType(comprehension.condition, BOOL);
+    this.check(comprehension.step);
+    this.assertType(comprehension.step, accu);
     this.scopes = withAccu;
-    this.check(e.result);
+    this.check(comprehension.result);
     this.scopes = outer;
-    return substitute(this.unifier.bindings, this.rawType(e.result), false);
+    return substitute(this.unifier.bindings, this.rawType(comprehension.result), false);
   }
 }

@@ -231,18 +231,18 @@ export function parseType(text: string): CelType {
 
 /** Splits at commas that are not in brackets. */
 function splitTypes(text: string): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   let depth = 0;
   let start = 0;
   for (let i = 0; i < text.length; i++) {
     if (text[i] === "(") depth++;
     else if (text[i] === ")") depth--;
     else if (text[i] === "," && depth === 0) {
-      out.push(text.slice(start, i));
+      result.push(text.slice(start, i));
       start = i + 2;
     }
   }
-  return text === "" ? [] : [...out, text.slice(start)];
+  return text === "" ? [] : [...result, text.slice(start)];
 }
 
 function parseOverload(text: string): Overload {

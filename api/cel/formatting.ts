@@ -50,12 +50,16 @@ class FormatStringError extends Error {
  * Finds the first subexpression whose type is not in `kinds`. With `deep`, which `%s` uses, it also searches lists and
  * maps.
  */
-function findUnsupported(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Checker): Expr | undefined {
-  const { kind } = checker.typeOf(e);
-  if (kind !== "dyn" && !kinds.includes(kind)) return e;
+function findUnsupported(expr: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Checker): Expr | undefined {
+  const { kind } = checker.typeOf(expr);
+  if (kind !== "dyn" && !kinds.includes(kind)) return expr;
   if (!deep) return undefined;
   const parts =
-    e.kind === "list" ? e.elements : e.kind === "map" ? e.entries.flatMap((entry) => [entry.key, entry.value]) : [];
+    expr.kind === "list"
+      ? expr.elements
+      : expr.kind === "map"
+        ? expr.entries.flatMap((entry) => [entry.key, entry.value])
+        : [];
   for (const part of parts) {
     const bad = findUnsupported(part, kinds, true, checker);
     if (bad) return bad;
@@ -106,24 +110,30 @@ function countArguments(text: string, args: readonly Expr[], checker: Checker): 
 }
 
 /** Checks a call of `format` when its text and its arguments are literals. */
-export function validateFormat(e: Expr, checker: Checker, source: CelSource): void {
-  if (e.kind !== "call" || e.name !== "format" || e.target?.kind !== "literal" || e.target.type !== "string") return;
-  const [list] = e.args;
+export function validateFormat(expr: Expr, checker: Checker, source: CelSource): void {
+  if (
+    expr.kind !== "call" ||
+    expr.name !== "format" ||
+    expr.target?.kind !== "literal" ||
+    expr.target.type !== "string"
+  )
+    return;
+  const [list] = expr.args;
   if (list?.kind !== "list") return;
   try {
     // Upstream reads bytes, not characters.
     const count = countArguments(
-      Buffer.from(String(e.target.value), "utf8").toString("latin1"),
+      Buffer.from(String(expr.target.value), "utf8").toString("latin1"),
       list.elements,
       checker,
     );
     if (list.elements.length > count)
       source.report(
-        e.at,
+        expr.at,
         `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`,
       );
   } catch (error) {
     if (!(error instanceof FormatStringError)) throw error;
-    source.report(error.at ?? e.at, error.message);
+    source.report(error.at ?? expr.at, error.message);
   }
 }

@@ -50,7 +50,7 @@ function endOfString(source: CelSource, start: number, raw: boolean): number {
     if (!long && (char === "\n" || char === "\r")) break;
     if (char === "\\" && !raw) {
       const rest = source.slice(i + 1, i + 10);
-      const sequence = ESCAPES.map((e) => e.exec(rest)?.[0]).find((m) => m !== undefined);
+      const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((m) => m !== undefined);
       if (sequence === undefined) return long ? start + 2 : ~badEscape(rest, i + 1);
       i += 1 + sequence.length;
     } else i++;
@@ -73,11 +73,11 @@ function readString(source: CelSource, at: number): { end: number; bytes: boolea
 
 /** Splits the source into tokens, ending with EOF. */
 export function tokenize(source: CelSource): CelToken[] {
-  const out: CelToken[] = [];
+  const result: CelToken[] = [];
   const { chars } = source;
   let i = 0;
   const push = (type: CelTokenKind, end: number): void => {
-    out.push({ type, text: source.slice(i, end), at: i });
+    result.push({ type, text: source.slice(i, end), at: i });
     i = end;
   };
   const fail = (bad: number): void => {
@@ -128,6 +128,6 @@ export function tokenize(source: CelSource): CelToken[] {
     if (symbol !== undefined) push(symbol as CelTokenKind, i + symbol.length);
     else fail(text ? ~text.end : char === "=" || char === "&" || char === "|" ? i + 1 : i);
   }
-  out.push({ type: "EOF", text: "", at: chars.length });
-  return out;
+  result.push({ type: "EOF", text: "", at: chars.length });
+  return result;
 }

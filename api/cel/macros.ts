@@ -74,50 +74,56 @@ class Builder {
 
 type QuantifierMacro = "all" | "exists" | "exists_one";
 
-function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly string[], predicate: Expr): Expr {
+function quantify(
+  builder: Builder,
+  kind: QuantifierMacro,
+  range: Expr,
+  vars: readonly string[],
+  predicate: Expr,
+): Expr {
   if (kind === "exists_one") {
-    const literalOne = (): Expr => b.literal("int", 1n);
-    const step = b.call("_?_:_", predicate, b.call("_+_", b.accu(), literalOne()), b.accu());
-    return b.loop({
+    const literalOne = (): Expr => builder.literal("int", 1n);
+    const step = builder.call("_?_:_", predicate, builder.call("_+_", builder.accu(), literalOne()), builder.accu());
+    return builder.loop({
       range,
       vars,
-      init: b.literal("int", 0n),
-      condition: b.literal("bool", true),
+      init: builder.literal("int", 0n),
+      condition: builder.literal("bool", true),
       step,
-      result: b.call("_==_", b.accu(), literalOne()),
+      result: builder.call("_==_", builder.accu(), literalOne()),
     });
   }
   const all = kind === "all";
-  const condition = b.call("@not_strictly_false", all ? b.accu() : b.call("!_", b.accu()));
-  const step = b.call(all ? "_&&_" : "_||_", b.accu(), predicate);
-  return b.loop({ range, vars, init: b.literal("bool", all), condition, step, result: b.accu() });
+  const condition = builder.call("@not_strictly_false", all ? builder.accu() : builder.call("!_", builder.accu()));
+  const step = builder.call(all ? "_&&_" : "_||_", builder.accu(), predicate);
+  return builder.loop({ range, vars, init: builder.literal("bool", all), condition, step, result: builder.accu() });
 }
 
 /** Builds a loop that collects elements. Elements that `filter` rejects leave the accumulator unchanged. */
 function collect(
-  b: Builder,
+  builder: Builder,
   over: Pick<MacroLoop, "range" | "vars" | "init">,
   add: Expr,
   filter: Expr | undefined,
 ): Expr {
-  const step = filter ? b.call("_?_:_", filter, add, b.accu()) : add;
-  return b.loop({ ...over, condition: b.literal("bool", true), step, result: b.accu() });
+  const step = filter ? builder.call("_?_:_", filter, add, builder.accu()) : add;
+  return builder.loop({ ...over, condition: builder.literal("bool", true), step, result: builder.accu() });
 }
 
 /** Returns the single loop variable, or the error. */
-function variable(e: Expr, message: string): string | { readonly at: number; readonly error: string } {
-  if (e.kind !== "ident") return { at: e.at, error: message };
-  return RESERVED_ACCUS.has(e.name)
-    ? { at: e.at, error: "iteration variable overwrites accumulator variable" }
-    : e.name;
+function variable(expr: Expr, message: string): string | { readonly at: number; readonly error: string } {
+  if (expr.kind !== "ident") return { at: expr.at, error: message };
+  return RESERVED_ACCUS.has(expr.name)
+    ? { at: expr.at, error: "iteration variable overwrites accumulator variable" }
+    : expr.name;
 }
 
 function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; readonly error: string } {
-  for (const e of [a, b]) if (e.kind !== "ident") return { at: e.at, error: "argument must be a simple name" };
-  const [first, second] = [a, b].map((e) => (e as { name: string }).name) as [string, string];
+  for (const expr of [a, b]) if (expr.kind !== "ident") return { at: expr.at, error: "argument must be a simple name" };
+  const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
   if (first === second) return { at: b.at, error: `duplicate variable name: ${first}` };
-  for (const e of [a, b]) {
-    const name = variable(e, "");
+  for (const expr of [a, b]) {
+    const name = variable(expr, "");
     if (typeof name !== "string") return name;
   }
   return [first, second];
@@ -144,12 +150,12 @@ function twoQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansi
 function map({ at, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
-  const b = new Builder(at);
+  const builder = new Builder(at);
   const filter = args.length === 3 ? args[1] : undefined;
   return collect(
-    b,
-    { range: target as Expr, vars: [name], init: b.list() },
-    b.call("_+_", b.accu(), b.list(args[args.length - 1])),
+    builder,
+    { range: target as Expr, vars: [name], init: builder.list() },
+    builder.call("_+_", builder.accu(), builder.list(args[args.length - 1])),
     filter,
   );
 }
@@ -157,11 +163,11 @@ function map({ at, target, args }: MacroCall): MacroExpansion {
 function filter({ at, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
-  const b = new Builder(at);
+  const builder = new Builder(at);
   return collect(
-    b,
-    { range: target as Expr, vars: [name], init: b.list() },
-    b.call("_+_", b.accu(), b.list(args[0])),
+    builder,
+    { range: target as Expr, vars: [name], init: builder.list() },
+    builder.call("_+_", builder.accu(), builder.list(args[0])),
     args[1],
   );
 }
@@ -171,21 +177,21 @@ function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroEx
   return ({ at, target, args }) => {
     const names = twoVariables(args[0], args[1]);
     if (isError(names)) return names;
-    const b = new Builder(at);
+    const builder = new Builder(at);
     const value = args[args.length - 1];
     const only = args.length === 4 ? args[2] : undefined;
     if (into === "list")
       return collect(
-        b,
-        { range: target as Expr, vars: names, init: b.list() },
-        b.call("_+_", b.accu(), b.list(value)),
+        builder,
+        { range: target as Expr, vars: names, init: builder.list() },
+        builder.call("_+_", builder.accu(), builder.list(value)),
         only,
       );
     const add =
       into === "map"
-        ? b.call("cel.@mapInsert", b.accu(), b.ident(names[0]), value)
-        : b.call("cel.@mapInsert", b.accu(), value);
-    return collect(b, { range: target as Expr, vars: names, init: { kind: "map", at, entries: [] } }, add, only);
+        ? builder.call("cel.@mapInsert", builder.accu(), builder.ident(names[0]), value)
+        : builder.call("cel.@mapInsert", builder.accu(), value);
+    return collect(builder, { range: target as Expr, vars: names, init: { kind: "map", at, entries: [] } }, add, only);
   };
 }
 
@@ -201,26 +207,31 @@ function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
     const [name, result] = args as [Expr, Expr];
     if (name.kind !== "ident")
       return { at: name.at, error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier` };
-    const b = new Builder(at);
-    const present = b.method("hasValue", target as Expr);
-    const bound = b.bind(name.name, b.method("value", target as Expr), result);
-    return b.call("_?_:_", present, flat ? bound : b.call("optional.of", bound), b.call("optional.none"));
+    const builder = new Builder(at);
+    const present = builder.method("hasValue", target as Expr);
+    const bound = builder.bind(name.name, builder.method("value", target as Expr), result);
+    return builder.call(
+      "_?_:_",
+      present,
+      flat ? bound : builder.call("optional.of", bound),
+      builder.call("optional.none"),
+    );
   };
 }
 
 function sortBy({ at, target, args }: MacroCall): MacroExpansion {
-  const e = target as Expr;
-  if (!["list", "select", "ident", "comprehension", "call"].includes(e.kind))
+  const expr = target as Expr;
+  if (!["list", "select", "ident", "comprehension", "call"].includes(expr.kind))
     return {
-      at: e.at,
+      at: expr.at,
       error: "sortBy can only be applied to a list, identifier, comprehension, call or select expression",
     };
-  const b = new Builder(at);
+  const builder = new Builder(at);
   const input = "@__sortBy_input__";
-  const keys = map({ at, name: "map", target: b.ident(input), args });
+  const keys = map({ at, name: "map", target: builder.ident(input), args });
   return keys === undefined || "error" in keys
     ? keys
-    : b.bind(input, e, b.method("@sortByAssociatedKeys", b.ident(input), keys));
+    : builder.bind(input, expr, builder.method("@sortByAssociatedKeys", builder.ident(input), keys));
 }
 
 function bind({ at, target, args }: MacroCall): MacroExpansion {

@@ -31,21 +31,21 @@ const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%":
 
 class CelParser extends PrimaryParser {
   start(): Expr {
-    let out: Expr = this.errorNode();
+    let result: Expr = this.errorNode();
     const completed = this.attempt(() => {
       this.rule(
         "start",
         0,
         next(),
         () => {
-          out = this.expr(34, next("EOF"));
+          result = this.expr(34, next("EOF"));
           this.match(35, "EOF", next());
         },
         () => undefined,
       );
     });
     if (completed) for (const [at, message] of this.errors) this.source.report(at, message);
-    return out;
+    return result;
   }
 
   protected expr(state: number, follow: TokenSet): Expr {
@@ -189,28 +189,28 @@ class CelParser extends PrimaryParser {
   }
 
   private member(state: number, follow: TokenSet): Expr {
-    let out: Expr | undefined;
+    let result: Expr | undefined;
     this.enterRule("member", state, follow);
     try {
-      out = this.primary(102, AFTER_MEMBER);
+      result = this.primary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
       while (this.peek() === "." || this.peek() === "[") {
         this.sync(126, PART);
-        const target: Expr = out;
-        if (this.peek() === "[") out = this.indexed(target);
+        const target: Expr = result;
+        if (this.peek() === "[") result = this.indexed(target);
         else if (this.peek(2) === "IDENTIFIER" && this.peek(3) === "(") {
           this.match(111, ".", next("IDENTIFIER"));
           const name = this.match(112, "IDENTIFIER", next("("));
           const open = this.match(113, "(", next(EXPR, ")"));
-          out = this.arguments(open, name.text, OF_METHOD, target);
-        } else if (OPT_FIELD.has(this.peek(2))) out = this.select(target);
+          result = this.arguments(open, name.text, OF_METHOD, target);
+        } else if (OPT_FIELD.has(this.peek(2))) result = this.select(target);
         else throw this.noViableAlternative(2);
         this.sync(130, AFTER_MEMBER);
       }
-      return out;
+      return result;
     } catch (e) {
       this.recoverFrom(e);
-      return out ?? this.errorNode();
+      return result ?? this.errorNode();
     } finally {
       this.exitRule();
     }

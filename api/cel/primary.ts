@@ -117,8 +117,8 @@ export abstract class PrimaryParser extends Recovery {
 
   protected primary(state: number, follow: TokenSet): Expr {
     let partial: Expr | undefined;
-    const begin = (e: Expr): void => {
-      partial = e;
+    const begin = (expr: Expr): void => {
+      partial = expr;
     };
     this.enterRule("primary", state, follow);
     try {
@@ -157,16 +157,16 @@ export abstract class PrimaryParser extends Recovery {
     }
   }
 
-  private list(begin: (e: Expr) => void): Expr {
+  private list(begin: (expr: Expr) => void): Expr {
     const open = this.match(148, "[", next(OPT_EXPR, ",", "]"));
     begin({ kind: "list", at: open.at, elements: [], optional: new Set() });
     this.sync(150, next(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
     const element = (state: number): void => {
-      const [e, isOptional] = this.optExpr(state, MORE);
+      const [expr, isOptional] = this.optExpr(state, MORE);
       if (isOptional) optional.add(elements.length);
-      elements.push(e);
+      elements.push(expr);
     };
     if (OPT_EXPR.has(this.peek()))
       this.rule(
@@ -197,7 +197,7 @@ export abstract class PrimaryParser extends Recovery {
 
   private optExpr(state: number, follow: TokenSet): [Expr, boolean] {
     let optional = false;
-    const e = this.rule(
+    const expr = this.rule(
       "optExpr",
       state,
       follow,
@@ -208,10 +208,10 @@ export abstract class PrimaryParser extends Recovery {
       },
       this.errorNode,
     );
-    return [e, optional];
+    return [expr, optional];
   }
 
-  private map(begin: (e: Expr) => void): Expr {
+  private map(begin: (expr: Expr) => void): Expr {
     const open = this.match(156, "{", next(OPT_EXPR, ",", "}"));
     begin({ kind: "map", at: open.at, entries: [] });
     this.sync(158, next(OPT_EXPR, ",", "}"));
@@ -241,7 +241,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "map", at: open.at, entries };
   }
 
-  private message(begin: (e: Expr) => void): Expr {
+  private message(begin: (expr: Expr) => void): Expr {
     let name = "";
     this.sync(165, next(".", "IDENTIFIER"));
     if (this.peek() === ".") name += this.match(164, ".", next("IDENTIFIER")).text;

@@ -162,16 +162,16 @@ export class Recovery {
 
   /** Returns the tokens that may come next, including those after the rules that may end here. */
   private expected(local: TokenSet): Set<CelTokenKind> {
-    const out = new Set(local);
-    for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--)
-      for (const type of this.follows[i]) out.add(type);
-    return out as Set<CelTokenKind>;
+    const result = new Set(local);
+    for (let i = this.follows.length - 1; result.delete("epsilon") && i >= 0; i--)
+      for (const type of this.follows[i]) result.add(type);
+    return result as Set<CelTokenKind>;
   }
 
   private recoverySet(): Set<CelTokenKind> {
-    const out = union(...this.follows);
-    out.delete("epsilon");
-    return out as Set<CelTokenKind>;
+    const result = union(...this.follows);
+    result.delete("epsilon");
+    return result as Set<CelTokenKind>;
   }
 
   private skipTo(set: ReadonlySet<CelTokenKind>): void {

@@ -46,26 +46,26 @@ export const paramType = (name: string): CelType => simple("param", name);
 export const simpleType = (word: string): CelType => SIMPLE[word] ?? structType(word);
 
 /** Formats a type for the type checker's errors. Source: checker/format.go FormatCELType. */
-export function formatType(t: CelType): string {
-  switch (t.kind) {
+export function formatType(type: CelType): string {
+  switch (type.kind) {
     case "any":
     case "duration":
     case "null":
     case "timestamp":
-      return t.kind;
+      return type.kind;
     default:
-      return t.params.length === 0 ? t.name : `${t.name}(${t.params.map(formatType).join(", ")})`;
+      return type.params.length === 0 ? type.name : `${type.name}(${type.params.map(formatType).join(", ")})`;
   }
 }
 
 /** Formats an expression's result type. Source: types.Type String. */
-export function typeText(t: CelType): string {
-  if (t.kind === "param") return `<${t.name}>`;
-  return t.params.length === 0 ? t.name : `${t.name}(${t.params.map(typeText).join(", ")})`;
+export function typeText(type: CelType): string {
+  if (type.kind === "param") return `<${type.name}>`;
+  return type.params.length === 0 ? type.name : `${type.name}(${type.params.map(typeText).join(", ")})`;
 }
 
-export const isDyn = (t: CelType): boolean => t.kind === "dyn" || t.kind === "any";
-export const isDynOrError = (t: CelType): boolean => isDyn(t) || t.kind === "error";
+export const isDyn = (type: CelType): boolean => type.kind === "dyn" || type.kind === "any";
+export const isDynOrError = (type: CelType): boolean => isDyn(type) || type.kind === "error";
 
 /** Whether two types are the same, including the names of parameters. */
 export const isExact = (a: CelType, b: CelType): boolean =>
@@ -73,11 +73,11 @@ export const isExact = (a: CelType, b: CelType): boolean =>
   (a.kind === b.kind &&
     a.name === b.name &&
     a.params.length === b.params.length &&
-    a.params.every((p, i) => isExact(p, b.params[i])));
+    a.params.every((type, i) => isExact(type, b.params[i])));
 
 /** Returns the type inside an optional, and whether the type was optional. */
-export const unwrapOptional = (t: CelType): [CelType, boolean] =>
-  t.kind === "opaque" && t.name === "optional_type" ? [t.params[0] ?? DYN, true] : [t, false];
+export const unwrapOptional = (type: CelType): [CelType, boolean] =>
+  type.kind === "opaque" && type.name === "optional_type" ? [type.params[0] ?? DYN, true] : [type, false];
 
 /** The types that type parameters are bound to so far. */
 type Bindings = ReadonlyMap<string, CelType>;
@@ -95,7 +95,7 @@ export class Unifier {
   /** Unifies the types in `a` and `b` pairwise, binding type parameters. Returns whether all pairs are assignable. */
   assign(a: readonly CelType[], b: readonly CelType[]): boolean {
     this.undo.length = 0;
-    if (a.length === b.length && a.every((t, i) => isAssignable(this, t, b[i]))) return true;
+    if (a.length === b.length && a.every((type, i) => isAssignable(this, type, b[i]))) return true;
     for (const [name, type] of this.undo.reverse()) {
       if (type) this.bindings.set(name, type);
       else this.bindings.delete(name);
@@ -105,13 +105,15 @@ export class Unifier {
 }
 
 /** Replaces bound parameters; with `toDyn`, unbound ones become dyn. */
-export function substitute(bindings: Bindings, t: CelType, toDyn: boolean): CelType {
-  if (t.kind === "param") {
-    const bound = bindings.get(t.name);
+export function substitute(bindings: Bindings, type: CelType, toDyn: boolean): CelType {
+  if (type.kind === "param") {
+    const bound = bindings.get(type.name);
     if (bound) return substitute(bindings, bound, toDyn);
-    return toDyn ? DYN : t;
+    return toDyn ? DYN : type;
   }
-  return t.params.length === 0 ? t : { ...t, params: t.params.map((p) => substitute(bindings, p, toDyn)) };
+  return type.params.length === 0
+    ? type
+    : { ...type, params: type.params.map((type) => substitute(bindings, type, toDyn)) };
 }
 
 /** Whether `a` is equal to `b` or less specific. */
@@ -124,7 +126,7 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
     return (
       a.name === b.name &&
       a.params.length === b.params.length &&
-      a.params.every((p, i) => isEqualOrLessSpecific(p, b.params[i]))
+      a.params.every((type, i) => isEqualOrLessSpecific(type, b.params[i]))
     );
   return isExact(a, b);
 }
@@ -133,13 +135,13 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
 export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
 
 /** Whether parameter `t` does not occur in `within`: a type cannot contain itself. */
-function isAbsent(bindings: Bindings, t: CelType, within: CelType): boolean {
-  if (isExact(t, within)) return false;
+function isAbsent(bindings: Bindings, type: CelType, within: CelType): boolean {
+  if (isExact(type, within)) return false;
   if (within.kind === "param") {
     const bound = bindings.get(within.name);
-    return !bound || isAbsent(bindings, t, bound);
+    return !bound || isAbsent(bindings, type, bound);
   }
-  return within.params.every((p) => isAbsent(bindings, t, p));
+  return within.params.every((p) => isAbsent(bindings, type, p));
 }
 
 /** Binds parameter `b` to `a` if possible, and says whether `b` was bound before. */
@@ -159,8 +161,8 @@ function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound
   return [true, false];
 }
 
-const isNullable = (t: CelType): boolean =>
-  ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(t.kind);
+const isNullable = (type: CelType): boolean =>
+  ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(type.kind);
 
 function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (b.kind === "param") {
@@ -174,5 +176,5 @@ function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === "type") return true;
   if (a.name !== b.name || a.params.length !== b.params.length) return false;
-  return a.params.every((p, i) => isAssignable(unifier, p, b.params[i]));
+  return a.params.every((type, i) => isAssignable(unifier, type, b.params[i]));
 }

@@ -17,18 +17,18 @@ type ExprVisit = readonly [e: Expr, formatted: boolean];
 
 /** Lists all nodes in pre-order, visiting shared nodes once. */
 function nodes(root: Expr): ExprVisit[] {
-  const out: ExprVisit[] = [];
+  const result: ExprVisit[] = [];
   const seen = new Set<Expr>();
   const stack: ExprVisit[] = [[root, false]];
   for (let next = stack.pop(); next; next = stack.pop()) {
-    const [e, formatted] = next;
-    if (seen.has(e)) continue;
-    seen.add(e);
-    out.push(next);
-    const below = formatted || (e.kind === "call" && e.name === "format");
-    for (const child of [...children(e)].reverse()) stack.push([child, below]);
+    const [expr, formatted] = next;
+    if (seen.has(expr)) continue;
+    seen.add(expr);
+    result.push(next);
+    const below = formatted || (expr.kind === "call" && expr.name === "format");
+    for (const child of [...children(expr)].reverse()) stack.push([child, below]);
   }
-  return out;
+  return result;
 }
 
 /** Whether a conversion accepts a literal. */
@@ -38,7 +38,9 @@ function isValidConversion(name: string, arg: Expr & { kind: "literal" }): boole
 }
 
 function literalArguments(all: readonly ExprVisit[], name: string): (Expr & { kind: "literal" })[] {
-  const calls = all.map(([e]) => e).filter((e): e is Expr & { kind: "call" } => e.kind === "call" && e.name === name);
+  const calls = all
+    .map(([expr]) => expr)
+    .filter((expr): expr is Expr & { kind: "call" } => expr.kind === "call" && expr.name === name);
   return calls.map((call) => call.args[0]).filter((arg): arg is Expr & { kind: "literal" } => arg?.kind === "literal");
 }
 
@@ -47,7 +49,7 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
   a.kind === b.kind &&
   a.params.length === b.params.length &&
   (a.kind === "param" || a.name === b.name) &&
-  a.params.every((p, i) => isEquivalent(p, b.params[i]));
+  a.params.every((type, i) => isEquivalent(type, b.params[i]));
 
 export function validateLiterals(root: Expr, checker: Checker, source: CelSource): void {
   const all = nodes(root);
@@ -57,19 +59,19 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   check("duration", (arg) => isValidConversion("duration", arg));
   check("timestamp", (arg) => isValidConversion("timestamp", arg));
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
-  const mismatch = (e: Expr, expected: CelType, actual: CelType): void =>
-    source.report(e.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+  const mismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
+    source.report(expr.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   const strict = all.filter(([, formatted]) => !formatted);
-  for (const [e] of strict) {
-    if (e.kind !== "list") continue;
-    const types = e.elements.map((element, i) =>
-      e.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
+  for (const [expr] of strict) {
+    if (expr.kind !== "list") continue;
+    const types = expr.elements.map((element, i) =>
+      expr.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
     );
-    const mismatchIndex = types.findIndex((t) => !isEquivalent(types[0], t));
-    if (mismatchIndex > 0) mismatch(e.elements[mismatchIndex], types[0], types[mismatchIndex]);
+    const mismatchIndex = types.findIndex((type) => !isEquivalent(types[0], type));
+    if (mismatchIndex > 0) mismatch(expr.elements[mismatchIndex], types[0], types[mismatchIndex]);
   }
-  for (const [e] of strict) {
-    const [first, ...rest] = e.kind === "map" ? e.entries : [];
+  for (const [expr] of strict) {
+    const [first, ...rest] = expr.kind === "map" ? expr.entries : [];
     if (!first) continue;
     const value = (entry: typeof first): CelType =>
       entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value);
@@ -79,5 +81,5 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
       if (!isEquivalent(values, value(entry))) mismatch(entry.value, values, value(entry));
     }
   }
-  for (const [e] of all) validateFormat(e, checker, source);
+  for (const [expr] of all) validateFormat(expr, checker, source);
 }

@@ -23,38 +23,38 @@ export class FieldSelectorError extends Error {}
 
 /** Splits a selector at unescaped commas, keeping the escape sequences. */
 function splitTerms(text: string): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   let start = 0;
   let escaped = false;
   for (let i = 0; i < text.length; i++) {
     if (escaped) escaped = false;
     else if (text[i] === "\\") escaped = true;
     else if (text[i] === ",") {
-      out.push(text.slice(start, i));
+      result.push(text.slice(start, i));
       start = i + 1;
     }
   }
-  out.push(text.slice(start));
-  return out;
+  result.push(text.slice(start));
+  return result;
 }
 
 function unescapeValue(text: string): string {
-  let out = "";
+  let result = "";
   let escaped = false;
-  for (const ch of text) {
+  for (const char of text) {
     if (escaped) {
-      if (ch !== "\\" && ch !== "," && ch !== "=")
-        throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${ch}`);
-      out += ch;
+      if (char !== "\\" && char !== "," && char !== "=")
+        throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${char}`);
+      result += char;
       escaped = false;
-    } else if (ch === "\\") escaped = true;
+    } else if (char === "\\") escaped = true;
     // Upstream prints the character with %v, which prints its number.
-    else if (ch === "," || ch === "=")
-      throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${ch.codePointAt(0)}`);
-    else out += ch;
+    else if (char === "," || char === "=")
+      throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${char.codePointAt(0)}`);
+    else result += char;
   }
   if (escaped) throw new FieldSelectorError("invalid field selector: invalid escape sequence: \\");
-  return out;
+  return result;
 }
 
 const escapeValue = (s: string): string => s.replace(/[\\,=]/g, "\\$&");
@@ -72,9 +72,9 @@ function fieldSelectorOf(terms: readonly FieldTerm[]): FieldSelector {
   return {
     terms,
     empty: terms.length === 0,
-    matches: (get) => terms.every((t) => (get(t.field) === t.value) !== t.not),
-    exact: (field) => terms.find((t) => !t.not && t.field === field)?.value,
-    toString: () => terms.map((t) => `${t.field}${t.not ? "!=" : "="}${escapeValue(t.value)}`).join(","),
+    matches: (get) => terms.every((term) => (get(term.field) === term.value) !== term.not),
+    exact: (field) => terms.find((term) => !term.not && term.field === field)?.value,
+    toString: () => terms.map((term) => `${term.field}${term.not ? "!=" : "="}${escapeValue(term.value)}`).join(","),
   };
 }
 

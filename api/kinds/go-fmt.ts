@@ -3,73 +3,81 @@
 import { NumberText, RawText } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";
 
-const isMap = (v: unknown): v is Record<string, unknown> =>
-  typeof v === "object" && v !== null && !Array.isArray(v) && !(v instanceof RawText) && !(v instanceof NumberText);
+const isMap = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" &&
+  value !== null &&
+  !Array.isArray(value) &&
+  !(value instanceof RawText) &&
+  !(value instanceof NumberText);
 
 /** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
-export function isInt(v: unknown): boolean {
-  if (!(v instanceof NumberText)) return typeof v === "bigint" || Number.isSafeInteger(v);
-  const { whole } = v;
+export function isInt(value: unknown): boolean {
+  if (!(value instanceof NumberText)) return typeof value === "bigint" || Number.isSafeInteger(value);
+  const { whole } = value;
   return whole !== undefined && BigInt.asIntN(64, whole) === whole;
 }
 
 /** Formats a float like Go's `%v`, with an exponent below 1e-04 and from 1e+06 upward. */
-export function goFloat(v: number): string {
-  if (v === 0) return Object.is(v, -0) ? "-0" : "0";
-  const [digits, exponent] = v.toExponential().split("e") as [string, string];
+export function goFloat(value: number): string {
+  if (value === 0) return Object.is(value, -0) ? "-0" : "0";
+  const [digits, exponent] = value.toExponential().split("e") as [string, string];
   const size = Number(exponent);
-  if (size >= -4 && size < 6) return String(v);
+  if (size >= -4 && size < 6) return String(value);
   return `${digits}e${size < 0 ? "-" : "+"}${String(Math.abs(size)).padStart(2, "0")}`;
 }
 
 /** Formats a non-string scalar, for which Go's `%v` and `%#v` agree. */
-function goScalar(v: unknown): string {
-  if (v instanceof RawText) return v.text;
-  if (v instanceof NumberText) return isInt(v) ? String(BigInt(v.text)) : goFloat(v.value);
-  return typeof v === "number" && !isInt(v) ? goFloat(v) : String(v === 0 ? 0 : v);
+function goScalar(value: unknown): string {
+  if (value instanceof RawText) return value.text;
+  if (value instanceof NumberText) return isInt(value) ? String(BigInt(value.text)) : goFloat(value.value);
+  return typeof value === "number" && !isInt(value) ? goFloat(value) : String(value === 0 ? 0 : value);
 }
 
 /** Formats a JSON value like Go's `%v`, as in `map[a:1 b:[x y]]`. */
-export function goPlain(v: unknown): string {
-  if (v === null || v === undefined) return "<nil>";
-  if (Array.isArray(v)) return `[${v.map(goPlain).join(" ")}]`;
-  if (isMap(v)) {
-    return `map[${Object.keys(v)
+export function goPlain(value: unknown): string {
+  if (value === null || value === undefined) return "<nil>";
+  if (Array.isArray(value)) return `[${value.map(goPlain).join(" ")}]`;
+  if (isMap(value)) {
+    return `map[${Object.keys(value)
       .sort()
-      .map((k) => `${k}:${goPlain(v[k])}`)
+      .map((k) => `${k}:${goPlain(value[k])}`)
       .join(" ")}]`;
   }
-  return goScalar(v);
+  return goScalar(value);
 }
 
 /** Formats a JSON value like Go's `%#v`. */
-export function goSyntax(v: unknown): string {
-  if (v === null || v === undefined) return "interface {}(nil)";
-  if (Array.isArray(v)) return `[]interface {}{${v.map(goSyntax).join(", ")}}`;
-  if (isMap(v)) {
-    return `map[string]interface {}{${Object.keys(v)
+export function goSyntax(value: unknown): string {
+  if (value === null || value === undefined) return "interface {}(nil)";
+  if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(", ")}}`;
+  if (isMap(value)) {
+    return `map[string]interface {}{${Object.keys(value)
       .sort()
-      .map((k) => `${quote(k)}:${goSyntax(v[k])}`)
+      .map((k) => `${quote(k)}:${goSyntax(value[k])}`)
       .join(", ")}}`;
   }
-  return typeof v === "string" ? quote(v) : goScalar(v);
+  return typeof value === "string" ? quote(value) : goScalar(value);
 }
 
 /** Returns the Go type of a decoded JSON value (integers are int64), as reflection prints it, or undefined for null. */
-export function goTypeOf(v: unknown): string | undefined {
-  if (v === null || v === undefined) return undefined;
-  if (Array.isArray(v) || (v instanceof RawText && v.isArray)) return "[]interface {}";
-  if (v instanceof NumberText) return isInt(v) ? "int64" : "float64";
-  if (typeof v === "object") return "map[string]interface {}";
-  if (typeof v === "bigint" || typeof v === "number") return isInt(v) ? "int64" : "float64";
-  return typeof v === "boolean" ? "bool" : "string";
+export function goTypeOf(value: unknown): string | undefined {
+  if (value === null || value === undefined) return undefined;
+  if (Array.isArray(value) || (value instanceof RawText && value.isArray)) return "[]interface {}";
+  if (value instanceof NumberText) return isInt(value) ? "int64" : "float64";
+  if (typeof value === "object") return "map[string]interface {}";
+  if (typeof value === "bigint" || typeof value === "number") return isInt(value) ? "int64" : "float64";
+  return typeof value === "boolean" ? "bool" : "string";
 }
 
 /** Returns the name of a value's type in errors of encoding/json, such as `cannot unmarshal array into …`. */
-export function jsonKind(v: unknown): string {
-  if (v === null) return "null";
-  if (Array.isArray(v) || (v instanceof RawText && v.isArray)) return "array";
-  return typeof v === "boolean" ? "bool" : typeof v === "bigint" || v instanceof NumberText ? "number" : typeof v;
+export function jsonKind(value: unknown): string {
+  if (value === null) return "null";
+  if (Array.isArray(value) || (value instanceof RawText && value.isArray)) return "array";
+  return typeof value === "boolean"
+    ? "bool"
+    : typeof value === "bigint" || value instanceof NumberText
+      ? "number"
+      : typeof value;
 }
 
 /** A JSON object: not null, not an array. */

@@ -11,9 +11,11 @@ export interface ApiGroup {
  * CompareKubeAwareVersionStrings.
  */
 export function compareVersions(a: string, b: string): number {
-  const rank = (v: string): readonly [number, number, number] | undefined => {
-    const m = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(v);
-    return m ? [m[2] === undefined ? 2 : m[2] === "beta" ? 1 : 0, Number(m[1]), Number(m[3] ?? 0)] : undefined;
+  const rank = (value: string): readonly [number, number, number] | undefined => {
+    const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(value);
+    return match
+      ? [match[2] === undefined ? 2 : match[2] === "beta" ? 1 : 0, Number(match[1]), Number(match[3] ?? 0)]
+      : undefined;
   };
   const x = rank(a);
   const y = rank(b);

@@ -44,35 +44,36 @@ const parseInt64 = (s: string): bigint | undefined => {
   return n >= -(2n ** 63n) && n < 2n ** 63n ? n : undefined;
 };
 
-function matchesOne(r: LabelRequirement, labels: OptionalLabels): boolean {
-  const value = labels && Object.hasOwn(labels, r.key) ? labels[r.key] : undefined;
-  switch (r.operator) {
+function matchesOne(requirement: LabelRequirement, labels: OptionalLabels): boolean {
+  const value = labels && Object.hasOwn(labels, requirement.key) ? labels[requirement.key] : undefined;
+  switch (requirement.operator) {
     case "in":
     case "=":
     case "==":
-      return value !== undefined && contains(r.values, value);
+      return value !== undefined && contains(requirement.values, value);
     case "notin":
     case "!=":
-      return value === undefined || !contains(r.values, value);
+      return value === undefined || !contains(requirement.values, value);
     case "exists":
       return value !== undefined;
     case "!":
       return value === undefined;
     default: {
       const left = value === undefined ? undefined : parseInt64(value);
-      const right = r.values.length === 1 ? parseInt64(r.values[0]) : undefined;
+      const right = requirement.values.length === 1 ? parseInt64(requirement.values[0]) : undefined;
       if (left === undefined || right === undefined) return false;
-      return r.operator === "gt" ? left > right : left < right;
+      return requirement.operator === "gt" ? left > right : left < right;
     }
   }
 }
 
-function requirementText(r: LabelRequirement): string {
-  if (r.operator === "exists") return r.key;
-  if (r.operator === "!") return `!${r.key}`;
-  const values = [...r.values].sort().join(",");
-  if (r.operator === "in" || r.operator === "notin") return `${r.key} ${r.operator} (${values})`;
-  return `${r.key}${r.operator === "gt" ? ">" : r.operator === "lt" ? "<" : r.operator}${values}`;
+function requirementText(requirement: LabelRequirement): string {
+  if (requirement.operator === "exists") return requirement.key;
+  if (requirement.operator === "!") return `!${requirement.key}`;
+  const values = [...requirement.values].sort().join(",");
+  if (requirement.operator === "in" || requirement.operator === "notin")
+    return `${requirement.key} ${requirement.operator} (${values})`;
+  return `${requirement.key}${requirement.operator === "gt" ? ">" : requirement.operator === "lt" ? "<" : requirement.operator}${values}`;
 }
 
 function selectorOf(requirements: readonly LabelRequirement[], nothing = false): Selector {
@@ -81,7 +82,7 @@ function selectorOf(requirements: readonly LabelRequirement[], nothing = false):
     requirements: sorted,
     empty: sorted.length === 0 && !nothing,
     nothing,
-    matches: (labels) => !nothing && sorted.every((r) => matchesOne(r, labels)),
+    matches: (labels) => !nothing && sorted.every((requirement) => matchesOne(requirement, labels)),
     toString: () => sorted.map(requirementText).join(","),
   };
 }
@@ -108,16 +109,16 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
   } else if (operator === "gt" || operator === "lt") {
     if (values.length !== 1)
       errs.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
-    for (const [i, v] of values.entries())
-      if (parseInt64(v) === undefined)
-        errs.push(invalid(`values[${i}]`, v, "for 'Gt', 'Lt' operators, the value must be an integer"));
+    for (const [i, value] of values.entries())
+      if (parseInt64(value) === undefined)
+        errs.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
   } else if (operator === "=" || operator === "==" || operator === "!=") {
     if (values.length !== 1)
       errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
   } else errs.push(notSupported("operator", operator, [...BINARY, "exists", "!"]));
-  for (const [i, v] of values.entries()) {
-    const messages = isValidLabelValue(v);
-    if (messages.length > 0) errs.push(invalid(`values[${i}][${key}]`, v, messages.join("; ")));
+  for (const [i, value] of values.entries()) {
+    const messages = isValidLabelValue(value);
+    if (messages.length > 0) errs.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
   }
   if (errs.length > 0) throw new SelectorError(aggregateFieldErrors(errs));
   return { key, operator, values };
@@ -145,20 +146,20 @@ interface ScannedItem {
 
 const SYMBOLS = new Set(["=", "!", "(", ")", ",", ">", "<"]);
 const LITERALS = new Set<string>([")", ",", "!", "==", "=", ">", "in", "<", "!=", "notin", "("]);
-const isSpace = (ch: string | undefined): boolean => ch === " " || ch === "\t" || ch === "\r" || ch === "\n";
+const isSpace = (char: string | undefined): boolean => char === " " || char === "\t" || char === "\r" || char === "\n";
 
 function scan(text: string): ScannedItem[] {
   const items: ScannedItem[] = [];
   let at = 0;
   for (;;) {
     while (isSpace(text[at])) at++;
-    const ch = text[at];
-    if (ch === undefined || ch === "\0") {
+    const char = text[at];
+    if (char === undefined || char === "\0") {
       items.push({ token: "end", literal: "" });
       return items;
     }
     let literal = "";
-    if (!SYMBOLS.has(ch)) {
+    if (!SYMBOLS.has(char)) {
       while (at < text.length && !SYMBOLS.has(text[at]) && !isSpace(text[at])) literal += text[at++];
       items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
@@ -188,19 +189,19 @@ class SelectorParser {
   }
 
   parse(): LabelRequirement[] {
-    const out: LabelRequirement[] = [];
+    const requirements: LabelRequirement[] = [];
     for (;;) {
       const item = this.lookahead();
-      if (item.token === "end") return out;
+      if (item.token === "end") return requirements;
       if (item.token !== "identifier" && item.token !== "!")
         throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
       try {
-        out.push(this.requirement());
+        requirements.push(this.requirement());
       } catch (err) {
         throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
       }
       const after = this.consume();
-      if (after.token === "end") return out;
+      if (after.token === "end") return requirements;
       if (after.token !== ",") throw new SelectorError(`found '${after.literal}', expected: ',' or 'end of string'`);
       const next = this.lookahead();
       if (next.token !== "identifier" && next.token !== "!")
@@ -266,25 +267,25 @@ class SelectorParser {
     }
     if (first.token !== "identifier" && first.token !== ",")
       throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
-    const out = this.identifiers();
+    const result = this.identifiers();
     if (this.consume().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
-    return out;
+    return result;
   }
 
   private identifiers(): string[] {
-    const out: string[] = [];
+    const result: string[] = [];
     for (;;) {
       const item = this.consume();
       if (item.token === "identifier") {
-        out.push(item.literal);
+        result.push(item.literal);
         const next = this.lookahead();
-        if (next.token === ")") return out;
+        if (next.token === ")") return result;
         if (next.token !== ",") throw new SelectorError(`found '${next.literal}', expected: ',' or ')'`);
       } else if (item.token === ",") {
-        if (out.length === 0) out.push("");
+        if (result.length === 0) result.push("");
         const next = this.lookahead();
-        if (next.token === ")" || next.token === ",") out.push("");
-        if (next.token === ")") return out;
+        if (next.token === ")" || next.token === ",") result.push("");
+        if (next.token === ")") return result;
       } else throw new SelectorError(`found '${item.literal}', expected: ',', or identifier`);
     }
   }
@@ -322,14 +323,15 @@ const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = {
  */
 export function labelSelectorAsSelector(selector: LabelSelector | null | undefined): Selector {
   if (!selector) return NOTHING;
-  const out: LabelRequirement[] = [];
-  for (const [key, value] of Object.entries(selector.matchLabels ?? {})) out.push(newRequirement(key, "=", [value]));
-  for (const e of selector.matchExpressions ?? []) {
-    const operator = OBJECT_OPERATORS[e.operator];
-    if (!operator) throw new SelectorError(`${quote(e.operator)} is not a valid label selector operator`);
-    out.push(newRequirement(e.key, operator, e.values ?? []));
+  const requirements: LabelRequirement[] = [];
+  for (const [key, value] of Object.entries(selector.matchLabels ?? {}))
+    requirements.push(newRequirement(key, "=", [value]));
+  for (const requirement of selector.matchExpressions ?? []) {
+    const operator = OBJECT_OPERATORS[requirement.operator];
+    if (!operator) throw new SelectorError(`${quote(requirement.operator)} is not a valid label selector operator`);
+    requirements.push(newRequirement(requirement.key, operator, requirement.values ?? []));
   }
-  return out.length === 0 ? EVERYTHING : selectorOf(out);
+  return requirements.length === 0 ? EVERYTHING : selectorOf(requirements);
 }
 
 /** Whether labels match a LabelSelector; a malformed one matches nothing. */

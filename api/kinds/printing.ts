@@ -77,7 +77,10 @@ export function formatLabels(labels: Readonly<Record<string, string>> | null | u
 /** Returns the names and images of a pod spec's containers, comma-joined, for the wide columns. */
 export function containerCells(spec: PodSpec | undefined): [string, string] {
   const containers = spec?.containers ?? [];
-  return [containers.map((c) => c.name ?? "").join(","), containers.map((c) => c.image ?? "").join(",")];
+  return [
+    containers.map((container) => container.name ?? "").join(","),
+    containers.map((container) => container.image ?? "").join(","),
+  ];
 }
 
 type CellsOf<T> = (object: T, ctx: PrintContext) => (string | number | boolean | null)[];
@@ -99,7 +102,7 @@ export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn
   });
 
 /** Name and Created At, for kinds that upstream prints with the default convertor. */
-export const DEFAULT_PRINTER: Printer = printer([NAME_COLUMN, CREATED_AT_COLUMN], (o) => [
-  o.metadata.name ?? "",
-  o.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
+export const DEFAULT_PRINTER: Printer = printer([NAME_COLUMN, CREATED_AT_COLUMN], (object) => [
+  object.metadata.name ?? "",
+  object.metadata.creationTimestamp ?? "0001-01-01T00:00:00Z",
 ]);

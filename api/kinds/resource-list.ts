@@ -36,22 +36,22 @@ export const listOf = (list: SomeList): ResourceList =>
 
 /** Adds two resource lists. */
 export function addLists(a: SomeList, b: SomeList): ResourceList {
-  const out: Record<string, string> = { ...listOf(a) };
+  const result: Record<string, string> = { ...listOf(a) };
   for (const [name, amount] of sortedAmounts(b)) {
-    const before = amountOf(out, name);
-    out[name] = before === undefined ? canonicalQuantity(amount) : formatQuantity(addQuantity(before, amount));
+    const before = amountOf(result, name);
+    result[name] = before === undefined ? canonicalQuantity(amount) : formatQuantity(addQuantity(before, amount));
   }
-  return out;
+  return result;
 }
 
 /** Returns the larger quantity of each resource. A tie keeps the notation of `a`. */
 export function maxLists(a: SomeList, b: SomeList): ResourceList {
-  const out: Record<string, string> = { ...listOf(a) };
+  const result: Record<string, string> = { ...listOf(a) };
   for (const [name, amount] of sortedAmounts(b)) {
-    const before = amountOf(out, name);
-    if (before === undefined || compareQuantity(amount, before) > 0) out[name] = canonicalQuantity(amount);
+    const before = amountOf(result, name);
+    if (before === undefined || compareQuantity(amount, before) > 0) result[name] = canonicalQuantity(amount);
   }
-  return out;
+  return result;
 }
 
 /**
@@ -59,15 +59,15 @@ export function maxLists(a: SomeList, b: SomeList): ResourceList {
  * SubtractWithNonNegativeResult.
  */
 export function subtractLists(a: SomeList, b: SomeList): ResourceList {
-  const out: Record<string, string> = {};
+  const result: Record<string, string> = {};
   const less = listOf(b);
   for (const [name, amount] of sortedAmounts(a)) {
     const taken = amountOf(less, name);
     const rest = taken === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, taken));
-    out[name] = signQuantity(rest) > 0 ? rest : "0";
+    result[name] = signQuantity(rest) > 0 ? rest : "0";
   }
-  for (const name of Object.keys(less)) out[name] = amountOf(out, name) ?? "0";
-  return out;
+  for (const name of Object.keys(less)) result[name] = amountOf(result, name) ?? "0";
+  return result;
 }
 
 /** Keeps only the resources in `names`. */

@@ -20,15 +20,16 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
       edit(converted, toStored(old), ctx);
       overwriteObject(object, fromStored(converted));
     };
-  const view = (v: ViewSubresource): ViewSubresource => ({
-    name: v.name,
-    verbs: v.verbs,
-    prepareForUpdate: viaStoredVersion((object, old, ctx) => v.prepareForUpdate(object, old, ctx)),
-    validateUpdate: (object, old, release) => v.validateUpdate(toStored(object), toStored(old), release),
-    tableless: v.tableless,
-    resetFields: v.resetFields,
+  const view = (subresource: ViewSubresource): ViewSubresource => ({
+    name: subresource.name,
+    verbs: subresource.verbs,
+    prepareForUpdate: viaStoredVersion((object, old, ctx) => subresource.prepareForUpdate(object, old, ctx)),
+    validateUpdate: (object, old, release) => subresource.validateUpdate(toStored(object), toStored(old), release),
+    tableless: subresource.tableless,
+    resetFields: subresource.resetFields,
     warningsOnUpdate:
-      v.warningsOnUpdate && ((object, old) => v.warningsOnUpdate?.(toStored(object), toStored(old)) ?? []),
+      subresource.warningsOnUpdate &&
+      ((object, old) => subresource.warningsOnUpdate?.(toStored(object), toStored(old)) ?? []),
   });
   const {
     prepareForCreate,

@@ -19,13 +19,13 @@ interface Instant {
 }
 
 function quoted(text: string): string {
-  let out = '"';
+  let result = '"';
   for (const byte of Buffer.from(text)) {
-    if (byte === 0x22 || byte === 0x5c) out += `\\${String.fromCharCode(byte)}`;
-    else if (byte < 0x20 || byte >= 0x80) out += `\\x${byte.toString(16).padStart(2, "0")}`;
-    else out += String.fromCharCode(byte);
+    if (byte === 0x22 || byte === 0x5c) result += `\\${String.fromCharCode(byte)}`;
+    else if (byte < 0x20 || byte >= 0x80) result += `\\x${byte.toString(16).padStart(2, "0")}`;
+    else result += String.fromCharCode(byte);
   }
-  return `${out}"`;
+  return `${result}"`;
 }
 
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();

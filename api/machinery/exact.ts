@@ -97,10 +97,10 @@ export function compact(text: string): string {
 }
 
 /** Sets a key as an own property, even `__proto__`. */
-export function setOwnProperty(out: Record<string, unknown>, key: string, value: unknown): void {
+export function setOwnProperty(result: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
-    Object.defineProperty(out, key, { value, enumerable: true, configurable: true, writable: true });
-  else out[key] = value;
+    Object.defineProperty(result, key, { value, enumerable: true, configurable: true, writable: true });
+  else result[key] = value;
 }
 
 /** Deep-copies a JSON value, several times faster than structuredClone. */
@@ -108,7 +108,7 @@ export function cloneJson<T>(value: T): T {
   if (Array.isArray(value)) return value.map(cloneJson) as T;
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
     return value;
-  const out: Record<string, unknown> = {};
-  for (const key in value) setOwnProperty(out, key, cloneJson(value[key]));
-  return out as T;
+  const result: Record<string, unknown> = {};
+  for (const key in value) setOwnProperty(result, key, cloneJson(value[key]));
+  return result as T;
 }

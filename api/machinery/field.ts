@@ -32,29 +32,29 @@ export interface FieldError {
 export const EMPTY_PATH = "[]";
 
 /** Whether strconv.IsPrint accepts a character: letters, marks, numbers, punctuation, symbols and the ASCII space. */
-export const isPrintable = (ch: string): boolean =>
-  (ch >= " " && ch <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(ch);
+export const isPrintable = (char: string): boolean =>
+  (char >= " " && char <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(char);
 
 /** Quotes a string like Go's %q (strconv.Quote). */
 export function quote(s: string): string {
   if (/^[ !#-[\]-~]*$/.test(s)) return `"${s}"`;
-  let out = '"';
-  for (const ch of s) {
-    const c = ch.codePointAt(0) as number;
-    if (ch === '"' || ch === "\\") out += `\\${ch}`;
-    else if (ch === "\n") out += "\\n";
-    else if (ch === "\r") out += "\\r";
-    else if (ch === "\t") out += "\\t";
-    else if (c === 7) out += "\\a";
-    else if (c === 8) out += "\\b";
-    else if (c === 12) out += "\\f";
-    else if (c === 11) out += "\\v";
-    else if (c < 0x20 || c === 0x7f) out += `\\x${c.toString(16).padStart(2, "0")}`;
-    else if (c < 0x80 || isPrintable(ch)) out += ch;
-    else if (c >= 0xd800 && c <= 0xdfff) out += "\ufffd";
-    else out += c > 0xffff ? `\\U${c.toString(16).padStart(8, "0")}` : `\\u${c.toString(16).padStart(4, "0")}`;
+  let result = '"';
+  for (const char of s) {
+    const c = char.codePointAt(0) as number;
+    if (char === '"' || char === "\\") result += `\\${char}`;
+    else if (char === "\n") result += "\\n";
+    else if (char === "\r") result += "\\r";
+    else if (char === "\t") result += "\\t";
+    else if (c === 7) result += "\\a";
+    else if (c === 8) result += "\\b";
+    else if (c === 12) result += "\\f";
+    else if (c === 11) result += "\\v";
+    else if (c < 0x20 || c === 0x7f) result += `\\x${c.toString(16).padStart(2, "0")}`;
+    else if (c < 0x80 || isPrintable(char)) result += char;
+    else if (c >= 0xd800 && c <= 0xdfff) result += "\ufffd";
+    else result += c > 0xffff ? `\\U${c.toString(16).padStart(8, "0")}` : `\\u${c.toString(16).padStart(4, "0")}`;
   }
-  return `${out}"`;
+  return `${result}"`;
 }
 
 /**

@@ -23,11 +23,11 @@ export function goJson(value: unknown, indent?: string): string {
 
 /** Source: encoding/json Indent. */
 export function indented(json: string, unit = "  "): string {
-  const out: string[] = [];
+  const result: string[] = [];
   let depth = 0;
   let from = 0;
   const line = (at: number): void => {
-    out.push(json.slice(from, at), "\n", unit.repeat(depth));
+    result.push(json.slice(from, at), "\n", unit.repeat(depth));
     from = at;
   };
   for (let i = 0; i < json.length; i++) {
@@ -45,14 +45,14 @@ export function indented(json: string, unit = "  "): string {
       line(i);
     } else if (c === ",") line(i + 1);
     else if (c === ":") {
-      out.push(json.slice(from, i), ": ");
+      result.push(json.slice(from, i), ": ");
       from = i + 1;
     } else if (c === " ") {
       // drop the space that marks stored JSON which needs exact parsing
-      out.push(json.slice(from, i));
+      result.push(json.slice(from, i));
       from = i + 1;
     }
   }
-  out.push(json.slice(from));
-  return out.join("");
+  result.push(json.slice(from));
+  return result.join("");
 }

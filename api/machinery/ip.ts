@@ -60,7 +60,7 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   let leadingZeros = false;
   const words = (half: string, last: boolean): number[] | undefined => {
     if (half === "") return [];
-    const out: number[] = [];
+    const result: number[] = [];
     const groups = half.split(":");
     for (const [i, group] of groups.entries()) {
       if (last && i === groups.length - 1 && group.includes(".")) {
@@ -68,16 +68,16 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
         if (!v4) return undefined;
         leadingZeros ||= v4.leadingZeros;
         const [a, b, c, d] = v4.bytes as [number, number, number, number];
-        out.push(a * 256 + b, c * 256 + d);
+        result.push(a * 256 + b, c * 256 + d);
         continue;
       }
       if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
       const n = Number.parseInt(group, 16);
       if (n > 0xffff) return undefined;
       if (group.length > 4) leadingZeros = true;
-      out.push(n);
+      result.push(n);
     }
-    return out;
+    return result;
   };
   const head = words(halves[0], halves.length === 1);
   const tail = halves.length === 2 ? words(halves[1], true) : [];
@@ -145,16 +145,16 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
 }
 
 /** Formats a network like Go's net.IPNet.String. */
-export const cidrText = (c: ParsedCIDR): string => {
-  const mapped = c.bits === 128 && c.ip.is4 && c.prefix >= 96;
-  return `${formatAddress(c.network, c.bits === 32 || mapped)}/${mapped ? c.prefix - 96 : c.prefix}`;
+export const cidrText = (cidr: ParsedCIDR): string => {
+  const mapped = cidr.bits === 128 && cidr.ip.is4 && cidr.prefix >= 96;
+  return `${formatAddress(cidr.network, cidr.bits === 32 || mapped)}/${mapped ? cidr.prefix - 96 : cidr.prefix}`;
 };
 
 /** Whether the network contains the address. */
-export function cidrContains(c: ParsedCIDR, ip: ParsedIP): boolean {
-  const skip = 128 - c.bits;
-  return c.network.every((b, i) => {
-    const keep = Math.min(8, Math.max(0, c.prefix + skip - 8 * i));
+export function cidrContains(cidr: ParsedCIDR, ip: ParsedIP): boolean {
+  const skip = 128 - cidr.bits;
+  return cidr.network.every((b, i) => {
+    const keep = Math.min(8, Math.max(0, cidr.prefix + skip - 8 * i));
     return (ip.bytes[i] & (0xff << (8 - keep)) & 0xff) === b;
   });
 }
@@ -188,8 +188,8 @@ export function isValidIPForLegacyField(
 
 /** Returns error messages unless an address is valid and canonical. */
 export function canonicalIPErrors(value: string): string[] {
-  const out = strictIPErrors(value);
-  if (out.length > 0) return out;
+  const result = strictIPErrors(value);
+  if (result.length > 0) return result;
   const canonical = ipText(parseIPSloppy(value) as ParsedIP);
   return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
 }
@@ -205,20 +205,20 @@ export function isValidCIDRForLegacyField(
   validOld: readonly string[] = [],
 ): FieldError[] {
   if (contains(validOld, value)) return [];
-  const c = parseCIDRSloppy(value);
-  if (!c) return [invalid(field, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
+  const cidr = parseCIDRSloppy(value);
+  if (!cidr) return [invalid(field, value, "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)")];
   if (!strict) return [];
-  if (c.leadingZeros) return [invalid(field, value, "must not have leading 0s in IP or prefix length")];
-  if (c.ip.is4In6) return [invalid(field, value, "must not have an IPv4-mapped IPv6 address")];
-  return c.network.some((b, i) => b !== c.ip.bytes[i])
+  if (cidr.leadingZeros) return [invalid(field, value, "must not have leading 0s in IP or prefix length")];
+  if (cidr.ip.is4In6) return [invalid(field, value, "must not have an IPv4-mapped IPv6 address")];
+  return cidr.network.some((b, i) => b !== cidr.ip.bytes[i])
     ? [invalid(field, value, "must not have bits set beyond the prefix length")]
     : [];
 }
 
 /** Checks that a CIDR is valid and canonical. */
 export function isValidCIDR(field: string, value: string): FieldError[] {
-  const out = isValidCIDRForLegacyField(field, value, true);
-  if (out.length > 0) return out;
+  const errors = isValidCIDRForLegacyField(field, value, true);
+  if (errors.length > 0) return errors;
   const canonical = cidrText(parseCIDRSloppy(value) as ParsedCIDR);
   return value === canonical ? [] : [invalid(field, value, `must be in canonical form (${quote(canonical)})`)];
 }
@@ -236,19 +236,21 @@ export function warningsForIP(field: string, value: string): string[] {
 }
 
 export function warningsForCIDR(field: string, value: string): string[] {
-  const c = parseCIDRSloppy(value);
-  if (!c) return [];
-  const out: string[] = [];
-  if (c.network.some((b, i) => b !== c.ip.bytes[i])) {
-    const single = `${ipText(c.ip)}/${c.bits}`;
-    out.push(
-      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(c))} or ${quote(single)}?)`,
+  const cidr = parseCIDRSloppy(value);
+  if (!cidr) return [];
+  const result: string[] = [];
+  if (cidr.network.some((b, i) => b !== cidr.ip.bytes[i])) {
+    const single = `${ipText(cidr.ip)}/${cidr.bits}`;
+    result.push(
+      `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(single)}?)`,
     );
   }
-  if (c.leadingZeros || c.ip.is4In6)
-    out.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(c))}`);
-  const canonical = cidrText(c);
-  if (out.length === 0 && c.bits === 128 && canonical !== value)
-    out.push(`${field}: IPv6 CIDR value ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`);
-  return out;
+  if (cidr.leadingZeros || cidr.ip.is4In6)
+    result.push(`${field}: non-standard CIDR value ${quote(value)} is invalid: use ${quote(cidrText(cidr))}`);
+  const canonical = cidrText(cidr);
+  if (result.length === 0 && cidr.bits === 128 && canonical !== value)
+    result.push(
+      `${field}: IPv6 CIDR value ${quote(value)} should be in RFC 5952 canonical format (${quote(canonical)})`,
+    );
+  return result;
 }

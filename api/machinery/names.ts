@@ -64,34 +64,34 @@ const SUBDOMAIN_TEXT =
 export function isDNS1123Label(s: string): string[] {
   // A valid label is ASCII, so its length equals its size in bytes.
   if (s.length <= 63 && RE.label.test(s)) return [];
-  const out = byteLength(s) > 63 ? [maxCharacters(63)] : [];
-  if (RE.label.test(s)) return out;
-  if (RE.subdomain.test(s)) return [...out, "must not contain dots"];
+  const result = byteLength(s) > 63 ? [maxCharacters(63)] : [];
+  if (RE.label.test(s)) return result;
+  if (RE.subdomain.test(s)) return [...result, "must not contain dots"];
   const text =
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
-  return [...out, regexError(text, LABEL, "my-name", "123-abc")];
+  return [...result, regexError(text, LABEL, "my-name", "123-abc")];
 }
 
 export function isDNS1123Subdomain(s: string): string[] {
-  const out = byteLength(s) > 253 ? [maxCharacters(253)] : [];
-  if (!RE.subdomain.test(s)) out.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
-  return out;
+  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
+  if (!RE.subdomain.test(s)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+  return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
 export function isLongName(s: string): string[] {
-  const out = byteLength(s) > 253 ? [maxBytes(253)] : [];
-  if (!RE.subdomain.test(s)) out.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
-  return out;
+  const result = byteLength(s) > 253 ? [maxBytes(253)] : [];
+  if (!RE.subdomain.test(s)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+  return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
 export function isLongNameCaseless(s: string): string[] {
-  const out = byteLength(s) > 253 ? [maxBytes(253)] : [];
+  const result = byteLength(s) > 253 ? [maxBytes(253)] : [];
   const text =
     "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainCaseless.test(s)) out.push(regexError(text, SUBDOMAIN, "Example.com"));
-  return out;
+  if (!RE.subdomainCaseless.test(s)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
+  return result;
 }
 
 /** Validates a label by the `k8s-short-name` rule of declarative validation. */
@@ -100,27 +100,27 @@ export const isShortName = (s: string): string[] =>
 
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
 export function isDNS1123SubdomainWithUnderscore(s: string): string[] {
-  const out = byteLength(s) > 253 ? [maxCharacters(253)] : [];
+  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
   const text =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainUnderscore.test(s)) out.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
-  return out;
+  if (!RE.subdomainUnderscore.test(s)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
+  return result;
 }
 
 export function isDNS1035Label(s: string): string[] {
-  const out = byteLength(s) > 63 ? [maxCharacters(63)] : [];
+  const result = byteLength(s) > 63 ? [maxCharacters(63)] : [];
   const text =
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
-  if (!RE.label1035.test(s)) out.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
-  return out;
+  if (!RE.label1035.test(s)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
+  return result;
 }
 
 export function isWildcardDNS1123Subdomain(s: string): string[] {
-  const out = byteLength(s) > 253 ? [maxCharacters(253)] : [];
+  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
-  if (!RE.wildcard.test(s)) out.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
-  return out;
+  if (!RE.wildcard.test(s)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
+  return result;
 }
 
 const QUALIFIED_TEXT = regexError(
@@ -140,30 +140,31 @@ export function isQualifiedName(s: string): string[] {
     return [
       `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
-  const out: string[] = [];
+  const result: string[] = [];
   const name = parts[parts.length - 1];
   if (parts.length === 2) {
     const prefix = parts[0];
-    if (prefix === "") out.push(`prefix part ${MUST_BE_NON_EMPTY}`);
+    if (prefix === "") result.push(`prefix part ${MUST_BE_NON_EMPTY}`);
     else {
       // The subdomain check of validate/content says bytes where util/validation says characters.
-      if (byteLength(prefix) > 253) out.push(`prefix part ${maxBytes(253)}`);
-      if (!RE.subdomain.test(prefix)) out.push(`prefix part ${regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com")}`);
+      if (byteLength(prefix) > 253) result.push(`prefix part ${maxBytes(253)}`);
+      if (!RE.subdomain.test(prefix))
+        result.push(`prefix part ${regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com")}`);
     }
   }
-  if (name === "") out.push(`name part ${MUST_BE_NON_EMPTY}`);
-  else if (byteLength(name) > 63) out.push(`name part ${maxBytes(63)}`);
-  if (!RE.qualified.test(name)) out.push(`name part ${QUALIFIED_TEXT}`);
-  return out;
+  if (name === "") result.push(`name part ${MUST_BE_NON_EMPTY}`);
+  else if (byteLength(name) > 63) result.push(`name part ${maxBytes(63)}`);
+  if (!RE.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
+  return result;
 }
 
 export function isValidLabelValue(s: string): string[] {
   if (s.length <= 63 && RE.labelValue.test(s)) return [];
-  const out = byteLength(s) > 63 ? [maxBytes(63)] : [];
+  const result = byteLength(s) > 63 ? [maxBytes(63)] : [];
   const text =
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
-  if (!RE.labelValue.test(s)) out.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
-  return out;
+  if (!RE.labelValue.test(s)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
+  return result;
 }
 
 export function isCIdentifier(s: string): string[] {
@@ -180,13 +181,13 @@ export const isValidUserID = (n: number): string[] => isInRange(n, 0, 2147483647
 export const isValidGroupID = isValidUserID;
 
 export function isValidPortName(s: string): string[] {
-  const out: string[] = [];
-  if (byteLength(s) > 15) out.push(maxCharacters(15));
-  if (!/^[-a-z0-9]+$/.test(s)) out.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
-  if (!/[a-z]/.test(s)) out.push("must contain at least one letter (a-z)");
-  if (s.includes("--")) out.push("must not contain consecutive hyphens");
-  if (s.startsWith("-") || s.endsWith("-")) out.push("must not begin or end with a hyphen");
-  return out;
+  const result: string[] = [];
+  if (byteLength(s) > 15) result.push(maxCharacters(15));
+  if (!/^[-a-z0-9]+$/.test(s)) result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+  if (!/[a-z]/.test(s)) result.push("must contain at least one letter (a-z)");
+  if (s.includes("--")) result.push("must not contain consecutive hyphens");
+  if (s.startsWith("-") || s.endsWith("-")) result.push("must not begin or end with a hyphen");
+  return result;
 }
 
 export const isValidPercent = (s: string): string[] =>
@@ -218,11 +219,11 @@ export function isRelaxedEnvVarName(s: string): string[] {
 
 export function isConfigMapKey(s: string): string[] {
   if (s.length <= 253 && s[0] !== "." && RE.configMapKey.test(s)) return [];
-  const out: string[] = [];
-  if (byteLength(s) > 253) out.push(maxCharacters(253));
+  const result: string[] = [];
+  if (byteLength(s) > 253) result.push(maxCharacters(253));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
-  if (!RE.configMapKey.test(s)) out.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
-  return [...out, ...dotErrors(s)];
+  if (!RE.configMapKey.test(s)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
+  return [...result, ...dotErrors(s)];
 }
 
 export function isFullyQualifiedName(field: string, s: string): FieldError[] {
@@ -254,9 +255,9 @@ export function isDomainPrefixedPath(field: string, s: string): FieldError[] {
   const host = slash < 0 ? s : s.slice(0, slash);
   const path = slash < 0 ? "" : s.slice(slash + 1);
   if (host === "" || path === "") return [invalid(field, s, 'must be a domain-prefixed path (such as "acme.io/foo")')];
-  const out = isDNS1123Subdomain(host).map((text) => invalid(field, host, text));
-  if (!RE.httpPath.test(path)) out.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
-  return out;
+  const errors = isDNS1123Subdomain(host).map((text) => invalid(field, host, text));
+  if (!RE.httpPath.test(path)) errors.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
+  return errors;
 }
 
 /** Validates an object's name and returns error messages. `prefix` is true for a generateName. */

@@ -47,13 +47,13 @@ const MAX_CACHED_LENGTH = 64;
 
 /** Parses a quantity without whitespace around it. Throws QuantityError with upstream's message. */
 export function parseQuantity(text: string): Quantity {
-  let q = cache.get(text);
-  if (!q) {
-    q = parse(text);
+  let quantity = cache.get(text);
+  if (!quantity) {
+    quantity = parse(text);
     if (cache.size >= MAX_CACHE_ENTRIES) cache.clear();
-    if (text.length <= MAX_CACHED_LENGTH) cache.set(text, q);
+    if (text.length <= MAX_CACHED_LENGTH) cache.set(text, quantity);
   }
-  return q;
+  return quantity;
 }
 
 function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: QuantityFormat } | undefined {
@@ -133,7 +133,8 @@ function parse(text: string): Quantity {
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
 
-const toQuantity = (q: QuantityLike): Quantity => (typeof q === "object" ? q : parseQuantity(String(q)));
+const toQuantity = (quantity: QuantityLike): Quantity =>
+  typeof quantity === "object" ? quantity : parseQuantity(String(quantity));
 
 /** Formats a quantity as Go does. Source: Quantity.String and CanonicalizeBytes. */
 export function formatQuantity(quantity: QuantityLike): string {
@@ -187,12 +188,12 @@ function compare(a: Quantity, b: Quantity): number {
 export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => compare(toQuantity(a), toQuantity(b));
 
 /** Returns the sign as -1, 0 or 1. */
-export function signQuantity(q: QuantityLike): number {
-  const { unscaled } = toQuantity(q);
+export function signQuantity(quantity: QuantityLike): number {
+  const { unscaled } = toQuantity(quantity);
   return unscaled < 0n ? -1 : unscaled > 0n ? 1 : 0;
 }
 
-export const isZeroQuantity = (q: QuantityLike): boolean => toQuantity(q).unscaled === 0n;
+export const isZeroQuantity = (quantity: QuantityLike): boolean => toQuantity(quantity).unscaled === 0n;
 
 /** Adds two quantities. The result has the format of `a`, or of `b` if `a` is zero. */
 export function addQuantity(a: QuantityLike, b: QuantityLike): Quantity {
@@ -206,8 +207,8 @@ export function addQuantity(a: QuantityLike, b: QuantityLike): Quantity {
   };
 }
 
-export function negateQuantity(q: QuantityLike): Quantity {
-  const { unscaled, scale, format } = toQuantity(q);
+export function negateQuantity(quantity: QuantityLike): Quantity {
+  const { unscaled, scale, format } = toQuantity(quantity);
   return { unscaled: -unscaled, scale, format };
 }
 
@@ -215,8 +216,8 @@ export function negateQuantity(q: QuantityLike): Quantity {
 export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQuantity(a, negateQuantity(b));
 
 /** Returns the value in units of 10^scale; smaller parts are rounded up, away from zero. */
-export function inUnits(q: QuantityLike, scale: number): bigint {
-  const value = toQuantity(q);
+export function inUnits(quantity: QuantityLike, scale: number): bigint {
+  const value = toQuantity(quantity);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
   const divisor = 10n ** BigInt(scale - value.scale);
   const rest = value.unscaled % divisor;
@@ -224,24 +225,24 @@ export function inUnits(q: QuantityLike, scale: number): bigint {
 }
 
 /** `inUnits` as a number, which loses precision above 2^53. */
-export const scaledValue = (q: QuantityLike, scale: number): number => Number(inUnits(q, scale));
+export const scaledValue = (quantity: QuantityLike, scale: number): number => Number(inUnits(quantity, scale));
 
 /**
  * Like `inUnits`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an arbitrary-precision
  * quantity wraps around, and any other becomes 0. Source: Quantity.ScaledValue.
  */
-export function int64Value(q: QuantityLike, scale: number): bigint {
-  const value = toQuantity(q);
+export function int64Value(quantity: QuantityLike, scale: number): bigint {
+  const value = toQuantity(quantity);
   const exact = inUnits(value, scale);
   if (fitsInt64(exact)) return exact;
   return value.big ? BigInt.asIntN(64, exact) : 0n;
 }
 
 /** Returns the value in whole units, such as bytes or cores, rounded up. */
-export const quantityValue = (q: QuantityLike): number => scaledValue(q, 0);
+export const quantityValue = (quantity: QuantityLike): number => scaledValue(quantity, 0);
 
 /** Returns the value in thousandths, such as millicores, rounded up. */
-export const quantityMilliValue = (q: QuantityLike): number => scaledValue(q, -3);
+export const quantityMilliValue = (quantity: QuantityLike): number => scaledValue(quantity, -3);
 
 /** Whether the text is a valid quantity. */
 export function isQuantity(text: string): boolean {

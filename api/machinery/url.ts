@@ -89,7 +89,7 @@ function parse(text: string, forRequest: boolean): GoURL {
   const [name, afterScheme] = scheme(text);
   const [path, query = ""] = cut(afterScheme, "?");
   let rest = path;
-  const out = {
+  const result = {
     scheme: name,
     host: "",
     user: undefined as string | undefined,
@@ -99,7 +99,7 @@ function parse(text: string, forRequest: boolean): GoURL {
     fragment: "",
   };
   if (!rest.startsWith("/") && text !== "*") {
-    if (name) return out;
+    if (name) return result;
     if (forRequest) throw new BadURL("invalid URI for request");
     if (rest.split("/")[0].includes(":")) throw new BadURL("first path segment in URL cannot contain colon");
   }
@@ -108,17 +108,17 @@ function parse(text: string, forRequest: boolean): GoURL {
     const authority = slash < 0 ? rest.slice(2) : rest.slice(2, slash);
     rest = slash < 0 ? "" : rest.slice(slash);
     const at = authority.lastIndexOf("@");
-    out.host = parseHost(name, at < 0 ? authority : authority.slice(at + 1));
+    result.host = parseHost(name, at < 0 ? authority : authority.slice(at + 1));
     if (at >= 0) {
       const info = authority.slice(0, at);
       if (!/^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(info)) throw new BadURL("net/url: invalid userinfo");
       decode(info, false);
-      out.user = info;
+      result.user = info;
     }
   }
-  out.path = decode(rest, false);
-  out.rawPath = rest;
-  return out;
+  result.path = decode(rest, false);
+  result.rawPath = rest;
+  return result;
 }
 
 type Parsed = GoURL | { readonly error: string };

@@ -98,7 +98,7 @@ export class RegExpMachine {
    * Computes the epsilon closure of a step, and appends to `out` the successors of the steps that accept `rune` (-1 at
    * the end of the text), in priority order. Returns true if the pattern can end here.
    */
-  private followTransitions(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
+  private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {
     const { stack, reached, generation } = this;
     const { steps } = this.program;
     let count = 1;
@@ -110,7 +110,7 @@ export class RegExpMachine {
       this.work++;
       const step = steps[index];
       if (step.op === "char") {
-        if (rune >= 0 && includes(step.ranges, rune)) out.push(step.next);
+        if (rune >= 0 && includes(step.ranges, rune)) result.push(step.next);
       } else if (step.op === "split") {
         stack[count++] = step.second;
         stack[count++] = step.first;

@@ -13,25 +13,25 @@ export function normalized(ranges: Ranges): Ranges {
   const pairs: [number, number][] = [];
   for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
   pairs.sort((a, b) => a[0] - b[0]);
-  const out: number[] = [];
+  const result: number[] = [];
   for (const [low, high] of pairs) {
-    const last = out[out.length - 1];
-    if (last === undefined || low > last + 1) out.push(low, high);
-    else if (high > last) out[out.length - 1] = high;
+    const last = result[result.length - 1];
+    if (last === undefined || low > last + 1) result.push(low, high);
+    else if (high > last) result[result.length - 1] = high;
   }
-  return out;
+  return result;
 }
 
 /** Returns the complement of a set. */
 export function negated(ranges: Ranges): Ranges {
-  const out: number[] = [];
+  const result: number[] = [];
   let next = 0;
   for (let i = 0; i < ranges.length; i += 2) {
-    if (next < ranges[i]) out.push(next, ranges[i] - 1);
+    if (next < ranges[i]) result.push(next, ranges[i] - 1);
     next = ranges[i + 1] + 1;
   }
-  if (next <= MAX_RUNE) out.push(next, MAX_RUNE);
-  return out;
+  if (next <= MAX_RUNE) result.push(next, MAX_RUNE);
+  return result;
 }
 
 export function includes(ranges: Ranges, rune: number): boolean {
@@ -125,14 +125,14 @@ function foldsOf(rune: number): readonly number[] {
 
 /** Adds every case variant of a set's characters. */
 export function withCaseVariants(ranges: Ranges): Ranges {
-  const out = [...ranges];
+  const result = [...ranges];
   for (let i = 0; i < ranges.length; i += 2) {
     const low = Math.max(ranges[i], FIRST_FOLDED);
     const high = Math.min(ranges[i + 1], LAST_FOLDED);
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
-    for (let rune = low; rune <= high; rune++) for (const other of foldsOf(rune)) out.push(other, other);
+    for (let rune = low; rune <= high; rune++) for (const other of foldsOf(rune)) result.push(other, other);
   }
-  return normalized(out);
+  return normalized(result);
 }
 
 const CATEGORIES =
@@ -162,17 +162,17 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
   } catch {
     return undefined;
   }
-  const out: number[] = [];
+  const result: number[] = [];
   for (let first = 0; first < MAX_RUNE; first += BLOCK) {
     if (first === 0xd800) continue;
     if (first === LAST_PLANE && !everywhere) first = SELECTORS;
     const text = String.fromCodePoint(...Array.from({ length: BLOCK }, (_, i) => first + i));
     const width = first > 0xffff ? 2 : 1;
     for (const match of text.matchAll(pattern))
-      out.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
+      result.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
     if (first === SELECTORS && !everywhere) break;
   }
-  return normalized(out);
+  return normalized(result);
 }
 
 /** Returns the characters of a category or a script, such as `L`, `Lu` or `Greek`, or undefined for an unknown name. */

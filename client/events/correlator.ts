@@ -38,11 +38,11 @@ export class EventCorrelator {
    * aggregated Event. `now` is in epoch milliseconds.
    */
   correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
-    const { involvedObject: o } = event;
+    const { involvedObject: reference } = event;
     // The key omits source and reporter, which are fixed per correlator. A UID replaces kind, namespace and name.
-    const involved = o.uid
-      ? joinKey(o.uid, o.apiVersion, event.type)
-      : joinKey(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
+    const involved = reference.uid
+      ? joinKey(reference.uid, reference.apiVersion, event.type)
+      : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
     const spamKey = digest(involved);
     const group = digest(joinKey(involved, event.reason));
     const record = this.groups.get(group);
@@ -53,7 +53,7 @@ export class EventCorrelator {
     if (isCombined) messages = messages.slice(1);
     this.groups.set(group, now, messages.length === 1 ? message : messages);
 
-    let key = digest(joinKey(involved, o.fieldPath, event.reason, event.message));
+    let key = digest(joinKey(involved, reference.fieldPath, event.reason, event.message));
     let observed = event;
     if (isCombined) {
       key = group;
@@ -61,7 +61,7 @@ export class EventCorrelator {
       const { reportingComponent: _, reportingInstance: __, ...rest } = event;
       observed = {
         ...rest,
-        metadata: { name: newName(o.name ?? ""), namespace: event.metadata.namespace },
+        metadata: { name: newName(reference.name ?? ""), namespace: event.metadata.namespace },
         message: `(combined from similar events): ${event.message}`,
         count: 1,
         firstTimestamp: timestamp(now),

@@ -88,7 +88,12 @@ export function createEventSeriesRecorder(
     const involvedObject = objectReference(regarding);
     const relatedObject = related && objectReference(related);
     const key = digest(
-      [type, action, reason, ...[involvedObject, relatedObject].flatMap((o) => [o?.uid, o?.resourceVersion])].join("/"),
+      [
+        type,
+        action,
+        reason,
+        ...[involvedObject, relatedObject].flatMap((reference) => [reference?.uid, reference?.resourceVersion]),
+      ].join("/"),
     );
     const { name: object = "" } = regarding.metadata;
     // Events about cluster-scoped objects are in the default namespace.

@@ -15,7 +15,7 @@ import type { Node } from "../api.js";
 
 /** Returns the Ready condition of a node, written by its kubelet or by the node controller. */
 export const readyCondition = (node: Pick<Node, "status">): NodeCondition | undefined =>
-  node.status?.conditions?.find((c) => c.type === "Ready");
+  node.status?.conditions?.find((condition) => condition.type === "Ready");
 export const isNodeReady = (node: Pick<Node, "status">): boolean => readyCondition(node)?.status === "True";
 
 /** A node as selectors see it. */
@@ -26,21 +26,21 @@ export interface SelectableNode {
 
 const INTEGER = /^[+-]?\d+$/;
 
-function requirementMatches(r: NodeSelectorRequirement, value: string | undefined): boolean {
-  switch (r.operator) {
+function requirementMatches(requirement: NodeSelectorRequirement, value: string | undefined): boolean {
+  switch (requirement.operator) {
     case "In":
-      return value !== undefined && (r.values ?? []).includes(value);
+      return value !== undefined && (requirement.values ?? []).includes(value);
     case "NotIn":
-      return value === undefined || !(r.values ?? []).includes(value);
+      return value === undefined || !(requirement.values ?? []).includes(value);
     case "Exists":
       return value !== undefined;
     case "DoesNotExist":
       return value === undefined;
     case "Gt":
     case "Lt": {
-      const bound = r.values?.[0];
+      const bound = requirement.values?.[0];
       if (value === undefined || bound === undefined || !INTEGER.test(value) || !INTEGER.test(bound)) return false;
-      return r.operator === "Gt" ? BigInt(value) > BigInt(bound) : BigInt(value) < BigInt(bound);
+      return requirement.operator === "Gt" ? BigInt(value) > BigInt(bound) : BigInt(value) < BigInt(bound);
     }
     default:
       return false;
@@ -56,8 +56,10 @@ export function nodeTermMatches(term: NodeSelectorTerm, node: SelectableNode): b
   const fields = term.matchFields ?? [];
   if (expressions.length === 0 && fields.length === 0) return false;
   return (
-    expressions.every((r) => requirementMatches(r, node.labels[r.key])) &&
-    fields.every((r) => requirementMatches(r, r.key === "metadata.name" ? node.name : undefined))
+    expressions.every((requirement) => requirementMatches(requirement, node.labels[requirement.key])) &&
+    fields.every((requirement) =>
+      requirementMatches(requirement, requirement.key === "metadata.name" ? node.name : undefined),
+    )
   );
 }
 
@@ -104,6 +106,7 @@ export function untoleratedTaint(
   effects: readonly string[],
 ): Taint | undefined {
   return taints?.find(
-    (taint) => effects.includes(taint.effect) && !(tolerations ?? []).some((t) => tolerates(t, taint)),
+    (taint) =>
+      effects.includes(taint.effect) && !(tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
   );
 }

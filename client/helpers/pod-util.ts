@@ -17,7 +17,7 @@ export function indexByNode(pods: Informer<Pod>): (node: string) => readonly Pod
 }
 
 export const podCondition = (pod: Pod, type: string): PodCondition | undefined =>
-  pod.status?.conditions?.find((c) => c.type === type);
+  pod.status?.conditions?.find((condition) => condition.type === type);
 
 /**
  * Returns the pod's conditions with `condition` set, or undefined if nothing would change. The transition time becomes
@@ -38,7 +38,7 @@ export function withPodCondition(pod: Pod, condition: PodCondition, now: string)
     ...(reason ? { reason } : {}),
     ...(message ? { message } : {}),
   };
-  return old ? conditions.map((c) => (c === old ? next : c)) : [...conditions, next];
+  return old ? conditions.map((condition) => (condition === old ? next : condition)) : [...conditions, next];
 }
 
 export const isPodReady = (pod: Pod): boolean => podCondition(pod, "Ready")?.status === "True";
@@ -83,12 +83,14 @@ export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: num
 /** Returns the highest restart count of a container, for regular containers and sidecars. */
 export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
   let regular = 0;
-  for (const c of pod.status?.containerStatuses ?? []) regular = Math.max(regular, c.restartCount ?? 0);
+  for (const status of pod.status?.containerStatuses ?? []) regular = Math.max(regular, status.restartCount ?? 0);
   const sidecars = new Set(
-    (pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name),
+    (pod.spec.initContainers ?? [])
+      .filter((container) => container.restartPolicy === "Always")
+      .map((container) => container.name),
   );
   let sidecar = 0;
-  for (const c of pod.status?.initContainerStatuses ?? [])
-    if (sidecars.has(c.name)) sidecar = Math.max(sidecar, c.restartCount ?? 0);
+  for (const status of pod.status?.initContainerStatuses ?? [])
+    if (sidecars.has(status.name)) sidecar = Math.max(sidecar, status.restartCount ?? 0);
   return { regular, sidecar };
 }

@@ -36,7 +36,7 @@ export const contextExtensions = (context: KubeconfigItem | undefined): readonly
 
 /** Reads mockube's extension from a context. Returns undefined if the context has none. */
 export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
-  const ours = contextExtensions(context).find((e) => e?.name === NAME);
+  const ours = contextExtensions(context).find((item) => item?.name === NAME);
   if (!ours) return undefined;
   const { state, pid, previousContext } = itemFields(ours, "extension") as Partial<
     Record<keyof OwnerExtension, string>

@@ -137,7 +137,7 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
 function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
   const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
-  const ready = (conditions ?? []).some((c) => c.type === "Ready" && c.status === "True");
+  const ready = (conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
   const name = subject(about);
   if (phase) return say`${name} waits for nothing (${phase}${about.kind === "Pod" && ready ? ", Ready" : ""})`;
   const pods = (count: number, of: number): Phrase => say`${name} waits for nothing (${count} of ${of} pods ready)`;

@@ -79,16 +79,16 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   // start is retried.
   const defaultObjects = options.isFirstStart
     ? [
-        ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((c) =>
-          createIfMissing("storage.k8s.io", "storageclasses", "", c),
+        ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((storageClass) =>
+          createIfMissing("storage.k8s.io", "storageclasses", "", storageClass),
         ),
-        ...withoutOverridden("CSIDriver", csiDriversFor(options.environment)).map((d) =>
-          createIfMissing("storage.k8s.io", "csidrivers", "", d),
+        ...withoutOverridden("CSIDriver", csiDriversFor(options.environment)).map((driver) =>
+          createIfMissing("storage.k8s.io", "csidrivers", "", driver),
         ),
-        ...withoutOverridden("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
-          createIfMissing("apiextensions.k8s.io", "customresourcedefinitions", "", d),
+        ...withoutOverridden("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((object) =>
+          createIfMissing("apiextensions.k8s.io", "customresourcedefinitions", "", object),
         ),
-        ...withoutOverridden("Node", initialNodes(options)).map((n) => createIfMissing("", "nodes", "", n)),
+        ...withoutOverridden("Node", initialNodes(options)).map((node) => createIfMissing("", "nodes", "", node)),
       ]
     : [];
   // the ServiceCIDR must exist before the first Service can get a cluster IP

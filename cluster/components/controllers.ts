@@ -87,7 +87,7 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
       if (cachedKinds === kinds.stored) return resources;
       cachedKinds = kinds.stored;
       resources = cachedKinds
-        .filter((k) => (k.verbs ?? ALL_VERBS).includes("delete"))
+        .filter((kind) => (kind.verbs ?? ALL_VERBS).includes("delete"))
         .map(({ group, version, resource, kind, namespaced }) => ({ group, version, resource, kind, namespaced }));
       return resources;
     },

@@ -67,7 +67,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   const { ca } = credentials.certificates;
   const credentialTime = certificateTime(context.clock);
   const running: RunningController[] = [];
-  componentShutdown.add(() => running.reverse().map((r) => r.stop()));
+  componentShutdown.add(() => running.reverse().map((controller) => controller.stop()));
   const toStartStep = (component: Controller): ComponentStartStep => ({
     readsAll: component.readsAll,
     start: () => void running.push(component.start(context)),

@@ -91,7 +91,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       stops.push(services.handle({ add: onServiceChange, update: onServiceChange, delete: onServiceChange }));
       stops.push(slices.handle({ add: onSliceChange, update: onSliceChange, delete: onSliceChange }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
-        slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name);
+        slices.list(namespace).filter((slice) => slice.metadata.labels?.[SERVICE_NAME] === name);
       return {
         find: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
       };

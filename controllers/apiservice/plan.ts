@@ -15,8 +15,8 @@ export interface APIServiceBackend {
 const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolean =>
   slices.some(
     (slice) =>
-      (slice.endpoints ?? []).some((e) => e.conditions?.ready !== false) &&
-      (slice.ports ?? []).some((p) => (p.name ?? "") === portName && typeof p.port === "number"),
+      (slice.endpoints ?? []).some((endpoint) => endpoint.conditions?.ready !== false) &&
+      (slice.ports ?? []).some((port) => (port.name ?? "") === portName && typeof port.port === "number"),
   );
 
 /**
@@ -58,7 +58,7 @@ export function planAvailability(
   discoveryError?: string,
 ): { readonly conditions: APIServiceCondition[] } | undefined {
   const conditions = object.status?.conditions ?? [];
-  const current = conditions.find((c) => c.type === "Available");
+  const current = conditions.find((condition) => condition.type === "Available");
   let wanted = localCondition(now);
   if (object.spec?.service) {
     const [reason, message] =
@@ -76,5 +76,9 @@ export function planAvailability(
     if (current.reason === wanted.reason && current.message === wanted.message) return undefined;
     wanted = { ...wanted, lastTransitionTime: current.lastTransitionTime };
   }
-  return { conditions: current ? conditions.map((c) => (c === current ? wanted : c)) : [...conditions, wanted] };
+  return {
+    conditions: current
+      ? conditions.map((condition) => (condition === current ? wanted : condition))
+      : [...conditions, wanted],
+  };
 }

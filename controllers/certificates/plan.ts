@@ -18,7 +18,7 @@ const MIN_SECONDS = 600;
 const conditionsOf = (request: CertificateSigningRequest): readonly CertificateSigningRequestCondition[] =>
   request.status?.conditions ?? [];
 const hasCondition = (request: CertificateSigningRequest, type: string): boolean =>
-  conditionsOf(request).some((c) => c.type === type);
+  conditionsOf(request).some((condition) => condition.type === type);
 const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
 /** A permission that auto-approves a CSR, and the message of that approval. */
@@ -57,7 +57,8 @@ type Signing = { readonly seconds: number } | { readonly fault: string };
 export function planSigning(request: CertificateSigningRequest): Signing | undefined {
   if (request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied"))
     return undefined;
-  if (conditionsOf(request).some((c) => c.type === "Failed" && (c.status ?? "True") === "True")) return undefined;
+  if (conditionsOf(request).some((condition) => condition.type === "Failed" && (condition.status ?? "True") === "True"))
+    return undefined;
   const rule = RULES[request.spec?.signerName ?? ""];
   if (!rule) return undefined;
   const fault = rule(request);
@@ -66,9 +67,11 @@ export function planSigning(request: CertificateSigningRequest): Signing | undef
 }
 
 const RULES: Readonly<Record<string, (request: CertificateSigningRequest) => string | undefined>> = {
-  [KUBELET_SERVING]: (r) => validateKubeletServingCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
-  [KUBELET_CLIENT]: (r) => validateKubeletClientCSR(parseCertificateRequest(r.spec?.request), usagesOf(r)),
-  [CLIENT]: (r) => validateClientUsages(usagesOf(r)),
+  [KUBELET_SERVING]: (request) =>
+    validateKubeletServingCSR(parseCertificateRequest(request.spec?.request), usagesOf(request)),
+  [KUBELET_CLIENT]: (request) =>
+    validateKubeletClientCSR(parseCertificateRequest(request.spec?.request), usagesOf(request)),
+  [CLIENT]: (request) => validateClientUsages(usagesOf(request)),
 };
 
 const PURPOSE = "client auth";

@@ -149,10 +149,9 @@ export const referenceTo = ({ metadata }: Job): ObjectReference => ({
 
 /** The type of the Job's terminal condition, if it has one. */
 export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefined =>
-  job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True")?.type as
-    | "Complete"
-    | "Failed"
-    | undefined;
+  job.status?.conditions?.find(
+    (condition) => (condition.type === "Complete" || condition.type === "Failed") && condition.status === "True",
+  )?.type as "Complete" | "Failed" | undefined;
 
 /** The oldest finished Jobs beyond the history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {

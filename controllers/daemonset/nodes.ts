@@ -37,12 +37,12 @@ const HOST_NETWORK_TOLERATION = toleration("network-unavailable", "NoSchedule");
 export function daemonTolerations(spec: PodSpec): Toleration[] {
   const matches = (a: Toleration, b: Toleration): boolean =>
     a.key === b.key && a.operator === b.operator && (a.value ?? "") === (b.value ?? "") && a.effect === b.effect;
-  const out = [...(spec.tolerations ?? [])];
+  const result = [...(spec.tolerations ?? [])];
   for (const wanted of spec.hostNetwork ? [...TOLERATIONS, HOST_NETWORK_TOLERATION] : TOLERATIONS) {
-    if (!out.some((t) => matches(t, wanted))) out.push(wanted);
-    for (const [i, t] of out.entries()) if (matches(t, wanted)) out[i] = wanted;
+    if (!result.some((toleration) => matches(toleration, wanted))) result.push(wanted);
+    for (const [i, toleration] of result.entries()) if (matches(toleration, wanted)) result[i] = wanted;
   }
-  return out;
+  return result;
 }
 
 /** Whether the node gets a pod, and whether an existing pod may stay. */

@@ -104,19 +104,19 @@ export function planDaemonSetUpkeep(
  * the new pod is available.
  */
 function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
-  const out: Pod[] = [];
+  const pods: Pod[] = [];
   let fresh: Pod | undefined;
   let stale: Pod | undefined;
   for (const pod of running.sort(byNodeAndAge)) {
     if (pod.metadata.labels?.[REVISION_HASH] === hash) {
-      if (fresh) out.push(pod);
+      if (fresh) pods.push(pod);
       else fresh = pod;
-    } else if (stale) out.push(pod);
+    } else if (stale) pods.push(pod);
     else stale = pod;
   }
   if (fresh && stale && (!isPodReady(stale) || isPodAvailable(fresh, set.spec.minReadySeconds ?? 0, now)))
-    out.push(stale);
-  return out;
+    pods.push(stale);
+  return pods;
 }
 
 /** The new and the old pod of a node. Undefined if there are duplicates, which `planDaemonSetUpkeep` deletes first. */
@@ -125,14 +125,14 @@ function findNewAndOldPod(
   pods: readonly Pod[],
   hash: string,
 ): { fresh?: Pod; stale?: Pod } | undefined {
-  const out: { fresh?: Pod; stale?: Pod } = {};
+  const result: { fresh?: Pod; stale?: Pod } = {};
   for (const pod of pods) {
     if (isTerminating(pod)) continue;
     const which = isUpdated(set, pod, hash) ? "fresh" : "stale";
-    if (out[which]) return undefined;
-    out[which] = pod;
+    if (result[which]) return undefined;
+    result[which] = pod;
   }
-  return out;
+  return result;
 }
 
 /** The next step of a rolling update. */

@@ -83,7 +83,10 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       podControl.create(set, buildDaemonPod(set, plan.create[i], hash)),
     );
     const deletions = await Promise.allSettled(plan.delete.slice(0, BURST).map((name) => podControl.delete(set, name)));
-    const failure = aggregate([...errors, ...deletions.flatMap((d) => (d.status === "rejected" ? [d.reason] : []))]);
+    const failure = aggregate([
+      ...errors,
+      ...deletions.flatMap((result) => (result.status === "rejected" ? [result.reason] : [])),
+    ]);
     if (failure) throw failure;
   };
 

@@ -49,7 +49,7 @@ export class DaemonRevisions {
       selector: labelSelectorAsSelector(set.spec.selector),
       kind: "ControllerRevision",
       candidates: [
-        ...ownedBy(informer, uid).filter((r) => r.metadata.namespace === namespace),
+        ...ownedBy(informer, uid).filter((revision) => revision.metadata.namespace === namespace),
         ...orphans(informer, namespace),
       ],
       resource: revisions,

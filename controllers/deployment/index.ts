@@ -16,7 +16,7 @@ export const deploymentController: Controller = {
     const pods = ctx.informers.informer(PODS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "Deployment"));
     const queue = createWorkQueue(ctx, { name: "deployment", workers: 5, reconcile });
-    const enqueue = (d: Deployment): void => queue.add(keyOf(d));
+    const enqueue = (deployment: Deployment): void => queue.add(keyOf(deployment));
 
     const remove = [
       deployments.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
@@ -25,7 +25,7 @@ export const deploymentController: Controller = {
         ...enqueueOwnersHandler({
           owners: deployments,
           kind: "Deployment",
-          selectorOf: (d) => d.spec.selector,
+          selectorOf: (deployment) => deployment.spec.selector,
           enqueue: queue.add,
         }),
       }),
@@ -33,8 +33,8 @@ export const deploymentController: Controller = {
       pods.handle({
         delete: (pod) => {
           const set = resolveControllerRef(sets, "ReplicaSet", pod);
-          const d = set && resolveControllerRef(deployments, "Deployment", set);
-          if (d?.spec.strategy?.type === "Recreate") enqueue(d);
+          const deployment = set && resolveControllerRef(deployments, "Deployment", set);
+          if (deployment?.spec.strategy?.type === "Recreate") enqueue(deployment);
         },
       }),
     ];

@@ -34,9 +34,9 @@ export const condition = (
 export const findCondition = (
   conditions: DeploymentConditions | undefined,
   type: string,
-): DeploymentCondition | undefined => conditions?.find((c) => c.type === type);
+): DeploymentCondition | undefined => conditions?.find((condition) => condition.type === type);
 const withoutCondition = (conditions: DeploymentConditions, type: string): DeploymentConditions =>
-  conditions.filter((c) => c.type !== type);
+  conditions.filter((condition) => condition.type !== type);
 
 /** Appends or replaces a condition, unless it is unchanged. The transition time changes only with the status. */
 export function withCondition(conditions: DeploymentConditions, next: DeploymentCondition): DeploymentConditions {
@@ -121,7 +121,7 @@ export function isComplete(deployment: Deployment, status: DeploymentStatus | un
 /** Whether the rollout has more updated, ready or available pods, or fewer old ones, than in the last status. */
 function isProgressing(deployment: Deployment, next: DeploymentStatus): boolean {
   const old = deployment.status ?? {};
-  const outdated = (s: DeploymentStatus): number => (s.replicas ?? 0) - (s.updatedReplicas ?? 0);
+  const outdated = (status: DeploymentStatus): number => (status.replicas ?? 0) - (status.updatedReplicas ?? 0);
   return (
     (next.updatedReplicas ?? 0) > (old.updatedReplicas ?? 0) ||
     outdated(next) < outdated(old) ||
@@ -170,13 +170,13 @@ export function calculateRolloutStatus(
       );
     }
   }
-  const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((c) => c !== undefined);
+  const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((condition) => condition !== undefined);
   conditions = failure ? withCondition(conditions, failure) : withoutCondition(conditions, "ReplicaFailure");
   return omitZeroValues({ ...status, conditions: [...conditions] });
 }
 
 function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | undefined {
-  const found = set?.status?.conditions?.find((c) => c.type === "ReplicaFailure");
+  const found = set?.status?.conditions?.find((condition) => condition.type === "ReplicaFailure");
   if (!found) return undefined;
   const { type, status, lastTransitionTime, reason, message } = found;
   return { type, status, lastUpdateTime: lastTransitionTime, lastTransitionTime, reason, message };

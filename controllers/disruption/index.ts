@@ -157,16 +157,16 @@ export const disruptionController = (served: ServedResources): Controller => ({
                 ...current,
                 status: {
                   ...current.status,
-                  conditions: current.status?.conditions?.map((c) =>
-                    c.type === "DisruptionTarget"
+                  conditions: current.status?.conditions?.map((condition) =>
+                    condition.type === "DisruptionTarget"
                       ? {
-                          type: c.type,
+                          type: condition.type,
                           observedGeneration,
                           status: "False",
                           lastProbeTime: null as never,
                           lastTransitionTime: timestamp(clock.now()),
                         }
-                      : c,
+                      : condition,
                   ),
                 },
               };

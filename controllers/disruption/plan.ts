@@ -50,7 +50,7 @@ interface Disrupted {
 }
 
 export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
-  const out: Record<string, string> = {};
+  const result: Record<string, string> = {};
   const overdue: Pod[] = [];
   let recheckAt: number | undefined;
   for (const pod of pods) {
@@ -59,11 +59,11 @@ export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Po
     const until = (parseTime(since) ?? 0) + DELETION_TIMEOUT;
     if (until < now) overdue.push(pod);
     else {
-      out[pod.metadata.name ?? ""] = since;
+      result[pod.metadata.name ?? ""] = since;
       recheckAt = Math.min(recheckAt ?? until, until);
     }
   }
-  return { pods: out, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
+  return { pods: result, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
 }
 
 /** Counts the ready pods that are neither terminating nor recently evicted. */

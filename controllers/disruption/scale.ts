@@ -60,7 +60,7 @@ export function createScaleFinder(
   async function readScaleSubresource(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
     const group = groupOf(ref.apiVersion);
     const version = ref.apiVersion.slice(group ? group.length + 1 : 0);
-    const resource = served.list().find((r) => r.group === group && r.kind === ref.kind);
+    const resource = served.list().find((resource) => resource.group === group && resource.kind === ref.kind);
     if (!resource)
       throw new Error(
         `no matches for kind ${JSON.stringify(ref.kind)} in version ${JSON.stringify(group ? `${group}/${version}` : version)}`,

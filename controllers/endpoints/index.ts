@@ -35,7 +35,7 @@ export const endpointsController: Controller = {
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const subsets = endpoints.get(namespace, name)?.subsets ?? [];
-        return subsets.reduce((n, s) => n + (s.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
+        return subsets.reduce((n, subset) => n + (subset.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
       },
       sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: async (key) => {
@@ -71,9 +71,11 @@ export const endpointsController: Controller = {
         canWait: true,
         // Cleans up Endpoints whose Service was deleted before a restart. Leader election records have no Service and
         // are kept.
-        add: (o) =>
-          (isStarting || ctx.isOldWork?.()) && o.metadata.annotations?.[LEADER] === undefined && queue.add(keyOf(o)),
-        delete: (o) => queue.add(keyOf(o)),
+        add: (endpoints) =>
+          (isStarting || ctx.isOldWork?.()) &&
+          endpoints.metadata.annotations?.[LEADER] === undefined &&
+          queue.add(keyOf(endpoints)),
+        delete: (endpoints) => queue.add(keyOf(endpoints)),
       }),
     ];
     isStarting = false;

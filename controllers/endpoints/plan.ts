@@ -75,7 +75,7 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
 }
 
 const count = (subsets: readonly EndpointSubset[], field: "addresses" | "notReadyAddresses"): number =>
-  subsets.reduce((n, s) => n + (s[field]?.length ?? 0), 0);
+  subsets.reduce((n, subset) => n + (subset[field]?.length ?? 0), 0);
 
 /**
  * Truncates the subsets proportionally to `max` addresses, preferring ready ones. Returns the same list if it fits.
@@ -89,11 +89,11 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
   const field = cutReady ? "addresses" : "notReadyAddresses";
   const room = cutReady ? max : max - ready;
   let left = room;
-  return subsets.map((s) => {
-    const share = Math.min(Math.ceil(((s[field]?.length ?? 0) / (cutReady ? ready : notReady)) * room), left);
-    const kept = (s[field] ?? []).slice(0, share);
+  return subsets.map((subset) => {
+    const share = Math.min(Math.ceil(((subset[field]?.length ?? 0) / (cutReady ? ready : notReady)) * room), left);
+    const kept = (subset[field] ?? []).slice(0, share);
     left -= kept.length;
-    const { addresses, notReadyAddresses: _, ...rest } = s;
+    const { addresses, notReadyAddresses: _, ...rest } = subset;
     const keptReady = cutReady ? kept : (addresses ?? []);
     const keptNotReady = cutReady ? [] : kept;
     return {
@@ -115,21 +115,35 @@ function labelsAreCorrect(
 
 /** Serializes subsets for comparison, ignoring each target's resourceVersion. */
 const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
-  const address = (a: EndpointAddress): unknown => {
-    const r = a.targetRef;
+  const address = (address: EndpointAddress): unknown => {
+    const reference = address.targetRef;
     return [
-      a.ip,
-      a.hostname ?? "",
-      a.nodeName ?? null,
-      r ? [r.kind ?? "", r.namespace ?? "", r.name ?? "", r.uid ?? "", r.fieldPath ?? "", r.apiVersion ?? ""] : null,
+      address.ip,
+      address.hostname ?? "",
+      address.nodeName ?? null,
+      reference
+        ? [
+            reference.kind ?? "",
+            reference.namespace ?? "",
+            reference.name ?? "",
+            reference.uid ?? "",
+            reference.fieldPath ?? "",
+            reference.apiVersion ?? "",
+          ]
+        : null,
     ];
   };
-  const port = (p: EndpointPort): unknown => [p.name ?? "", p.port, p.protocol ?? "", p.appProtocol ?? null];
+  const port = (port: EndpointPort): unknown => [
+    port.name ?? "",
+    port.port,
+    port.protocol ?? "",
+    port.appProtocol ?? null,
+  ];
   return JSON.stringify(
-    subsets.map((s) => [
-      (s.addresses ?? []).map(address),
-      (s.notReadyAddresses ?? []).map(address),
-      (s.ports ?? []).map(port),
+    subsets.map((subset) => [
+      (subset.addresses ?? []).map(address),
+      (subset.notReadyAddresses ?? []).map(address),
+      (subset.ports ?? []).map(port),
     ]),
   );
 };

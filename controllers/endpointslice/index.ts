@@ -70,7 +70,7 @@ export const endpointSliceController: Controller = {
       }
       if (!hasManagedEndpoints(service)) return;
       const selected = podsForService(pods, service);
-      const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
+      const existing = slices.byIndex(SERVICE_INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
       const time = triggerTimes.next(key, service, selected);
       const hints = hinted.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
       const plan = planSlices({
@@ -84,10 +84,10 @@ export const endpointSliceController: Controller = {
       const create = service.metadata.deletionTimestamp ? [] : plan.create;
       try {
         await Promise.all([
-          ...create.map((s) => client.create(namespace, withTriggerTime(s, time))),
-          ...plan.update.map((s) => write(s, () => client.update(namespace, withTriggerTime(s, time)))),
-          ...plan.delete.map((s) =>
-            write(s, () => client.delete(namespace, s.metadata.name ?? "")).catch(ignoreErrors(isNotFound)),
+          ...create.map((slice) => client.create(namespace, withTriggerTime(slice, time))),
+          ...plan.update.map((slice) => write(slice, () => client.update(namespace, withTriggerTime(slice, time)))),
+          ...plan.delete.map((slice) =>
+            write(slice, () => client.delete(namespace, slice.metadata.name ?? "")).catch(ignoreErrors(isNotFound)),
           ),
         ]);
       } catch (error) {
@@ -116,7 +116,7 @@ export const endpointSliceController: Controller = {
       workers: 5,
       batchDelayMs: ENDPOINTS_BATCH_PERIOD_MS,
       canDelay: (key) =>
-        slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >=
+        slices.byIndex(SERVICE_INDEX, key).reduce((n, slice) => n + (slice.endpoints?.length ?? 0), 0) >=
         MIN_ENDPOINTS_TO_BATCH,
       sizeOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
@@ -131,7 +131,7 @@ export const endpointSliceController: Controller = {
         const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
         const hasManualEndpoints = slices
           .list(namespace)
-          .some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
+          .some((slice) => slice.metadata.labels?.[SERVICE_NAME] === name && (slice.endpoints?.length ?? 0) > 0);
         return explainService(service, selected, hasManualEndpoints);
       }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),

@@ -37,12 +37,12 @@ function familyOf(ip: string): AddressType | undefined {
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(ip) ? "IPv4" : undefined;
 }
 
-const toEndpoint = (a: EndpointAddress, ready: boolean): Endpoint => ({
-  addresses: [a.ip],
+const toEndpoint = (address: EndpointAddress, ready: boolean): Endpoint => ({
+  addresses: [address.ip],
   conditions: { ready },
-  ...(a.hostname ? { hostname: a.hostname } : {}),
-  ...(a.targetRef ? { targetRef: a.targetRef } : {}),
-  ...(a.nodeName ? { nodeName: a.nodeName } : {}),
+  ...(address.hostname ? { hostname: address.hostname } : {}),
+  ...(address.targetRef ? { targetRef: address.targetRef } : {}),
+  ...(address.nodeName ? { nodeName: address.nodeName } : {}),
 });
 
 interface EndpointGroup {
@@ -60,9 +60,9 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
   const { groups, warnings } = desiredGroups(endpoints);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
   const byKey = new Map<string, EndpointSlice[]>();
-  for (const s of existing) {
-    const key = `${s.addressType}-${portsKey(s.ports)}`;
-    byKey.set(key, [...(byKey.get(key) ?? []), s]);
+  for (const slice of existing) {
+    const key = `${slice.addressType}-${portsKey(slice.ports)}`;
+    byKey.set(key, [...(byKey.get(key) ?? []), slice]);
   }
   for (const [key, group] of groups) {
     const slices = byKey.get(key) ?? [];
@@ -84,11 +84,11 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
   let skipped = 0;
   for (const subset of repackSubsets(endpoints.subsets ?? [])) {
     const ports = sortPorts(
-      (subset.ports ?? []).map((p) => ({
-        name: p.name ?? "",
-        port: p.port,
-        protocol: p.protocol ?? "TCP",
-        ...(p.appProtocol != null ? { appProtocol: p.appProtocol } : {}),
+      (subset.ports ?? []).map((port) => ({
+        name: port.name ?? "",
+        port: port.port,
+        protocol: port.protocol ?? "TCP",
+        ...(port.appProtocol != null ? { appProtocol: port.appProtocol } : {}),
       })),
     );
     for (const type of ["IPv4", "IPv6"] as const) {
@@ -96,8 +96,8 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       if (!groups.has(key)) groups.set(key, { type, ports, endpoints: new Map() });
     }
     const addresses = [
-      ...(subset.addresses ?? []).map((a) => [a, true] as const),
-      ...(subset.notReadyAddresses ?? []).map((a) => [a, false] as const),
+      ...(subset.addresses ?? []).map((address) => [address, true] as const),
+      ...(subset.notReadyAddresses ?? []).map((address) => [address, false] as const),
     ];
     let added = 0;
     for (const [address, ready] of addresses) {
@@ -128,14 +128,14 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
 function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
   const current = endpointsOf(slice);
   const owned = (slice.metadata.ownerReferences ?? []).some(
-    (o) => o.kind === "Endpoints" && o.uid === endpoints.metadata.uid,
+    (owner) => owner.kind === "Endpoints" && owner.uid === endpoints.metadata.uid,
   );
   return (
     owned &&
     current.length === group.endpoints.size &&
-    current.every((e) => {
-      const wanted = group.endpoints.get(endpointKey(e));
-      return wanted !== undefined && sameEndpoint(wanted, e);
+    current.every((endpoint) => {
+      const wanted = group.endpoints.get(endpointKey(endpoint));
+      return wanted !== undefined && sameEndpoint(wanted, endpoint);
     }) &&
     sameMap(endpoints.metadata.labels ?? {}, without(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
     sameMap(

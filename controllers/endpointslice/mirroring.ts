@@ -40,15 +40,17 @@ export const endpointSliceMirroringController: Controller = {
         const { namespace, name } = splitKey(key);
         const source = endpoints.get(namespace, name);
         const service = services.get(namespace, name);
-        const existing = slices.byIndex(INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
+        const existing = slices.byIndex(INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
         const wanted = source && mirrored(source) && service && !service.spec?.selector;
         const plan = planMirror(wanted ? source : undefined, existing);
         const about = { apiVersion: "v1", kind: "Endpoints", ...(source ?? { metadata: { namespace, name } }) };
         for (const [reason, message] of plan.warnings) recorder.event(about, "Warning", reason, message);
         await Promise.all([
-          ...(source?.metadata.deletionTimestamp ? [] : plan.create.map((s) => client.create(namespace, s))),
-          ...plan.update.map((s) => client.update(namespace, s)),
-          ...plan.delete.map((s) => client.delete(namespace, s.metadata.name ?? "").catch(ignoreErrors(isNotFound))),
+          ...(source?.metadata.deletionTimestamp ? [] : plan.create.map((slice) => client.create(namespace, slice))),
+          ...plan.update.map((slice) => client.update(namespace, slice)),
+          ...plan.delete.map((slice) =>
+            client.delete(namespace, slice.metadata.name ?? "").catch(ignoreErrors(isNotFound)),
+          ),
         ]).catch(ignoreErrors(isNamespaceTerminating));
       },
     });
@@ -59,9 +61,9 @@ export const endpointSliceMirroringController: Controller = {
       if (isManaged(slice)) queue.add(serviceOf(slice));
     };
     // Skip Endpoints of Services with a selector, which would only cost a needless reconcile.
-    const onEndpointsChange = (o: ApiObject): void => {
-      const service = services.get(o.metadata.namespace ?? "", o.metadata.name ?? "");
-      if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(o)).length > 0) queue.add(keyOf(o));
+    const onEndpointsChange = (object: ApiObject): void => {
+      const service = services.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
+      if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(object)).length > 0) queue.add(keyOf(object));
     };
     const stops = [
       services.handle({
@@ -76,7 +78,7 @@ export const endpointSliceMirroringController: Controller = {
         canWait: true,
         add: onEndpointsChange,
         update: onEndpointsChange,
-        delete: (o) => queue.add(keyOf(o)),
+        delete: (endpoints) => queue.add(keyOf(endpoints)),
       }),
       slices.handle({
         update: (slice, old) => {

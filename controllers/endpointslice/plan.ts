@@ -98,7 +98,7 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   const events: HintEvent[] = [];
   const hints = input.hints?.copy() ?? new HintState();
   const all: SliceChanges = { create: [], update: [], delete: [] };
-  const unsupportedSlices = input.existing.filter((s) => !(types as string[]).includes(s.addressType));
+  const unsupportedSlices = input.existing.filter((slice) => !(types as string[]).includes(slice.addressType));
   for (const { addressType } of unsupportedSlices) hints.drop(addressType as AddressType);
   for (const type of types) {
     const { changes, event } = planAddressType(input, type, errors, hints);
@@ -119,7 +119,7 @@ function planAddressType(
 ): ReturnType<typeof withHints> {
   const { service } = input;
   const max = input.maxEndpoints ?? MAX_ENDPOINTS;
-  const existing = input.existing.filter((s) => s.addressType === type);
+  const existing = input.existing.filter((slice) => slice.addressType === type);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
   const byPorts = new Map<string, EndpointSlice[]>();
   for (const slice of existing) {
@@ -156,8 +156,8 @@ function planAddressType(
     if (changes.delete.length === 1 && isPlaceholder(changes.delete[0], placeholder)) changes.delete.length = 0;
     else changes.create.push(placeholder);
   }
-  const touched = new Set([...changes.update, ...changes.delete].map((s) => s.metadata.name));
-  const unchanged = existing.filter((s) => !touched.has(s.metadata.name));
+  const touched = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
+  const unchanged = existing.filter((slice) => !touched.has(slice.metadata.name));
   const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
   return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
 }
@@ -202,7 +202,7 @@ function placeGroup(
   while (waiting.length > 0) {
     const target = waiting.length < max ? bestFit(unchanged, waiting.length, max) : undefined;
     if (target) {
-      unchanged = unchanged.filter((s) => s !== target);
+      unchanged = unchanged.filter((slice) => slice !== target);
       changes.update.push(fill(target));
     } else changes.create.push(fill(newSlice(service, group.ports, type, CONTROLLER_NAME)));
   }

@@ -32,12 +32,12 @@ export const portsKey = (ports: readonly SlicePort[] | null | undefined): string
     .join();
 
 /** A key that identifies an endpoint. Source: endpointset.go hashEndpoint. */
-export const endpointKey = (e: Endpoint): string =>
+export const endpointKey = (endpoint: Endpoint): string =>
   JSON.stringify([
-    [...(e.addresses ?? [])].sort(),
-    e.hostname ?? "",
-    e.targetRef?.namespace ?? "",
-    e.targetRef?.name ?? "",
+    [...(endpoint.addresses ?? [])].sort(),
+    endpoint.hostname ?? "",
+    endpoint.targetRef?.namespace ?? "",
+    endpoint.targetRef?.name ?? "",
   ]);
 
 /** All fields of a reference except its resourceVersion. */
@@ -106,7 +106,7 @@ export function newSlice(
 
 export const ownedBy = (slice: EndpointSlice, service: Service): boolean =>
   (slice.metadata.ownerReferences ?? []).some(
-    (o) => o.uid === service.metadata.uid && o.kind === "Service" && o.apiVersion === "v1",
+    (owner) => owner.uid === service.metadata.uid && owner.kind === "Service" && owner.apiVersion === "v1",
   );
 
 /** Sets or removes the trigger time annotation. Source: addTriggerTimeAnnotation. */

@@ -31,11 +31,11 @@ export function planUpkeep(
   const [mandatory, suggested] =
     kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
   const byName = new Map(existing.map((object) => [object.metadata.name ?? "", object]));
-  const out: FlowControlWrite[] = [];
+  const result: FlowControlWrite[] = [];
   for (const [name, spec] of Object.entries({ ...suggested, ...mandatory })) {
     const current = byName.get(name);
     if (!current) {
-      out.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
+      result.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
       continue;
     }
     const autoUpdate = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
@@ -46,7 +46,7 @@ export function planUpkeep(
     const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);
     if (!stale && autoUpdate === keep) continue;
     const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(keep) };
-    out.push({
+    result.push({
       action: "update",
       object: { ...current, metadata: { ...current.metadata, annotations }, spec: stale ? wanted : current.spec },
     });
@@ -57,6 +57,6 @@ export function planUpkeep(
       !Object.hasOwn(suggested, name) &&
       parseBool(object.metadata.annotations?.[AUTOUPDATE])
     )
-      out.push({ action: "delete", name });
-  return out;
+      result.push({ action: "delete", name });
+  return result;
 }

@@ -8,7 +8,7 @@ export interface GraphKey {
 }
 
 /** Formats a queue key. No part can contain "|". */
-export const formatGraphKey = (p: GraphKey): string => `${p.resource}|${p.namespace}|${p.name}`;
+export const formatGraphKey = (key: GraphKey): string => `${key.resource}|${key.namespace}|${key.name}`;
 
 export function parseGraphKey(key: string): GraphKey {
   const [resource, namespace, name] = key.split("|");

@@ -33,8 +33,8 @@ import {
 
 const USER = "system:serviceaccount:kube-system:generic-garbage-collector";
 /** Events are never collected: DefaultIgnoredResources in graph_builder.go. */
-const isIgnored = (r: ResourceRef): boolean =>
-  r.resource === "events" && (r.group === "" || r.group === "events.k8s.io");
+const isIgnored = (resource: ResourceRef): boolean =>
+  resource.resource === "events" && (resource.group === "" || resource.group === "events.k8s.io");
 
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
 export function createGarbageCollector(resources: ServedResources): Controller {
@@ -74,7 +74,7 @@ class GarbageCollector implements RunningController {
     this.unsubscribe = resources.onChange?.(() => {
       for (const key of this.unmapped) this.queue.add(key);
       this.unmapped.clear();
-      const added = new Set(this.syncMonitors().map((f) => `${f.resource.group}/${f.resource.kind}`));
+      const added = new Set(this.syncMonitors().map((monitor) => `${monitor.resource.group}/${monitor.resource.kind}`));
       if (added.size === 0) return;
       // Owners of the newly served kinds can now be resolved.
       for (const graphKey of this.graph.all())
@@ -90,23 +90,23 @@ class GarbageCollector implements RunningController {
   stop(): void {
     this.unsubscribe?.();
     this.stopExplaining();
-    for (const f of this.monitors.values()) f.stop();
+    for (const monitor of this.monitors.values()) monitor.stop();
     this.queue.stop();
   }
 
   /** Starts to watch new resources, and returns them. */
   private syncMonitors(): ResourceMonitor[] {
-    const wanted = this.resources.list().filter((r) => !isIgnored(r));
+    const wanted = this.resources.list().filter((resource) => !isIgnored(resource));
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
-      const f: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
-      this.monitors.set(groupResourceKey(resource), f);
-      this.byKind.set(`${resource.group}/${resource.kind}`, f);
-      return f;
+      const monitor: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
+      this.monitors.set(groupResourceKey(resource), monitor);
+      this.byKind.set(`${resource.group}/${resource.kind}`, monitor);
+      return monitor;
     });
     // Register all informers before processing any object, or owners of later kinds would seem absent.
-    for (const f of added) {
-      const id = groupResourceKey(f.resource);
-      const removeHandler = f.informer.handle(
+    for (const monitor of added) {
+      const id = groupResourceKey(monitor.resource);
+      const removeHandler = monitor.informer.handle(
         {
           add: (object) => this.onAdd(id, object),
           update: (object, old) => this.onUpdate(id, object, old),
@@ -116,17 +116,17 @@ class GarbageCollector implements RunningController {
         // faster.
         ['ownerReferences"', 'deletionTimestamp"'],
       );
-      f.stop = () => {
+      monitor.stop = () => {
         removeHandler();
-        this.byKind.delete(`${f.resource.group}/${f.resource.kind}`);
+        this.byKind.delete(`${monitor.resource.group}/${monitor.resource.kind}`);
       };
     }
     return added;
   }
 
   private explain(about: NamedObject): DecisionStatement[] {
-    const f = [...this.monitors.values()].find(({ resource }) => resource.kind === about.kind);
-    const object = f?.informer.get(about.namespace ?? "", about.name);
+    const monitor = [...this.monitors.values()].find(({ resource }) => resource.kind === about.kind);
+    const object = monitor?.informer.get(about.namespace ?? "", about.name);
     if (!object?.metadata.deletionTimestamp) return [];
     const blocking = this.graph.dependentsOf(object.metadata.uid).filter((graphKey) => {
       const dependent = this.getObject(graphKey);
@@ -151,17 +151,17 @@ class GarbageCollector implements RunningController {
   }
 
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
-    const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
-    if (!f) return { owner: { is: "unknown" } };
+    const monitor = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
+    if (!monitor) return { owner: { is: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
-    if (f.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
-    const ownerNamespace = f.resource.namespaced ? namespace : "";
-    const object = f.informer.get(ownerNamespace, ref.name);
+    if (monitor.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
+    const ownerNamespace = monitor.resource.namespaced ? namespace : "";
+    const object = monitor.informer.get(ownerNamespace, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
     return {
       owner: { is: "there", object: object },
-      graphKey: { resource: groupResourceKey(f.resource), namespace: ownerNamespace, name: ref.name },
+      graphKey: { resource: groupResourceKey(monitor.resource), namespace: ownerNamespace, name: ref.name },
     };
   }
 
@@ -228,7 +228,9 @@ class GarbageCollector implements RunningController {
       return [ref, { is: "unknown" }];
     });
     const keys = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = keys.map((p) => this.getObject(p)).filter((d): d is ApiObject => d !== undefined);
+    const dependents = keys
+      .map((key) => this.getObject(key))
+      .filter((object): object is ApiObject => object !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
     this.reportForeignOwners(
@@ -255,10 +257,10 @@ class GarbageCollector implements RunningController {
   ): Promise<void> {
     switch (decision.do) {
       case "orphan dependents":
-        await Promise.all(dependents.map((d) => this.dropReferences(d, [object.metadata.uid ?? ""])));
+        await Promise.all(dependents.map((key) => this.dropReferences(key, [object.metadata.uid ?? ""])));
         return this.dropFinalizer(graphKey, object, ORPHAN);
       case "wait for dependents":
-        for (const d of dependents) this.enqueue(d);
+        for (const key of dependents) this.enqueue(key);
         return;
       case "drop finalizer":
         return this.dropFinalizer(graphKey, object, FOREGROUND);
@@ -291,7 +293,7 @@ class GarbageCollector implements RunningController {
 
   private dropReferences(graphKey: GraphKey, uids: readonly string[], uid?: string): Promise<void> {
     return this.modifyObject(graphKey, uid, (object) => {
-      const kept = (object.metadata.ownerReferences ?? []).filter((r) => !uids.includes(r.uid));
+      const kept = (object.metadata.ownerReferences ?? []).filter((owner) => !uids.includes(owner.uid));
       if (kept.length === (object.metadata.ownerReferences ?? []).length) return undefined;
       const { ownerReferences: _, ...metadata } = object.metadata;
       return { ...object, metadata: kept.length > 0 ? { ...metadata, ownerReferences: kept } : metadata };
@@ -310,12 +312,14 @@ class GarbageCollector implements RunningController {
   private unblock(graphKey: GraphKey): Promise<void> {
     return this.modifyObject(graphKey, undefined, (object) => {
       const refs = object.metadata.ownerReferences ?? [];
-      if (!refs.some((r) => r.blockOwnerDeletion)) return undefined;
+      if (!refs.some((owner) => owner.blockOwnerDeletion)) return undefined;
       return {
         ...object,
         metadata: {
           ...object.metadata,
-          ownerReferences: refs.map((r) => (r.blockOwnerDeletion ? { ...r, blockOwnerDeletion: false } : r)),
+          ownerReferences: refs.map((owner) =>
+            owner.blockOwnerDeletion ? { ...owner, blockOwnerDeletion: false } : owner,
+          ),
         },
       };
     });
@@ -352,10 +356,10 @@ class GarbageCollector implements RunningController {
    */
   private reportForeignOwners(graphKey: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {
     for (const ref of refs) {
-      const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
+      const monitor = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
       if (
-        !f?.resource.namespaced ||
-        !f.informer
+        !monitor?.resource.namespaced ||
+        !monitor.informer
           .list()
           .some((object) => object.metadata.uid === ref.uid && object.metadata.namespace !== graphKey.namespace)
       )

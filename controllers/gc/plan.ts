@@ -47,12 +47,12 @@ export function decide(
     if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
     return dependents.some((d) => blocks(d, object)) ? { do: "wait for dependents" } : { do: "drop finalizer" };
   }
-  if (owners.length === 0 || owners.some(([, o]) => o.is === "unknown")) return { do: "nothing" };
-  const liveOwners = owners.filter(([, o]) => o.is === "there" && !deletingDependents(o.object));
-  const waiting = owners.filter(([, o]) => o.is === "there" && deletingDependents(o.object));
+  if (owners.length === 0 || owners.some(([, owner]) => owner.is === "unknown")) return { do: "nothing" };
+  const liveOwners = owners.filter(([, owner]) => owner.is === "there" && !deletingDependents(owner.object));
+  const waiting = owners.filter(([, owner]) => owner.is === "there" && deletingDependents(owner.object));
   if (liveOwners.length > 0) {
     const rest = owners.filter((o) => !liveOwners.includes(o));
-    return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([r]) => r.uid) };
+    return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([owner]) => owner.uid) };
   }
   // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
   if (waiting.length > 0 && dependents.length > 0)
@@ -73,14 +73,14 @@ export function sameReferences(a: readonly OwnerReference[] = [], b: readonly Ow
   return (
     a === b ||
     (a.length === b.length &&
-      a.every((r, i) => {
+      a.every((owner, i) => {
         const s = b[i];
         return (
-          r.uid === s.uid &&
-          r.name === s.name &&
-          r.kind === s.kind &&
-          r.apiVersion === s.apiVersion &&
-          r.blockOwnerDeletion === s.blockOwnerDeletion
+          owner.uid === s.uid &&
+          owner.name === s.name &&
+          owner.kind === s.kind &&
+          owner.apiVersion === s.apiVersion &&
+          owner.blockOwnerDeletion === s.blockOwnerDeletion
         );
       }))
   );

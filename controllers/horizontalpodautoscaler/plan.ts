@@ -67,7 +67,7 @@ function setCondition(
   [type, status, reason, message]: ConditionUpdate,
   now: number,
 ): AutoscalerConditions {
-  const old = conditions.find((c) => c.type === type);
+  const old = conditions.find((condition) => condition.type === type);
   const lastTransitionTime = old?.status === status ? old.lastTransitionTime : timestamp(now);
   const next: HorizontalPodAutoscalerCondition = {
     type,
@@ -76,12 +76,12 @@ function setCondition(
     reason,
     message,
   };
-  return old ? conditions.map((c) => (c === old ? next : c)) : [...conditions, next];
+  return old ? conditions.map((condition) => (condition === old ? next : condition)) : [...conditions, next];
 }
 
 const warning = (reason: string, message: string): AutoscalerEvent => ({ type: "Warning", reason, message });
 const removeCondition = (conditions: AutoscalerConditions, type: string): AutoscalerConditions =>
-  conditions.filter((c) => c.type !== type);
+  conditions.filter((condition) => condition.type !== type);
 
 /** Builds a status without observedGeneration, which the reconciler adds if autoscalers have generations. */
 function buildStatus(
@@ -129,7 +129,10 @@ function rescaleIntoBounds({ spec }: Autoscaler, current: number): AutoscalerPla
 /** Whether the target has no replicas and stays that way. Scaling resumes only if the autoscaler itself scaled to zero. */
 const isScalingDisabled = ({ status }: Autoscaler, replicas: number, features: Features): boolean =>
   replicas === 0 &&
-  !(features.HPAScaleToZero && status?.conditions?.some((c) => c.type === "ScaledToZero" && c.status === "True"));
+  !(
+    features.HPAScaleToZero &&
+    status?.conditions?.some((condition) => condition.type === "ScaledToZero" && condition.status === "True")
+  );
 
 /** Whether the decision depends on metrics. */
 export const needsMetrics = (

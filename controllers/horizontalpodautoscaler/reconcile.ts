@@ -72,7 +72,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   async function fetchScale(hpa: Autoscaler): Promise<ResourceScale> {
     const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
     const group = groupOf(apiVersion);
-    const mappings = served.list().filter((r) => r.group === group && r.kind === kind);
+    const mappings = served.list().filter((resource) => resource.group === group && resource.kind === kind);
     if (mappings.length === 0)
       throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
     let firstError: unknown;

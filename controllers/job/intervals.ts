@@ -16,7 +16,7 @@ export class Indexes {
 
   /** Parses a list such as `0,2-5`, skipping malformed parts and indexes of `completions` or above. */
   static parse(text: string | undefined, completions: number): Indexes {
-    const out: IndexInterval[] = [];
+    const intervals: IndexInterval[] = [];
     for (const part of (text ?? "") === "" ? [] : (text as string).split(",")) {
       const limits = part.split("-").map((limit) => (/^[+-]?\d+$/.test(limit) ? Number(limit) : Number.NaN));
       const [first = Number.NaN, last = first] = limits;
@@ -24,11 +24,11 @@ export class Indexes {
       if (first >= completions) break;
       if (Number.isNaN(last)) continue;
       const end = Math.min(last, completions - 1);
-      const before = out.at(-1);
-      if (before && before[1] === first - 1) out[out.length - 1] = [before[0], end];
-      else out.push([first, end]);
+      const before = intervals.at(-1);
+      if (before && before[1] === first - 1) intervals[intervals.length - 1] = [before[0], end];
+      else intervals.push([first, end]);
     }
-    return new Indexes(out);
+    return new Indexes(intervals);
   }
 
   get total(): number {
@@ -47,13 +47,13 @@ export class Indexes {
   }
 
   union(other: Indexes): Indexes {
-    const out: IndexInterval[] = [];
+    const intervals: IndexInterval[] = [];
     for (const [first, last] of [...this.intervals, ...other.intervals].sort((a, b) => a[0] - b[0])) {
-      const before = out.at(-1);
-      if (!before || first > before[1] + 1) out.push([first, last]);
-      else if (before[1] < last) out[out.length - 1] = [before[0], last];
+      const before = intervals.at(-1);
+      if (!before || first > before[1] + 1) intervals.push([first, last]);
+      else if (before[1] < last) intervals[intervals.length - 1] = [before[0], last];
     }
-    return new Indexes(out);
+    return new Indexes(intervals);
   }
 
   /** How many indexes are in both sets. */
@@ -70,13 +70,13 @@ export class Indexes {
 
   /** The first `count` indexes below `completions` that are not in the set. */
   missing(count: number, completions: number): number[] {
-    const out: number[] = [];
+    const result: number[] = [];
     let candidate = 0;
     for (const [first, last] of [...this.intervals, [completions, completions] as IndexInterval]) {
-      for (; candidate < Math.min(first, completions) && out.length < count; candidate++) out.push(candidate);
+      for (; candidate < Math.min(first, completions) && result.length < count; candidate++) result.push(candidate);
       candidate = Math.max(candidate, last + 1);
     }
-    return out;
+    return result;
   }
 
   /** Formats two consecutive indexes as `1,2`, and three or more as `1-3`. */

@@ -28,7 +28,7 @@ export async function removeTrackingFinalizer(pods: ResourceClient<Pod>, pod: Po
 }
 
 export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown =>
-  results.find((r) => r.status === "rejected")?.reason;
+  results.find((result) => result.status === "rejected")?.reason;
 
 /** The pod counts after a plan was applied, and the first error. */
 export interface ManagedPods {

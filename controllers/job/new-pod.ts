@@ -25,7 +25,7 @@ function generateName(job: Job, index: number): string {
 }
 
 function withIndexVariable<T extends Container>(container: T): T {
-  if (container.env?.some((v) => v.name === INDEX_VARIABLE)) return container;
+  if (container.env?.some((variable) => variable.name === INDEX_VARIABLE)) return container;
   const variable = {
     name: INDEX_VARIABLE,
     valueFrom: { fieldRef: { fieldPath: `metadata.labels['${COMPLETION_INDEX}']` } },

@@ -34,8 +34,8 @@ export const condition = (
 });
 
 export const findCondition = (job: Job, type: string): JobCondition | undefined =>
-  job.status?.conditions?.find((c) => c.type === type);
-const isTrue = (c: JobCondition | undefined): c is JobCondition => c?.status === "True";
+  job.status?.conditions?.find((condition) => condition.type === type);
+const isTrue = (condition: JobCondition | undefined): condition is JobCondition => condition?.status === "True";
 
 /** With restartPolicy OnFailure, containers restart in place, and the backoff limit counts their restarts. */
 function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
@@ -43,8 +43,8 @@ function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
   let restarts = 0;
   for (const pod of pods) {
     if (pod.status?.phase !== "Running" && pod.status?.phase !== "Pending") continue;
-    for (const c of [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])])
-      restarts += c.restartCount ?? 0;
+    for (const status of [...(pod.status.initContainerStatuses ?? []), ...(pod.status.containerStatuses ?? [])])
+      restarts += status.restartCount ?? 0;
   }
   const limit = job.spec.backoffLimit ?? 0;
   return limit === 0 ? restarts > 0 : restarts >= limit;
@@ -125,25 +125,25 @@ const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
 
 /** The pods to delete: those without a valid index first, then duplicates of an index. */
 function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
-  const out: Pod[] = [];
+  const pods: Pod[] = [];
   let left = active;
   if (isIndexed(job)) {
     const byIndex = new Map<number, Pod[]>();
     for (const pod of active) {
       const index = completionIndex(pod);
-      if (!isValidIndex(index, job)) out.push(pod);
+      if (!isValidIndex(index, job)) pods.push(pod);
       else byIndex.set(index, [...(byIndex.get(index) ?? []), pod]);
     }
     const kept: Pod[] = [];
     for (const [, same] of [...byIndex].sort(([a], [b]) => a - b)) {
       const ranked = same.length > 1 ? sortPodsForDeletion(same) : same;
-      out.push(...ranked.slice(0, -1));
+      pods.push(...ranked.slice(0, -1));
       kept.push(ranked.at(-1) as Pod);
     }
     left = kept;
   }
-  if (out.length >= atLeast) return out;
-  return [...out, ...sortPodsForDeletion(left).slice(0, atLeast - out.length)];
+  if (pods.length >= atLeast) return pods;
+  return [...pods, ...sortPodsForDeletion(left).slice(0, atLeast - pods.length)];
 }
 
 function wantedActive(job: Job, { succeeded, active }: Survey): number {

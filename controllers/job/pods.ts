@@ -72,12 +72,14 @@ function latestEnd(before: number | undefined, statuses: readonly ContainerStatu
  */
 export function finishTime(pod: Pod): number {
   const sidecars = new Set(
-    (pod.spec.initContainers ?? []).filter((c) => c.restartPolicy === "Always").map((c) => c.name),
+    (pod.spec.initContainers ?? [])
+      .filter((container) => container.restartPolicy === "Always")
+      .map((container) => container.name),
   );
   const ended = latestEnd(undefined, pod.status?.containerStatuses ?? []);
   const lastExit = latestEnd(
     ended,
-    (pod.status?.initContainerStatuses ?? []).filter((s) => sidecars.has(s.name)),
+    (pod.status?.initContainerStatuses ?? []).filter((status) => sidecars.has(status.name)),
   );
   if (lastExit !== undefined) return lastExit;
   const ready = podCondition(pod, "Ready");

@@ -43,8 +43,8 @@ function describeMatch(rule: PodFailurePolicyRule, pod: Pod): string | undefined
       `Container ${container.name} for pod ${name} failed with exit code ${container.state?.terminated?.exitCode}`
     );
   }
-  const condition = pod.status?.conditions?.find((c) =>
-    rule.onPodConditions?.some((p) => p.type === c.type && p.status === c.status),
+  const condition = pod.status?.conditions?.find((condition) =>
+    rule.onPodConditions?.some((pattern) => pattern.type === condition.type && pattern.status === condition.status),
   );
   return condition && `Pod ${name} has condition ${condition.type}`;
 }

@@ -77,17 +77,17 @@ function failsIndex(job: Job, pod: Pod): boolean {
 
 function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], settled: Indexes): Map<number, Pod> {
   const running = new Set(active.map(completionIndex));
-  const out = new Map<number, Pod>();
+  const result = new Map<number, Pod>();
   for (const pod of pods) {
     const index = completionIndex(pod);
     if (!isTracked(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
     // If the index has a running pod, that pod's annotations already carry the failure count.
     if (settled.has(index) || running.has(index)) continue;
-    const other = out.get(index);
+    const other = result.get(index);
     if (!other || (allIndexFailures(other) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(other)))
-      out.set(index, pod);
+      result.set(index, pod);
   }
-  return out;
+  return result;
 }
 
 export function survey(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {

@@ -163,7 +163,7 @@ function addInterimCondition(
   if (!finished) return [status, undefined];
   const { type, reason = "", message = "" } = finished;
   if (type === "Failed") return [status, finished];
-  const hasCondition = status.conditions?.some((c) => c.type === type && c.status === "True");
+  const hasCondition = status.conditions?.some((condition) => condition.type === type && condition.status === "True");
   const next = hasCondition ? status : { ...status, conditions: [...(status.conditions ?? []), finished] };
   return [next, condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now)];
 }
@@ -192,8 +192,8 @@ export function addTerminalCondition(
  */
 export function withCondition(conditions: JobCondition[] | undefined, next: JobCondition): JobCondition[] {
   const list = conditions ?? [];
-  const old = list.find((c) => c.type === next.type);
+  const old = list.find((condition) => condition.type === next.type);
   if (!old) return next.status === "False" ? list : [...list, next];
   if (old.status === next.status && old.reason === next.reason && old.message === next.message) return list;
-  return list.map((c) => (c === old ? next : c));
+  return list.map((condition) => (condition === old ? next : condition));
 }

@@ -52,18 +52,20 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
 
   /** Deletes the objects of one resource, and returns what is left. */
   const deleteAllOf = async (
-    r: ServedResource,
+    resource: ServedResource,
     namespace: string,
   ): Promise<{ left: readonly ApiObject[]; errors: string[] }> => {
-    const informer: Informer = ctx.informers.informer(r);
+    const informer: Informer = ctx.informers.informer(resource);
     const errors: string[] = [];
     await Promise.all(
       informer
         .list(namespace)
-        .filter((o) => !o.metadata.deletionTimestamp)
-        .map(async (o) => {
+        .filter((object) => !object.metadata.deletionTimestamp)
+        .map(async (object) => {
           try {
-            await client.resource(r).delete(namespace, o.metadata.name ?? "", { propagationPolicy: "Background" });
+            await client
+              .resource(resource)
+              .delete(namespace, object.metadata.name ?? "", { propagationPolicy: "Background" });
           } catch (error) {
             if (!isNotFound(error) && !isConflict(error)) errors.push(errorMessage(error));
           }
@@ -78,14 +80,14 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     const finalizers = new Map<string, number>();
     const named: NamedObject[] = [];
     await Promise.all(
-      list.map(async (r) => {
-        const { left, errors: failed } = await deleteAllOf(r, namespace);
+      list.map(async (resource) => {
+        const { left, errors: failed } = await deleteAllOf(resource, namespace);
         errors.push(...failed);
-        if (left.length > 0) remaining.set(`${r.resource}.${r.group}`, left.length);
-        for (const o of left.slice(0, MAX_NAMES_SHOWN))
-          named.push({ kind: r.kind, namespace, name: o.metadata.name ?? "" });
-        for (const o of left)
-          for (const f of o.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
+        if (left.length > 0) remaining.set(`${resource.resource}.${resource.group}`, left.length);
+        for (const object of left.slice(0, MAX_NAMES_SHOWN))
+          named.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });
+        for (const object of left)
+          for (const f of object.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
       }),
     );
     notes.state(namespace, explainTerminatingNamespace(namespace, named, errors));

@@ -22,7 +22,7 @@ import { type Content, FINALIZER_ESTIMATE, NO_CONTENT, podEstimate } from "./pla
 
 const USER = "system:serviceaccount:kube-system:namespace-controller";
 
-const isPods = (r: ResourceRef): boolean => r.group === "" && r.resource === "pods";
+const isPods = (resource: ResourceRef): boolean => resource.group === "" && resource.resource === "pods";
 
 export interface NamespaceOptions {
   /**
@@ -60,12 +60,12 @@ function start(
   });
 
   const syncWatches = (): void => {
-    const wanted = resources.list().filter((r) => r.namespaced);
+    const wanted = resources.list().filter((resource) => resource.namespaced);
     for (const resource of syncWatchedResources(watched, wanted)) {
       const informer = ctx.informers.informer(resource);
       // Sync on additions too, to catch objects created just before the namespace was deleted.
-      const enqueueNamespaceOf = (o: ApiObject): void => {
-        const namespace = o.metadata.namespace ?? "";
+      const enqueueNamespaceOf = (object: ApiObject): void => {
+        const namespace = object.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);
       };
       // existing objects matter only while a namespace is being deleted
@@ -90,14 +90,17 @@ function start(
           .modify(
             "",
             name,
-            (o) => (o.metadata.deletionTimestamp ? { ...o, status: { ...o.status, phase: "Terminating" } } : undefined),
+            (namespace) =>
+              namespace.metadata.deletionTimestamp
+                ? { ...namespace, status: { ...namespace.status, phase: "Terminating" } }
+                : undefined,
             {
               subresource: "status",
             },
           );
       }
       if (!(namespace.spec?.finalizers ?? []).length) return undefined;
-      const namespaced = resources.list().filter((r) => r.namespaced);
+      const namespaced = resources.list().filter((resource) => resource.namespaced);
       const pods = namespaced.find(isPods);
       if (pods) {
         const informer = ctx.informers.informer(PODS);
@@ -115,7 +118,7 @@ function start(
         }
       }
       const local = await deleter.deleteContents(
-        namespaced.filter((r) => !isPods(r)),
+        namespaced.filter((resource) => !isPods(resource)),
         name,
       );
       const aggregated = await others?.(name);

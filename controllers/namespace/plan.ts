@@ -76,7 +76,7 @@ export function conditionsAfter(
       lastTransitionTime: now,
       ...(problem ?? { reason, message }),
     };
-    const i = next.findIndex((c) => c.type === type);
+    const i = next.findIndex((condition) => condition.type === type);
     if (i < 0) next.push(wanted);
     else if (next[i].status === wanted.status && next[i].reason === wanted.reason && next[i].message === wanted.message)
       continue;
@@ -94,8 +94,8 @@ export function conditionsAfter(
  */
 export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {
   const graces = pods
-    .filter((p) => p.status?.phase !== "Succeeded" && p.status?.phase !== "Failed")
-    .map((p) => Number(p.spec?.terminationGracePeriodSeconds ?? 0));
+    .filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed")
+    .map((pod) => Number(pod.spec?.terminationGracePeriodSeconds ?? 0));
   const estimate = Math.max(0, ...graces);
   return now - deletedAt >= estimate * 1000 ? 0 : estimate;
 }

@@ -10,7 +10,7 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
   let minSeconds: Int64 | undefined;
   for (const taint of taints) {
     if (taint.effect !== "NoExecute") continue;
-    const toleration = (pod.spec?.tolerations ?? []).find((t) => tolerates(t, taint));
+    const toleration = (pod.spec?.tolerations ?? []).find((toleration) => tolerates(toleration, taint));
     if (!toleration) return 0;
     if (toleration.tolerationSeconds === undefined || toleration.tolerationSeconds === null) continue;
     if (toleration.tolerationSeconds <= 0) return 0;

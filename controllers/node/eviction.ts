@@ -13,7 +13,7 @@ import { getTolerationTime } from "./eviction-plan.js";
 const NAME = "taint-eviction-controller";
 
 const noExecute = (node: Node | undefined): Taint[] =>
-  (node?.spec?.taints ?? []).filter((t) => t.effect === "NoExecute");
+  (node?.spec?.taints ?? []).filter((taint) => taint.effect === "NoExecute");
 const changed = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 
 /** A pod that will be evicted. */

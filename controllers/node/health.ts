@@ -64,16 +64,16 @@ const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPress
 export function unknownConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];
-  const unknown = (c: NodeCondition): NodeCondition =>
-    KUBELET_CONDITIONS.includes(c.type) && c.status !== "Unknown"
+  const unknown = (condition: NodeCondition): NodeCondition =>
+    KUBELET_CONDITIONS.includes(condition.type) && condition.status !== "Unknown"
       ? {
-          ...c,
+          ...condition,
           status: "Unknown",
           lastTransitionTime: now,
           reason: "NodeStatusUnknown",
           message: "Kubelet stopped posting node status.",
         }
-      : c;
+      : condition;
   const neverUpdated = (type: string): NodeCondition => ({
     type,
     status: "Unknown",
@@ -84,6 +84,6 @@ export function unknownConditions(node: Node, now: string): NodeCondition[] | un
   });
   return [
     ...conditions.map(unknown),
-    ...KUBELET_CONDITIONS.filter((type) => !conditions.some((c) => c.type === type)).map(neverUpdated),
+    ...KUBELET_CONDITIONS.filter((type) => !conditions.some((condition) => condition.type === type)).map(neverUpdated),
   ];
 }

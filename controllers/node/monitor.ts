@@ -120,7 +120,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       await client
         .resource(NODES)
         .modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
-          const kept = taints.filter((t) => !isEvictionTaint(t));
+          const kept = taints.filter((taint) => !isEvictionTaint(taint));
           return kept.length === taints.length
             ? undefined
             : { ...current, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
@@ -145,9 +145,9 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
           healths.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
       lastCheckAt = now;
       const results = await Promise.allSettled(nodes.list().map((node) => check(node, now)));
-      for (const r of results) {
-        if (r.status === "rejected" && !isNotFound(r.reason))
-          ctx.log.debug({ error: String(r.reason) }, "a node's health could not be told");
+      for (const result of results) {
+        if (result.status === "rejected" && !isNotFound(result.reason))
+          ctx.log.debug({ error: String(result.reason) }, "a node's health could not be told");
       }
       updateZoneStates();
       return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };

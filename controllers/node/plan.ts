@@ -16,23 +16,26 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
   NetworkUnavailable: { True: "node.kubernetes.io/network-unavailable" },
   PIDPressure: { True: "node.kubernetes.io/pid-pressure" },
 };
-const OWN_NO_SCHEDULE = new Set([UNSCHEDULABLE, ...Object.values(BY_CONDITION).flatMap((m) => Object.values(m))]);
+const OWN_NO_SCHEDULE = new Set([
+  UNSCHEDULABLE,
+  ...Object.values(BY_CONDITION).flatMap((readonly) => Object.values(readonly)),
+]);
 const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
-const isManaged = (t: Taint): boolean =>
-  (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || isEvictionTaint(t);
+const isManaged = (taint: Taint): boolean =>
+  (taint.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(taint.key)) || isEvictionTaint(taint);
 const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
 const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
 const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 
 /** Whether this is one of the controller's NoExecute taints. */
-export const isEvictionTaint = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
+export const isEvictionTaint = (taint: Taint): boolean => taint.effect === "NoExecute" && OWN_NO_EXECUTE.has(taint.key);
 
 /** The NoExecute taint that the node's Ready condition requires, if the node lacks it. */
 export function missingEvictionTaint(node: Node): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && BY_CONDITION.Ready[ready.status];
-  return key && !taintsOf(node).some((t) => t.effect === "NoExecute" && t.key === key)
+  return key && !taintsOf(node).some((taint) => taint.effect === "NoExecute" && taint.key === key)
     ? { key, effect: "NoExecute" }
     : undefined;
 }
@@ -56,8 +59,8 @@ export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | un
   const neverReported = !readyCondition(node);
   if (node.spec?.unschedulable) wanted.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
   const kept = taints.filter(
-    (t) => !isManaged(t) || wanted.some((w) => same(w, t)) || (neverReported && t.key === NOT_READY),
+    (taint) => !isManaged(taint) || wanted.some((w) => same(w, taint)) || (neverReported && taint.key === NOT_READY),
   );
-  const added = wanted.filter((w) => !taints.some((t) => same(w, t)));
+  const added = wanted.filter((w) => !taints.some((taint) => same(w, taint)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }

@@ -31,7 +31,7 @@ function byDeletionOrder(a: Pod, b: Pod): number {
  * pods.
  */
 const isOutOfService = (node: Node | undefined): boolean =>
-  node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((t) => t.key === OUT_OF_SERVICE);
+  node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((taint) => taint.key === OUT_OF_SERVICE);
 
 /** A pod to force-delete. `orphan` is true if its node no longer exists. */
 export interface Collected {

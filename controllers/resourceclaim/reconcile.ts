@@ -79,7 +79,7 @@ export class ResourceClaims {
     // The claim may exist although the pod's status does not name it yet.
     const orphan = this.claims
       .byIndex(BY_POD, pod.metadata.uid ?? "")
-      .find((c) => c.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
+      .find((claim) => claim.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
     if (orphan) return orphan.metadata.name;
     const claimTemplate = this.templates.get(namespace, template);
     if (!claimTemplate)

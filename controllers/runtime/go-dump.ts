@@ -20,20 +20,20 @@ export const goDump = (struct: string, value: object, release: Release): string 
 
 function dumpStruct(name: string, value: StructFields, absent: FieldNames): string {
   const fields = mustStruct(name).fields.filter((field) => !absent[name]?.includes(field.name));
-  const out: string[] = [];
+  const result: string[] = [];
   for (let i = 0; i < fields.length; i++) {
     const { inlineOf } = fields[i];
     if (inlineOf === undefined) {
-      out.push(dumpField(fields[i], value, absent));
+      result.push(dumpField(fields[i], value, absent));
       continue;
     }
     // an embedded struct is a field of its own in Go
     const inner: string[] = [];
     for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value, absent));
     i--;
-    out.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
+    result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
   }
-  return `{${out.join(" ")}}`;
+  return `{${result.join(" ")}}`;
 }
 
 /** Caches each field's `Name:(type)` prefix, and its full text when unset. */

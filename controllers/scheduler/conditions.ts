@@ -14,7 +14,7 @@ export function withPodScheduled(
   nominated?: string,
 ): Pod | undefined {
   const conditions = pod.status?.conditions ?? [];
-  const before = conditions.find((c) => c.type === "PodScheduled");
+  const before = conditions.find((condition) => condition.type === "PodScheduled");
   const observedGeneration = pod.metadata.generation;
   const { nominatedNodeName, ...status } = pod.status ?? {};
   const node = nominated ?? nominatedNodeName;

@@ -70,7 +70,7 @@ export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): str
     for (const { name, exactly, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
       const wanted = exactly
         ? [[name, exactly.deviceClassName]]
-        : firstAvailable.map((a) => [`${name}/${a.name}`, a.deviceClassName]);
+        : firstAvailable.map((request) => [`${name}/${request.name}`, request.deviceClassName]);
       for (const [request, className] of wanted)
         if (!listers.classes(className)) return `request ${request}: device class ${className} does not exist`;
     }

@@ -148,10 +148,10 @@ const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolea
 
 export const portTaken = (wanted: HostPort, used: readonly HostPort[]): boolean =>
   used.some(
-    (p) =>
-      p.protocol === wanted.protocol &&
-      p.port === wanted.port &&
-      (wanted.ip === "0.0.0.0" || p.ip === "0.0.0.0" || p.ip === wanted.ip),
+    (port) =>
+      port.protocol === wanted.protocol &&
+      port.port === wanted.port &&
+      (wanted.ip === "0.0.0.0" || port.ip === "0.0.0.0" || port.ip === wanted.ip),
   );
 
 /**
@@ -188,7 +188,7 @@ type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContext): FilterVerdict {
   const { info, claims, volumes } = state;
   const { pod } = info;
-  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
+  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)))
     return rejection("NodeUnschedulable", "node(s) were unschedulable", true);
   if (pod.spec.nodeName && pod.spec.nodeName !== node.name)
     return rejection("NodeName", "node(s) didn't match the requested node name", true);

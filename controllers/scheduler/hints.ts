@@ -140,12 +140,15 @@ function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
 /** Whether a spread constraint of the waiting pod selects the changed pod. */
 function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
   if ((now ?? old)?.metadata.namespace !== waiting.pod.metadata.namespace) return false;
-  const counts = (c: SpreadConstraint, pod: Pod | undefined): boolean => !!pod && c.matches(pod.metadata.labels ?? {});
-  return spreadConstraints(waiting.pod, "DoNotSchedule").some((c) => counts(c, now) !== counts(c, old));
+  const counts = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
+    !!pod && constraint.matches(pod.metadata.labels ?? {});
+  return spreadConstraints(waiting.pod, "DoNotSchedule").some(
+    (constraint) => counts(constraint, now) !== counts(constraint, old),
+  );
 }
 
 function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
-  const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((c) => c.topologyKey);
+  const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
   const domains = (node: Node | undefined): string[] | undefined => {
     const values = keys.flatMap((key) => node?.metadata.labels?.[key] ?? []);
     return node && values.length === keys.length ? values : undefined;

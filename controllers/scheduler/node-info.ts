@@ -33,15 +33,16 @@ export interface PodInfo {
 }
 
 export function hostPorts(pod: Pod): HostPort[] {
-  const out: HostPort[] = [];
+  const result: HostPort[] = [];
   const addPorts = (ports: readonly ContainerPort[] | undefined): void => {
-    for (const p of ports ?? [])
-      if (p.hostPort) out.push({ ip: p.hostIP || "0.0.0.0", protocol: p.protocol || "TCP", port: p.hostPort });
+    for (const port of ports ?? [])
+      if (port.hostPort)
+        result.push({ ip: port.hostIP || "0.0.0.0", protocol: port.protocol || "TCP", port: port.hostPort });
   };
   for (const container of pod.spec.containers ?? []) addPorts(container.ports);
   for (const container of pod.spec.initContainers ?? [])
     if (container.restartPolicy === "Always") addPorts(container.ports);
-  return out;
+  return result;
 }
 
 const NONE: readonly never[] = [];
@@ -76,7 +77,7 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     claims: orNone(claimKeysOf(pod)),
-    owner: (pod.metadata.ownerReferences ?? []).find((o) => o.controller)?.uid ?? "",
+    owner: (pod.metadata.ownerReferences ?? []).find((owner) => owner.controller)?.uid ?? "",
   };
 }
 
@@ -159,7 +160,7 @@ export class ClusterInfo {
 
   /** Nodes that exist, in name order. */
   get nodes(): readonly NodeInfo[] {
-    this.listed ??= [...this.byName.values()].filter((n) => n.node).sort((a, b) => (a.name < b.name ? -1 : 1));
+    this.listed ??= [...this.byName.values()].filter((node) => node.node).sort((a, b) => (a.name < b.name ? -1 : 1));
     return this.listed;
   }
 

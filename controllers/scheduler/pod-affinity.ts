@@ -66,16 +66,16 @@ export function affinityState(
       if (term.matches(info.pod)) bump(existing, node, term.topologyKey);
     }
   if (existing.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0) return undefined;
-  const affinity = info.affinity.map((t) => affinityTerm(t, info.pod, namespaceLabels));
-  const antiAffinity = info.antiAffinity.map((t) => affinityTerm(t, info.pod, namespaceLabels));
+  const affinity = info.affinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
+  const antiAffinity = info.antiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
   const affinityCounts = new Map<string, number>();
   const antiAffinityCounts = new Map<string, number>();
   if (affinity.length || antiAffinity.length)
     for (const node of cluster.nodes)
       for (const { pod } of node.pods.values()) {
-        if (affinity.length && affinity.every((t) => t.matches(pod)))
-          for (const t of affinity) bump(affinityCounts, node, t.topologyKey);
-        for (const t of antiAffinity) if (t.matches(pod)) bump(antiAffinityCounts, node, t.topologyKey);
+        if (affinity.length && affinity.every((term) => term.matches(pod)))
+          for (const term of affinity) bump(affinityCounts, node, term.topologyKey);
+        for (const term of antiAffinity) if (term.matches(pod)) bump(antiAffinityCounts, node, term.topologyKey);
       }
   return {
     affinity,
@@ -83,7 +83,7 @@ export function affinityState(
     affinityCounts,
     antiAffinityCounts,
     existing,
-    selfMatch: affinity.every((t) => t.matches(info.pod)),
+    selfMatch: affinity.every((term) => term.matches(info.pod)),
   };
 }
 

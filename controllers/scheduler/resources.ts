@@ -29,15 +29,15 @@ const isScalar = (name: string): boolean =>
   name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 
 export function fromList(list: Readonly<Record<string, string | number>> | undefined): SchedulerResources {
-  const out = noResources();
+  const result = noResources();
   for (const [name, quantity] of Object.entries(list ?? {})) {
     const value = amount(quantity);
-    if (name === "cpu") out.cpu = Math.ceil(Number((value * 1000).toFixed(6)));
-    else if (name === "memory") out.memory = Math.ceil(value);
-    else if (name === "ephemeral-storage") out.ephemeral = Math.ceil(value);
-    else if (isScalar(name)) out.scalars.set(name, Math.ceil(value));
+    if (name === "cpu") result.cpu = Math.ceil(Number((value * 1000).toFixed(6)));
+    else if (name === "memory") result.memory = Math.ceil(value);
+    else if (name === "ephemeral-storage") result.ephemeral = Math.ceil(value);
+    else if (isScalar(name)) result.scalars.set(name, Math.ceil(value));
   }
-  return out;
+  return result;
 }
 
 /** The amount of a resource by its name in the API. */
@@ -65,15 +65,15 @@ function maxInto(a: SchedulerResources, b: SchedulerResources): void {
   for (const [name, value] of b.scalars) a.scalars.set(name, Math.max(a.scalars.get(name) ?? 0, value));
 }
 
-const copy = (a: SchedulerResources): SchedulerResources => ({
-  cpu: a.cpu,
-  memory: a.memory,
-  ephemeral: a.ephemeral,
-  scalars: new Map(a.scalars),
+const copy = (resources: SchedulerResources): SchedulerResources => ({
+  cpu: resources.cpu,
+  memory: resources.memory,
+  ephemeral: resources.ephemeral,
+  scalars: new Map(resources.scalars),
 });
 
 const isInfeasible = ({ status }: Pod): boolean =>
-  status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
+  status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
 
 /**
  * The requests of a container. During a resize, this is the maximum of the desired, allocated and actual amounts,
@@ -87,10 +87,10 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   ];
   const status = statuses.find((candidate) => candidate.name === container.name);
   if (!status?.resources) return wanted;
-  const out = isInfeasible(pod) ? noResources() : wanted;
-  maxInto(out, fromList(status.resources.requests));
-  maxInto(out, fromList(status.allocatedResources));
-  return out;
+  const result = isInfeasible(pod) ? noResources() : wanted;
+  maxInto(result, fromList(status.resources.requests));
+  maxInto(result, fromList(status.allocatedResources));
+  return result;
 }
 
 /** The parts of a pod's status on which its requests depend. */
@@ -128,12 +128,12 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   const { spec } = pod;
   const requestsOf = (container: Container): SchedulerResources => {
-    const out = effectiveRequests(container, pod);
+    const result = effectiveRequests(container, pod);
     if (nonZero) {
-      if (container.resources?.requests?.cpu === undefined) out.cpu = DEFAULT_CPU;
-      if (container.resources?.requests?.memory === undefined) out.memory = DEFAULT_MEMORY;
+      if (container.resources?.requests?.cpu === undefined) result.cpu = DEFAULT_CPU;
+      if (container.resources?.requests?.memory === undefined) result.memory = DEFAULT_MEMORY;
     }
-    return out;
+    return result;
   };
   const total = noResources();
   for (const container of spec.containers ?? []) addTo(total, requestsOf(container));

@@ -68,7 +68,7 @@ export function balanceScore({ requests }: PodInfo, { requested, allocatable }: 
 function normalize(raw: number[], reverse = false): number[] {
   const max = Math.max(...raw);
   if (max <= 0) return raw.map(() => (reverse ? 100 : 0));
-  return raw.map((v) => (reverse ? 100 - Math.floor((v * 100) / max) : Math.floor((v * 100) / max)));
+  return raw.map((value) => (reverse ? 100 - Math.floor((value * 100) / max) : Math.floor((value * 100) / max)));
 }
 
 const untoleratedTaints = ({ pod }: PodInfo, { taints }: NodeInfo): number =>

@@ -32,10 +32,10 @@ interface ScoredConstraint {
 }
 
 function explicitConstraints(pod: Pod, cluster: ClusterInfo): ScoredConstraint[] {
-  return spreadConstraints(pod, "ScheduleAnyway").map((c) => ({
-    ...c,
-    pods: selectedPods(c, pod, cluster),
-    includes: (node) => isIncluded(c, pod, node),
+  return spreadConstraints(pod, "ScheduleAnyway").map((constraint) => ({
+    ...constraint,
+    pods: selectedPods(constraint, pod, cluster),
+    includes: (node) => isIncluded(constraint, pod, node),
   }));
 }
 
@@ -65,17 +65,17 @@ const domainOf = (node: NodeInfo, key: string): string | undefined => (key === Z
 
 /** Counts the matching pods in each topology domain that has a feasible node. */
 function podsByDomain(
-  c: ScoredConstraint,
+  constraint: ScoredConstraint,
   feasible: readonly NodeInfo[],
   isCounted: (node: NodeInfo) => boolean,
 ): ReadonlyMap<string | undefined, number> {
   const domains = new Map<string | undefined, number>();
-  for (const node of feasible) domains.set(domainOf(node, c.topologyKey), 0);
-  for (const [node, pods] of c.pods) {
+  for (const node of feasible) domains.set(domainOf(node, constraint.topologyKey), 0);
+  for (const [node, pods] of constraint.pods) {
     if (!node.node || !isCounted(node)) continue;
-    const value = domainOf(node, c.topologyKey);
+    const value = domainOf(node, constraint.topologyKey);
     const before = domains.get(value);
-    if (before !== undefined && c.includes(node)) domains.set(value, before + pods);
+    if (before !== undefined && constraint.includes(node)) domains.set(value, before + pods);
   }
   return domains;
 }
@@ -99,15 +99,15 @@ export function scoreSpread(
   const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);
   const scored = isDefault ? nodes : nodes.filter(isCounted);
   const raw = scored.map(() => 0);
-  for (const c of constraints) {
-    const isHost = c.topologyKey === HOSTNAME;
-    const domains = isHost ? undefined : podsByDomain(c, scored, isCounted);
+  for (const constraint of constraints) {
+    const isHost = constraint.topologyKey === HOSTNAME;
+    const domains = isHost ? undefined : podsByDomain(constraint, scored, isCounted);
     const weight = Math.log((domains?.size ?? scored.length) + 2);
     for (let i = 0; i < scored.length; i++) {
       const node = scored[i];
-      if (!(isHost ? node.hasHostname : domainOf(node, c.topologyKey) !== undefined)) continue;
-      const pods = domains ? domains.get(domainOf(node, c.topologyKey)) : c.pods.get(node);
-      raw[i] += (pods ?? 0) * weight + c.maxSkew - 1;
+      if (!(isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined)) continue;
+      const pods = domains ? domains.get(domainOf(node, constraint.topologyKey)) : constraint.pods.get(node);
+      raw[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
     }
   }
   const rounded = raw.map(Math.round);

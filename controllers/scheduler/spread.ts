@@ -18,21 +18,21 @@ export interface SpreadConstraint extends PodMatcher {
 
 export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleAnyway"): SpreadConstraint[] {
   return (pod.spec.topologySpreadConstraints ?? [])
-    .filter((c) => c.whenUnsatisfiable === action)
-    .map((c) => {
-      const selector: Selector = labelSelectorAsSelector(c.labelSelector);
+    .filter((constraint) => constraint.whenUnsatisfiable === action)
+    .map((constraint) => {
+      const selector: Selector = labelSelectorAsSelector(constraint.labelSelector);
       const same: Record<string, string> = {};
-      for (const key of c.matchLabelKeys ?? []) {
+      for (const key of constraint.matchLabelKeys ?? []) {
         const labels = pod.metadata.labels ?? {};
         if (Object.hasOwn(labels, key)) same[key] = labels[key];
       }
       const labelKeySelector = Object.keys(same).length ? selectorFromSet(same) : undefined;
       return {
-        maxSkew: c.maxSkew,
-        topologyKey: c.topologyKey,
-        minDomains: c.minDomains ?? 1,
-        honorAffinity: (c.nodeAffinityPolicy ?? "Honor") === "Honor",
-        honorTaints: c.nodeTaintsPolicy === "Honor",
+        maxSkew: constraint.maxSkew,
+        topologyKey: constraint.topologyKey,
+        minDomains: constraint.minDomains ?? 1,
+        honorAffinity: (constraint.nodeAffinityPolicy ?? "Honor") === "Honor",
+        honorTaints: constraint.nodeTaintsPolicy === "Honor",
         matches: (labels) => selector.matches(labels) && (labelKeySelector?.matches(labels) ?? true),
         toString: () => `${selector.nothing ? "none" : selector};${labelKeySelector ?? ""}`,
         empty: !labelKeySelector && selector.empty,
@@ -41,18 +41,18 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
 }
 
 /** Whether the node counts for the constraint. Source: matchNodeInclusionPolicies. */
-export const isIncluded = (c: SpreadConstraint, pod: Pod, node: NodeInfo): boolean =>
-  (!c.honorAffinity || matchesNodeAffinity(pod, node)) &&
-  (!c.honorTaints ||
+export const isIncluded = (constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean =>
+  (!constraint.honorAffinity || matchesNodeAffinity(pod, node)) &&
+  (!constraint.honorTaints ||
     untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined);
 
 const NO_PODS: PodsByNode = new Map();
 /** The pods that the constraint selects, by node. */
-export const selectedPods = (c: SpreadConstraint, pod: Pod, cluster: ClusterInfo): PodsByNode =>
-  c.empty ? NO_PODS : cluster.matchingPods(pod.metadata.namespace ?? "", c);
+export const selectedPods = (constraint: SpreadConstraint, pod: Pod, cluster: ClusterInfo): PodsByNode =>
+  constraint.empty ? NO_PODS : cluster.matchingPods(pod.metadata.namespace ?? "", constraint);
 
 export const hasTopology = (constraints: readonly Pick<SpreadConstraint, "topologyKey">[], node: NodeInfo): boolean =>
-  constraints.every((c) => node.labels[c.topologyKey] !== undefined);
+  constraints.every((pick) => node.labels[pick.topologyKey] !== undefined);
 
 export interface SpreadState {
   readonly constraints: readonly SpreadConstraint[];
@@ -67,12 +67,12 @@ export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undef
   const constraints = spreadConstraints(pod, "DoNotSchedule");
   if (constraints.length === 0) return undefined;
   const domains = constraints.map(() => new Map<string, number>());
-  const selected = constraints.map((c) => selectedPods(c, pod, cluster));
+  const selected = constraints.map((constraint) => selectedPods(constraint, pod, cluster));
   for (const node of cluster.nodes) {
     if (!hasTopology(constraints, node)) continue;
-    constraints.forEach((c, i) => {
-      if (!isIncluded(c, pod, node)) return;
-      const value = node.labels[c.topologyKey];
+    constraints.forEach((constraint, i) => {
+      if (!isIncluded(constraint, pod, node)) return;
+      const value = node.labels[constraint.topologyKey];
       domains[i].set(value, (domains[i].get(value) ?? 0) + (selected[i].get(node) ?? 0));
     });
   }
@@ -82,14 +82,14 @@ export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undef
 type SpreadVerdict = "fits" | "skew" | "no-label";
 
 export function checkSpread(state: SpreadState, pod: Pod, node: NodeInfo): SpreadVerdict {
-  for (const [i, c] of state.constraints.entries()) {
-    const value = node.labels[c.topologyKey];
+  for (const [i, constraint] of state.constraints.entries()) {
+    const value = node.labels[constraint.topologyKey];
     if (value === undefined) return "no-label";
     const domains = state.domains[i];
     // With fewer domains than `minDomains`, the smallest count is 0.
-    const minCount = domains.size < c.minDomains ? 0 : Math.min(...domains.values());
-    const self = c.matches(pod.metadata.labels ?? {}) ? 1 : 0;
-    if ((domains.get(value) ?? 0) + self - minCount > c.maxSkew) return "skew";
+    const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
+    const self = constraint.matches(pod.metadata.labels ?? {}) ? 1 : 0;
+    if ((domains.get(value) ?? 0) + self - minCount > constraint.maxSkew) return "skew";
   }
   return "fits";
 }

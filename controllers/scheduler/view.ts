@@ -90,7 +90,7 @@ export class SchedulerCache {
         volumesFor: (claim) =>
           [volumeIndexKey(claimClass(claim), keyOf(claim)), volumeIndexKey(claimClass(claim))]
             .flatMap((use) => this.volumes.byIndex(VOLUMES_BY_USE, use))
-            .map((v) => this.assumedVolumes.get(v.metadata.name ?? "") ?? v),
+            .map((volume) => this.assumedVolumes.get(volume.metadata.name ?? "") ?? volume),
         claimInUse: (key) => this.cluster.claimInUse(key),
         ...csiListers(informers),
       },

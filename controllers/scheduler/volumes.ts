@@ -149,7 +149,13 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   if (!terms?.length) return true;
   return terms.some((term) => {
     const all = term.matchLabelExpressions ?? [];
-    return all.length > 0 && all.every((e) => labels[e.key] !== undefined && (e.values ?? []).includes(labels[e.key]));
+    return (
+      all.length > 0 &&
+      all.every(
+        (requirement) =>
+          labels[requirement.key] !== undefined && (requirement.values ?? []).includes(labels[requirement.key]),
+      )
+    );
   });
 }
 
@@ -230,7 +236,9 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, listers: Volume
 }
 
 export const inlineDisks = (pod: Pod): Volume[] =>
-  (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
+  (pod.spec.volumes ?? []).filter(
+    (volume) => volume.gcePersistentDisk || volume.awsElasticBlockStore || volume.rbd || volume.iscsi,
+  );
 
 /** Whether one of the pod's inline disks conflicts with a disk of the other pods. */
 export function hasDiskConflict(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {

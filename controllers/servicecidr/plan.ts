@@ -31,20 +31,26 @@ interface ServiceCIDRPlan {
 const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 
 /** Whether each of its networks is inside another ServiceCIDR, so that every address stays covered. */
-function hasParent(object: ServiceCIDR, all: readonly ServiceCIDR[]): boolean {
+function hasParent(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
-    const containing = all.flatMap((other) =>
-      networksOf(other).flatMap((n) => (n.prefix <= network.prefix && overlap(n, network) ? [nameOf(other)] : [])),
+    const containing = serviceCidrs.flatMap((other) =>
+      networksOf(other).flatMap((cidr) =>
+        cidr.prefix <= network.prefix && overlap(cidr, network) ? [nameOf(other)] : [],
+      ),
     );
     return containing.length > 1 || (containing.length === 1 && containing[0] !== nameOf(object));
   });
 }
 
-function canDelete(object: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
-  if (hasParent(object, all)) return true;
+function canDelete(
+  object: ServiceCIDR,
+  serviceCidrs: readonly ServiceCIDR[],
+  addresses: readonly IPAddress[],
+): boolean {
+  if (hasParent(object, serviceCidrs)) return true;
   const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
   const isOnlyCoveredHere = (address: IPAddress): boolean => {
-    const containing = findServiceCIDRsOf(nameOf(address), all);
+    const containing = findServiceCIDRsOf(nameOf(address), serviceCidrs);
     return containing.length === 1 && containing[0] === nameOf(object);
   };
   return !addresses.some(
@@ -68,12 +74,12 @@ function differs(object: ServiceCIDR, wanted: Ready): boolean {
 /** The writes for a ServiceCIDR. `addresses` is called only when the decision depends on them. */
 export function planServiceCIDR(
   object: ServiceCIDR,
-  all: readonly ServiceCIDR[],
+  serviceCidrs: readonly ServiceCIDR[],
   addresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
   const hasFinalizer = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
-    if (canDelete(object, all, addresses())) return hasFinalizer ? { finalizer: "remove" } : {};
+    if (canDelete(object, serviceCidrs, addresses())) return hasFinalizer ? { finalizer: "remove" } : {};
     return differs(object, IN_USE) ? { ready: IN_USE } : {};
   }
   return {

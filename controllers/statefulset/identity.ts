@@ -110,7 +110,7 @@ export function storageMatches(set: StatefulSet, pod: Pod): boolean {
   if (!templates?.length) return true;
   return templates.every((template) => {
     const name = template.metadata?.name ?? "";
-    const volume = pod.spec.volumes?.findLast((v) => v.name === name);
+    const volume = pod.spec.volumes?.findLast((volume) => volume.name === name);
     return volume?.persistentVolumeClaim?.claimName === claimName(set, name, ordinal);
   });
 }

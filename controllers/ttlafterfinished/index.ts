@@ -11,7 +11,7 @@ function expiry(job: Job): number | undefined {
   const { ttlSecondsAfterFinished: ttl } = job.spec;
   if (ttl === undefined || job.metadata.deletionTimestamp) return undefined;
   const finished = job.status?.conditions?.find(
-    (c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True",
+    (condition) => (condition.type === "Complete" || condition.type === "Failed") && condition.status === "True",
   );
   const timeMs = parseTime(finished?.lastTransitionTime);
   return timeMs === undefined ? undefined : timeMs + ttl * 1000;

@@ -126,17 +126,17 @@ export const claimNameOf = (pod: Pod, volume: core.Volume): string | undefined =
 
 /** Keys (`namespace/name`) of the claims a pod uses. */
 export function claimKeysOf(pod: Pod): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   for (const volume of pod.spec?.volumes ?? []) {
     const name = claimNameOf(pod, volume);
-    if (name !== undefined) out.push(`${pod.metadata.namespace}/${name}`);
+    if (name !== undefined) result.push(`${pod.metadata.namespace}/${name}`);
   }
-  return out;
+  return result;
 }
 
 /** Whether a claim was made for this pod. Source: component-helpers storage/ephemeral VolumeIsForPod. */
 export const claimIsForPod = (pod: Pod, claim: PersistentVolumeClaim): boolean =>
-  (claim.metadata.ownerReferences ?? []).some((o) => o.controller === true && o.uid === pod.metadata.uid);
+  (claim.metadata.ownerReferences ?? []).some((owner) => owner.controller === true && owner.uid === pod.metadata.uid);
 
 /** The index of pods by their claims. */
 export const PODS_BY_CLAIM = "volume.claim";

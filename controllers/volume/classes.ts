@@ -37,7 +37,7 @@ function lastApplied(storageClass: Partial<StorageClass>): string {
       return Object.fromEntries(
         Object.entries(value)
           .sort(([a], [b]) => (a < b ? -1 : 1))
-          .map(([k, v]) => [k, sorted(v)]),
+          .map(([k, value]) => [k, sorted(value)]),
       );
     return value;
   };

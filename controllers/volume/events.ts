@@ -126,8 +126,9 @@ export function createVolumeEvents(
     if (!pod.spec?.volumes?.length) return;
     if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));
     const keys = claimKeysOf(pod);
-    const isUnschedulable = (p: Pod | undefined): boolean =>
-      p?.status?.conditions?.some((c) => c.type === "PodScheduled" && c.status === "False") ?? false;
+    const isUnschedulable = (pod: Pod | undefined): boolean =>
+      pod?.status?.conditions?.some((condition) => condition.type === "PodScheduled" && condition.status === "False") ??
+      false;
     const changesUsage = tracksUsage && (!old || hasStopped(old) !== hasStopped(pod));
     for (const key of keys) {
       if (changesUsage || pod.metadata.deletionTimestamp) queues.claimProtection.add(key);

@@ -35,7 +35,7 @@ export async function buildBlocks(
   const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {
     for (const { block, context, plugins } of built) {
-      const occurrences = block.directives.filter((d) => d.name === name);
+      const occurrences = block.directives.filter((directive) => directive.name === name);
       if (occurrences.length === 0) continue;
       const setup = await load();
       try {

@@ -21,34 +21,34 @@ export function lex(text: string): CorefileToken[] {
     word = undefined;
     [quoted, escaped, comment] = [false, false, false];
   };
-  for (const ch of text.replace(/^\u{feff}/u, "")) {
+  for (const char of text.replace(/^\u{feff}/u, "")) {
     if (quoted && word) {
-      if (!escaped && ch === "\\") {
+      if (!escaped && char === "\\") {
         escaped = true;
         continue;
       }
-      if (!escaped && ch === '"') {
+      if (!escaped && char === '"') {
         endToken();
         continue;
       }
-      if (ch === "\n") line++;
-      word.text += escaped && ch !== '"' ? `\\${ch}` : ch;
+      if (char === "\n") line++;
+      word.text += escaped && char !== '"' ? `\\${char}` : char;
       escaped = false;
-    } else if (SPACE.test(ch)) {
+    } else if (SPACE.test(char)) {
       // a carriage return does not separate words
-      if (ch === "\r") continue;
-      if (ch === "\n") {
+      if (char === "\r") continue;
+      if (char === "\n") {
         line++;
         comment = false;
       }
       if (word) endToken();
-    } else if (comment || ch === "#") {
+    } else if (comment || char === "#") {
       comment = true;
     } else if (!word) {
-      quoted = ch === '"';
-      word = { text: quoted ? "" : ch, line };
+      quoted = char === '"';
+      word = { text: quoted ? "" : char, line };
     } else {
-      word.text += ch;
+      word.text += char;
     }
   }
   // An unclosed quote extends to the end of the file. Drop the token if it is empty.

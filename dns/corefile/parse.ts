@@ -114,8 +114,8 @@ class CorefileParser {
   #defineSnippet(name: string): void {
     if (this.#snippets.has(name)) this.#fail(`redeclaration of previously declared snippet ${name}`);
     const tokens = this.#readSnippet();
-    const imports = (t: CorefileToken, i: number): boolean =>
-      t.text === "import" && newLine(tokens[i - 1], t) && tokens[i + 1]?.text === name;
+    const imports = (token: CorefileToken, i: number): boolean =>
+      token.text === "import" && newLine(tokens[i - 1], token) && tokens[i + 1]?.text === name;
     if (tokens.some(imports)) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`, tokens[0]);
     this.#snippets.set(name, tokens);
   }

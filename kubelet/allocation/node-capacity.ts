@@ -42,15 +42,15 @@ export const ANY_ADDRESS = "0.0.0.0";
 /** Source: pkg/scheduler/util GetHostPorts. */
 export function hostPorts({ spec }: Pod): HostPortMapping[] {
   const containers: Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
-  return containers.flatMap((c) =>
-    (c.ports ?? []).flatMap((p) =>
-      p.hostPort
+  return containers.flatMap((container) =>
+    (container.ports ?? []).flatMap((port) =>
+      port.hostPort
         ? [
             {
-              ip: p.hostIP || ANY_ADDRESS,
-              protocol: p.protocol || "TCP",
-              port: p.hostPort,
-              containerPort: p.containerPort,
+              ip: port.hostIP || ANY_ADDRESS,
+              protocol: port.protocol || "TCP",
+              port: port.hostPort,
+              containerPort: port.containerPort,
             },
           ]
         : [],

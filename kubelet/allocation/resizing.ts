@@ -92,21 +92,21 @@ function condition(
   };
 }
 
-const setResources = (c: ContainerRuntime, resources: ResourceRequirements | undefined): void => {
-  if (resources) (c as { spec: ContainerSpec }).spec = { ...c.spec, resources };
+const setResources = (container: ContainerRuntime, resources: ResourceRequirements | undefined): void => {
+  if (resources) (container as { spec: ContainerSpec }).spec = { ...container.spec, resources };
 };
 
 /**
  * Restarts a container at once, whatever the pod's restart policy. Source: kuberuntime_manager.go
  * computePodResizeAction.
  */
-function restartForResize(c: ContainerRuntime, now: string): PodEvent[] {
-  const before = c.state;
-  stopContainer(c, c.prediction?.stopCode ?? 0, now);
-  if (c.state === before || c.state.kind !== "terminated") return [];
-  rememberExit(c);
-  c.state = { kind: "waiting", reason: "ContainerCreating" };
-  return [killingEvent(c, `Container ${c.spec.name} resize requires restart`)];
+function restartForResize(container: ContainerRuntime, now: string): PodEvent[] {
+  const before = container.state;
+  stopContainer(container, container.prediction?.stopCode ?? 0, now);
+  if (container.state === before || container.state.kind !== "terminated") return [];
+  rememberExit(container);
+  container.state = { kind: "waiting", reason: "ContainerCreating" };
+  return [killingEvent(container, `Container ${container.spec.name} resize requires restart`)];
 }
 
 /** Source: sortPendingResizes. The QoS class is not compared. */
@@ -161,11 +161,11 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
 
   const actuate = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
     const events: PodEvent[] = [];
-    for (const c of runtime.containers) {
-      const [from, to] = [resize.actual.get(c.spec.name), resize.allocated.get(c.spec.name)];
+    for (const container of runtime.containers) {
+      const [from, to] = [resize.actual.get(container.spec.name), resize.allocated.get(container.spec.name)];
       if (!to) continue;
-      if (needsRestart(c.spec, from, to)) events.push(...restartForResize(c, timestamp(now())));
-      setResources(c, to);
+      if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, timestamp(now())));
+      setResources(container, to);
     }
     const generation = resize.progress?.observedGeneration ?? 0;
     resize.actual = resize.allocated;
@@ -191,7 +191,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
         ...(pending ? { pending } : {}),
         ...(progress ? { progress: { ...progress, due: now() } } : {}),
       });
-      for (const c of runtime.containers) setResources(c, allocated.get(c.spec.name));
+      for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
       delete runtime.generation;
     },
     isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || waiting.has(runtime.uid),
@@ -240,11 +240,13 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
       const resize = resizes.get(runtime);
       if (!resize) return pod;
       const otherConditions = (pod.status?.conditions ?? []).filter(
-        (c) => c.type !== PENDING && c.type !== IN_PROGRESS,
+        (condition) => condition.type !== PENDING && condition.type !== IN_PROGRESS,
       );
       const resizeConditions = runtime.terminated
         ? []
-        : [resize.pending, resize.progress && toCondition(resize.progress)].filter((c) => c !== undefined);
+        : [resize.pending, resize.progress && toCondition(resize.progress)].filter(
+            (condition) => condition !== undefined,
+          );
       return {
         ...withAllocation(pod, resize.allocated),
         status: { ...pod.status, conditions: [...otherConditions, ...resizeConditions] },
@@ -253,9 +255,9 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
     complete(status, pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize?.progress) return status;
-      const withAllocated = (s: ContainerStatus): ContainerStatus => {
-        const requests = resize.allocated.get(s.name)?.requests;
-        return s.allocatedResources && requests ? { ...s, allocatedResources: requests } : s;
+      const withAllocated = (status: ContainerStatus): ContainerStatus => {
+        const requests = resize.allocated.get(status.name)?.requests;
+        return status.allocatedResources && requests ? { ...status, allocatedResources: requests } : status;
       };
       const mapStatuses = (field: "initContainerStatuses" | "containerStatuses"): Partial<PodStatus> => {
         const list = status[field];

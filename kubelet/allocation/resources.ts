@@ -22,7 +22,10 @@ const resizable = ({ spec }: Pod): Container[] => [...(spec?.initContainers ?? [
 export const readRequestedAllocation = (pod: Pod): PodAllocation =>
   new Map([
     [POD_LEVEL, pod.spec?.resources ?? {}],
-    ...resizable(pod).map((c): [string, ResourceRequirements] => [c.name ?? "", c.resources ?? {}]),
+    ...resizable(pod).map((container): [string, ResourceRequirements] => [
+      container.name ?? "",
+      container.resources ?? {},
+    ]),
   ]);
 
 /** The pod-level resources in the pod's status. */
@@ -61,9 +64,9 @@ export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
  */
 export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {
   if (isSameAllocation(allocation, readRequestedAllocation(pod))) return pod;
-  const applyAllocation = (c: Container): Container => {
-    const resources = allocation.get(c.name ?? "");
-    return !resources || isSame(resources, c.resources) ? c : { ...c, resources };
+  const applyAllocation = (container: Container): Container => {
+    const resources = allocation.get(container.name ?? "");
+    return !resources || isSame(resources, container.resources) ? container : { ...container, resources };
   };
   const { initContainers, containers, resources, ...spec } = pod.spec;
   const podLevel = allocation.get(POD_LEVEL);
@@ -87,14 +90,14 @@ export function needsRestart(
   from: ResourceRequirements = {},
   to: ResourceRequirements = {},
 ): boolean {
-  const pickResource = (r: ResourceRequirements, name: string): ResourceRequirements => ({
-    requests: r.requests?.[name] === undefined ? {} : { [name]: r.requests[name] },
-    limits: r.limits?.[name] === undefined ? {} : { [name]: r.limits[name] },
+  const pickResource = (resources: ResourceRequirements, name: string): ResourceRequirements => ({
+    requests: resources.requests?.[name] === undefined ? {} : { [name]: resources.requests[name] },
+    limits: resources.limits?.[name] === undefined ? {} : { [name]: resources.limits[name] },
   });
   return resizePolicy.some(
-    (p) =>
-      p.restartPolicy === "RestartContainer" &&
-      !isSame(pickResource(from, p.resourceName), pickResource(to, p.resourceName)),
+    (policy) =>
+      policy.restartPolicy === "RestartContainer" &&
+      !isSame(pickResource(from, policy.resourceName), pickResource(to, policy.resourceName)),
   );
 }
 

@@ -112,7 +112,7 @@ export function nodeStatus(
   const before: NodeCondition[] = old.conditions ?? [];
   const kubeletTypes = new Set(HEALTHY.map(([type]) => type));
   const conditions = HEALTHY.map(([type, status, reason, message]) => {
-    const previous = before.find((c) => c.type === type);
+    const previous = before.find((condition) => condition.type === type);
     return {
       type,
       status,
@@ -128,7 +128,7 @@ export function nodeStatus(
     ...old,
     capacity,
     allocatable: allocatableOf(node),
-    conditions: [...before.filter((c) => !kubeletTypes.has(c.type)), ...conditions],
+    conditions: [...before.filter((condition) => !kubeletTypes.has(condition.type)), ...conditions],
     addresses: machine.reach
       ? remoteAddresses(machine.reach, machine.ip)
       : isNonEmpty(old.addresses)
@@ -194,7 +194,7 @@ const UNDER_PRESSURE = {
 } as const;
 
 const findMemoryCondition = (node: Node): NodeCondition | undefined =>
-  node.status?.conditions?.find((c) => c.type === "MemoryPressure");
+  node.status?.conditions?.find((condition) => condition.type === "MemoryPressure");
 
 /** Whether the kubelet has reported memory pressure. */
 export const isUnderPressure = (node: Node): boolean => {
@@ -214,14 +214,14 @@ const reportedConditions = (hasMemoryPressure: boolean): ReportedCondition[] =>
 /** The kubelet's conditions that the node lacks, or has with another status. */
 export const overwrittenConditions = (node: Node, hasMemoryPressure: boolean): ReportedCondition[] =>
   reportedConditions(hasMemoryPressure).filter(
-    ({ type, status }) => node.status?.conditions?.find((c) => c.type === type)?.status !== status,
+    ({ type, status }) => node.status?.conditions?.find((condition) => condition.type === type)?.status !== status,
   );
 
 /** Sets some of the node's conditions. `now` is in RFC 3339 format. */
 export function withConditions(node: Node, states: readonly ReportedCondition[], now: string): Node {
   const conditions: NodeCondition[] = [...(node.status?.conditions ?? [])];
   for (const state of states) {
-    const index = conditions.findIndex((c) => c.type === state.type);
+    const index = conditions.findIndex((condition) => condition.type === state.type);
     const since = conditions[index]?.status === state.status ? (conditions[index].lastTransitionTime ?? now) : now;
     conditions[index < 0 ? conditions.length : index] = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
   }

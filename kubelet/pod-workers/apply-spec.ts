@@ -11,12 +11,12 @@ import {
  * Clears a container's backoff when its image changes. Upstream gets the same effect by including the image in its
  * backoff keys. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage.
  */
-function resetBackOff(c: ContainerRuntime): void {
-  if (c.state.kind === "waiting" && (c.pull ?? c.retryAt) !== undefined)
-    c.state = { kind: "waiting", reason: "ContainerCreating" };
-  delete c.pull;
-  delete c.retryAt;
-  delete c.crashes;
+function resetBackOff(container: ContainerRuntime): void {
+  if (container.state.kind === "waiting" && (container.pull ?? container.retryAt) !== undefined)
+    container.state = { kind: "waiting", reason: "ContainerCreating" };
+  delete container.pull;
+  delete container.retryAt;
+  delete container.crashes;
 }
 
 /** Applies a changed spec. Later stages restart containers with a new image, and start new ephemeral containers. */
@@ -24,14 +24,14 @@ export function applySpec(pod: Pod, runtime: PodRuntime): void {
   if (runtime.generation === pod.metadata.generation) return;
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
   const specs = new Map<string, ContainerSpec>();
-  for (const c of [...initContainers, ...containers]) specs.set(c.name, c);
-  for (const c of runtime.containers) {
-    const spec = specs.get(c.spec.name);
-    if (!spec || spec === c.spec) continue;
-    if (spec.image !== c.spec.image) resetBackOff(c);
-    (c as { spec: ContainerSpec }).spec = spec;
+  for (const container of [...initContainers, ...containers]) specs.set(container.name, container);
+  for (const container of runtime.containers) {
+    const spec = specs.get(container.spec.name);
+    if (!spec || spec === container.spec) continue;
+    if (spec.image !== container.spec.image) resetBackOff(container);
+    (container as { spec: ContainerSpec }).spec = spec;
   }
-  const known = new Set(runtime.ephemeral.map((c) => c.spec.name));
+  const known = new Set(runtime.ephemeral.map((container) => container.spec.name));
   for (const spec of ephemeralContainers)
     if (!known.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
   runtime.generation = pod.metadata.generation;

@@ -24,7 +24,7 @@ function failPod(view: PodView, failure: NonNullable<PodRuntime["failure"]>): Po
   const running = inStopOrder(view.runtime);
   endPod(view);
   view.runtime.failure = failure;
-  return running.map((c) => killingEvent(c));
+  return running.map((container) => killingEvent(container));
 }
 
 const DEADLINE = {
@@ -58,10 +58,10 @@ const AVAILABLE_MEMORY = "89364Ki";
  */
 function evictionMessage(view: PodView): string {
   const usages = view.runtime.containers
-    .filter((c) => c.role !== "init" && c.state.kind === "running")
+    .filter((container) => container.role !== "init" && container.state.kind === "running")
     .map(
-      (c) =>
-        `Container ${c.spec.name} was using 1048576Ki, request is ${c.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `,
+      (container) =>
+        `Container ${container.spec.name} was using 1048576Ki, request is ${container.spec.resources?.requests?.memory ?? "0"}, has larger consumption of memory. `,
     );
   return `The node was low on resource: memory. Threshold quantity: 100Mi, available: ${AVAILABLE_MEMORY}. ${usages.join("")}`;
 }

@@ -51,12 +51,12 @@ const STARTING: readonly PodStage[] = [
   RESTART_ALL,
   {
     name: "containers started",
-    match: ({ runtime }) => startableContainers(runtime).some((c) => !isBackingOff(c)),
+    match: ({ runtime }) => startableContainers(runtime).some((container) => !isBackingOff(container)),
     duration: () => ({ brisk: 400, real: 1500 }),
     apply: (view) =>
       startableContainers(view.runtime)
-        .filter((c) => !isBackingOff(c))
-        .flatMap((c) => startPodContainer(view, c)),
+        .filter((container) => !isBackingOff(container))
+        .flatMap((container) => startPodContainer(view, container)),
   },
   ...REPLACING,
   ...RUNNING,

@@ -1,7 +1,7 @@
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
 const lacksConfig = ({ mounted, mounting, containers }: PodRuntime): boolean =>
-  (!mounted && mounting !== undefined) || containers.some((c) => c.configRetryAt !== undefined);
+  (!mounted && mounting !== undefined) || containers.some((container) => container.configRetryAt !== undefined);
 
 /** Pods (`namespace/name`) that wait for objects in their namespace. */
 export class WaitingPods {
@@ -27,5 +27,5 @@ export class WaitingPods {
 /** Ends the back-off of steps that failed because an object was missing. */
 export function retryNow(runtime: PodRuntime, now: number): void {
   if (runtime.mounting) runtime.mounting = { ...runtime.mounting, retryAt: now };
-  for (const c of runtime.containers) if (c.configRetryAt !== undefined) c.configRetryAt = now;
+  for (const container of runtime.containers) if (container.configRetryAt !== undefined) container.configRetryAt = now;
 }

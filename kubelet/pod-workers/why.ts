@@ -46,10 +46,10 @@ const exitPhrase = (what: Phrase, { exitCode, reason }: ContainerExit): Phrase =
   say`${what} exited with code ${exitCode}${reason ? ` (${reason})` : ""}`;
 
 /** Names a container in a sentence: just "container" if the pod has only one. */
-function containerPhrase(c: ContainerRuntime, runtime: PodRuntime): Phrase {
-  if (c.role === "init") return say`init container ${c.spec.name}`;
+function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phrase {
+  if (container.role === "init") return say`init container ${container.spec.name}`;
   if (runtime.containers.length === 1) return say`container`;
-  return c.role === "sidecar" ? say`sidecar ${c.spec.name}` : say`container ${c.spec.name}`;
+  return container.role === "sidecar" ? say`sidecar ${container.spec.name}` : say`container ${container.spec.name}`;
 }
 
 type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
@@ -72,21 +72,21 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
 
 /** Why a container is not ready; undefined when it is. */
 function explainContainer(
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
 ): FaultRemedy | undefined {
-  const name = containerPhrase(c, runtime);
+  const name = containerPhrase(container, runtime);
   const soon = due === undefined ? {} : { next: { what: say`done`, at: due } };
-  if (c.state.kind === "waiting") {
-    const reason = c.state.reason ?? "ContainerCreating";
+  if (container.state.kind === "waiting") {
+    const reason = container.state.reason ?? "ContainerCreating";
     const because = say`${name} is in ${reason}`;
-    if (c.pull) {
-      const next = { what: say`next try`, at: c.pull.retryAt };
-      const wanted = c.pull.needed.image;
+    if (container.pull) {
+      const next = { what: say`next try`, at: container.pull.retryAt };
+      const wanted = container.pull.needed.image;
       const image =
         reason === "ErrImageNeverPull"
           ? say`the node has the image ${wanted} (mockube image load ${wanted})`
-          : say`the image ${wanted} can be pulled (${c.pull.message})`;
+          : say`the image ${wanted} can be pulled (${container.pull.message})`;
       if (pullSecrets.length === 0) return { because, unblocks: image, next };
       const isSingular = pullSecrets.length === 1;
       const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
@@ -97,24 +97,29 @@ function explainContainer(
         next,
       };
     }
-    if (c.configRetryAt !== undefined && c.state.message)
+    if (container.configRetryAt !== undefined && container.state.message)
       return {
-        because: say`${because}: ${c.state.message}`,
-        unblocks: suggestRemedy(c.state.message),
-        next: { what: say`next try`, at: c.configRetryAt },
+        because: say`${because}: ${container.state.message}`,
+        unblocks: suggestRemedy(container.state.message),
+        next: { what: say`next try`, at: container.configRetryAt },
       };
-    if (c.retryAt !== undefined) {
-      const unblocks = say`the container stays up${c.last ? say` (${exitPhrase(say`it`, c.last)})` : ""}`;
-      return { because, rule: describeRestartPolicy(pod), unblocks, next: { what: say`next try`, at: c.retryAt } };
+    if (container.retryAt !== undefined) {
+      const unblocks = say`the container stays up${container.last ? say` (${exitPhrase(say`it`, container.last)})` : ""}`;
+      return {
+        because,
+        rule: describeRestartPolicy(pod),
+        unblocks,
+        next: { what: say`next try`, at: container.retryAt },
+      };
     }
     return { because, ...soon };
   }
-  if (c.state.kind === "terminated") {
-    if (c.role === "init" && c.ready) return undefined;
-    const next = c.retryAt === undefined ? soon : { next: { what: say`next try`, at: c.retryAt } };
-    return { because: exitPhrase(name, c.state), rule: describeRestartPolicy(pod), ...next };
+  if (container.state.kind === "terminated") {
+    if (container.role === "init" && container.ready) return undefined;
+    const next = container.retryAt === undefined ? soon : { next: { what: say`next try`, at: container.retryAt } };
+    return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
-  if (c.role === "init")
+  if (container.role === "init")
     return {
       because: say`${name} is still running`,
       rule: say`init containers finish before other containers start`,
@@ -127,8 +132,8 @@ function explainContainer(
     unblocks: say`the probe passes`,
     ...soon,
   });
-  if (!c.started) return probe("startup", "startupProbe");
-  return c.ready ? undefined : probe("readiness", "readinessProbe");
+  if (!container.started) return probe("startup", "startupProbe");
+  return container.ready ? undefined : probe("readiness", "readinessProbe");
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {
@@ -201,7 +206,9 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   if (pod.status?.phase === "Succeeded") return [];
   const state = say`is not Ready`;
   if (pod.status?.phase === "Failed") {
-    const failed = runtime?.containers.find((c) => c.state.kind === "terminated" && c.state.exitCode !== 0);
+    const failed = runtime?.containers.find(
+      (container) => container.state.kind === "terminated" && container.state.exitCode !== 0,
+    );
     const because =
       failed?.state.kind === "terminated"
         ? exitPhrase(say`its container ${failed.spec.name}`, failed.state)
@@ -272,10 +279,12 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
         next: { what: say`next try`, at: runtime.sandboxRetryAt },
       },
     ];
-  const inits = runtime.containers.filter((c) => c.role !== "main");
-  const blockingInit = inits.find((c) => (c.role === "sidecar" ? !c.started : !c.ready));
-  const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((c) => c.role !== "init");
-  const causes = relevant.flatMap((c) => explainContainer(c, { ...diagnostics, runtime }) ?? []);
+  const inits = runtime.containers.filter((container) => container.role !== "main");
+  const blockingInit = inits.find((container) =>
+    container.role === "sidecar" ? !container.started : !container.ready,
+  );
+  const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((container) => container.role !== "init");
+  const causes = relevant.flatMap((container) => explainContainer(container, { ...diagnostics, runtime }) ?? []);
   if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
   const gates = unmetReadinessGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;

@@ -73,11 +73,11 @@ export const hasMountBelowReadOnly = (
 /** Decides whether a container's program starts immediately, or lazily when a client or probe needs it. */
 export function classifyContainer(
   containers: Pick<Containers, "classifyCommand">,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   pod: Pick<PodSpec, "restartPolicy" | "securityContext" | "volumes">,
   launchConfig: () => LaunchConfig,
 ): ProgramActivity {
-  const { spec } = c;
+  const { spec } = container;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? launchConfig() : spec;
   const where = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
@@ -86,5 +86,5 @@ export function classifyContainer(
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
   if (needsRealProbe(spec, isSilent)) return "acts";
   if (isSilent) return "waits";
-  return runsToCompletion(c, pod.restartPolicy ?? "Always") ? "acts" : activity;
+  return runsToCompletion(container, pod.restartPolicy ?? "Always") ? "acts" : activity;
 }

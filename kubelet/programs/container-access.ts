@@ -41,15 +41,15 @@ export function createContainerAccess({
   isShared,
 }: ContainerAccessDeps): Omit<ContainerAccess, "skipped"> {
   const wakeAll = (runtime: PodRuntime) =>
-    runtime.containers.map((c) => c.state.kind === "running" && wake(runtime, c));
+    runtime.containers.map((container) => container.state.kind === "running" && wake(runtime, container));
   return {
     async container(uid, name) {
       const runtime = find(uid);
-      const c =
+      const container =
         runtime &&
         allContainers(runtime).find((candidate) => candidate.spec.name === name && candidate.state.kind === "running");
-      if (c && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
-      return c && wake(runtime, c);
+      if (container && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
+      return container && wake(runtime, container);
     },
     knows: (uid) => find(uid) !== undefined,
     written(uid, name) {

@@ -34,8 +34,8 @@ export async function run(
   skipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
-  const [out, error] = [collector(), collector()];
-  const execution = container.exec(command, { stdout: out.stream, stderr: error.stream }, undefined, skipped);
+  const [result, error] = [collector(), collector()];
+  const execution = container.exec(command, { stdout: result.stream, stderr: error.stream }, undefined, skipped);
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {
     if (Number.isFinite(timeoutMs)) timer = clock.setTimeout(() => resolve(undefined), timeoutMs, "periodic");
@@ -49,7 +49,7 @@ export async function run(
   }
   return {
     exitCode,
-    output: Buffer.concat([...out.chunks, ...error.chunks])
+    output: Buffer.concat([...result.chunks, ...error.chunks])
       .subarray(0, MAX_OUTPUT_BYTES)
       .toString(),
   };

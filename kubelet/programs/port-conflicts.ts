@@ -13,16 +13,16 @@ interface PortConflictSearch {
 /** The running containers in the same network namespace whose images use one of this container's ports. */
 export function findPortConflicts(
   runtime: PodRuntime,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   { containers, usesHostNetwork, pods }: PortConflictSearch,
 ): readonly (readonly [PodRuntime, ContainerRuntime])[] {
   if (!usesHostNetwork && runtime.containers.length === 1) return [];
   const portsOf = ({ spec }: ContainerRuntime): readonly number[] =>
     containers.portsOf(resolveImage(spec.image ?? "").full);
-  const ports = portsOf(c);
+  const ports = portsOf(container);
   if (ports.length === 0) return [];
   const conflicts = (candidate: ContainerRuntime): boolean =>
-    candidate !== c &&
+    candidate !== container &&
     candidate.state.kind === "running" &&
     candidate.program?.runsCommand === true &&
     portsOf(candidate).some((port) => ports.includes(port));

@@ -29,19 +29,19 @@ import type { KubeletEnvironment, LaunchConfig, PodEnvironment } from "./types.j
 export interface RuntimeHelper {
   podOf(runtime: PodRuntime): Pod;
   /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
-  validateStart(pod: Pod, c: ContainerRuntime): string | undefined;
+  validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why a mount does not fit the files of the container's image. */
-  validateMounts(pod: Pod, c: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
+  validateMounts(pod: Pod, container: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
   /** The error for a container whose mount point cannot be created. */
-  mountPointErrorMessage(pod: Pod, c: ContainerRuntime, place: string, why: string): string;
+  mountPointErrorMessage(pod: Pod, container: ContainerRuntime, place: string, why: string): string;
   /** Saves what is fixed at a container's start, and may change in the API later. */
-  takeSnapshot(pod: Pod, c: ContainerRuntime): StartSnapshot;
+  takeSnapshot(pod: Pod, container: ContainerRuntime): StartSnapshot;
   /**
    * Builds a container's launch config, possibly long after it started. `spec` is the container's spec at its start.
    */
   launchConfigOf(
     runtime: PodRuntime,
-    c: ContainerRuntime,
+    container: ContainerRuntime,
     spec: ContainerRuntime["spec"],
     snapshot: StartSnapshot,
   ): LaunchConfig;
@@ -173,18 +173,19 @@ export function createRuntimeHelper(
   const podEnv = ({ metadata: { namespace = "", name = "", uid = "" }, spec }: Pod): InformerPodEnvironment =>
     new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
-    validateStart: (pod, c) => validateContainerStart(pod, c.spec, podEnv(pod)),
-    validateMounts: (pod, c, containers) => validateMountpoints(pod, c.spec, podEnv(pod), containers),
-    mountPointErrorMessage: (pod, c, place, why) => mountPointErrorMessage(pod, c.spec, podEnv(pod), place, why),
-    takeSnapshot(pod, c) {
-      const snapshot = takeStartSnapshot(pod, c.spec, podEnv(pod));
+    validateStart: (pod, container) => validateContainerStart(pod, container.spec, podEnv(pod)),
+    validateMounts: (pod, container, containers) => validateMountpoints(pod, container.spec, podEnv(pod), containers),
+    mountPointErrorMessage: (pod, container, place, why) =>
+      mountPointErrorMessage(pod, container.spec, podEnv(pod), place, why),
+    takeSnapshot(pod, container) {
+      const snapshot = takeStartSnapshot(pod, container.spec, podEnv(pod));
       if (snapshot.objects || snapshot.fileValues || snapshot.metadata || snapshot.pems) return snapshot;
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },
     podOf: (runtime) => new InformerPodEnvironment(runtime).pod(),
-    launchConfigOf: (runtime, c, spec, snapshot) =>
-      launchConfigOf(c, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
+    launchConfigOf: (runtime, container, spec, snapshot) =>
+      launchConfigOf(container, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
       place.folders.remove("pod", uid);
       tokens.forget(uid);

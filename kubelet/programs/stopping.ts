@@ -12,7 +12,7 @@ interface StopperOptions {
   readonly clock: Clock;
   readonly work: Pick<PodWork, "begin">;
   /** Runs a container's hook. Resolves to false if it fails. */
-  hook(runtime: PodRuntime, c: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
+  hook(runtime: PodRuntime, container: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
@@ -38,7 +38,7 @@ export function startDeferred({ program }: ContainerRuntime): Promise<void> | un
   }
 }
 
-const isSidecar = (c: ContainerRuntime): boolean => c.role === "sidecar";
+const isSidecar = (container: ContainerRuntime): boolean => container.role === "sidecar";
 
 /** Creates a shared deadline: `wait` resolves when its work is done or the grace period ends. */
 function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
@@ -62,17 +62,22 @@ function withinGrace(clock: StopperOptions["clock"], graceMs: number) {
  */
 export function createStopper({ clock, work, hook, onChange, recordEvents }: StopperOptions) {
   /** Runs a container's preStop hook. A hook that only waits needs no program. */
-  const runPreStop = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
-    const handler = c.spec.lifecycle?.preStop;
-    if (handler && !(await hook(runtime, c, handler, "preStop")))
-      recordEvents(runtime, [hookFailedEvent(c, "PreStop")]);
+  const runPreStop = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
+    const handler = container.spec.lifecycle?.preStop;
+    if (handler && !(await hook(runtime, container, handler, "preStop")))
+      recordEvents(runtime, [hookFailedEvent(container, "PreStop")]);
   };
 
-  const terminate = async (runtime: PodRuntime, c: ContainerRuntime): Promise<void> => {
-    const { program } = c;
-    if (!program?.stopping || c.state.kind !== "running") return;
+  const terminate = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
+    const { program } = container;
+    if (!program?.stopping || container.state.kind !== "running") return;
     const { isRunning: isAwake, ignoresSigterm, stopping } = program;
-    if (isAwake) c.prediction = { ...c.prediction, stopCode: KILLED, ...(ignoresSigterm ? { ignoresSigterm } : {}) };
+    if (isAwake)
+      container.prediction = {
+        ...container.prediction,
+        stopCode: KILLED,
+        ...(ignoresSigterm ? { ignoresSigterm } : {}),
+      };
     program.stopping = { ...stopping, isBusy: isAwake && !ignoresSigterm, termMs: clock.now() - stopping.since };
     onChange(runtime);
     await program.terminate();
@@ -81,33 +86,39 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
 
   return (runtime: PodRuntime, containers: readonly ContainerRuntime[], graceMs: number): void => {
     // Start deferred programs before a restart, so that `kubectl logs --previous` has output.
-    const starts = runtime.killed ? [] : containers.flatMap((c) => startDeferred(c) ?? []);
+    const starts = runtime.killed ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
     if (starts.length > 0) work.begin(runtime, ...starts);
     const toStop = containers.filter(
-      (c) => c.program?.runsCommand && !c.program.stopping && (c.program.isRunning || hasHook(c)),
+      (container) =>
+        container.program?.runsCommand &&
+        !container.program.stopping &&
+        (container.program.isRunning || hasHook(container)),
     );
     if (toStop.length === 0) return;
     const since = clock.now();
     const grace = withinGrace(clock, graceMs);
     const hooks = new Map<ContainerRuntime, Promise<void>>();
-    for (const c of toStop) {
-      if (c.program) c.program.stopping = { since, graceMs, isBusy: true };
-      if (graceMs > 0 && hasHook(c)) hooks.set(c, grace.wait(runPreStop(runtime, c)));
+    for (const container of toStop) {
+      if (container.program) container.program.stopping = { since, graceMs, isBusy: true };
+      if (graceMs > 0 && hasHook(container)) hooks.set(container, grace.wait(runPreStop(runtime, container)));
     }
-    const terminateAfterHook = async (c: ContainerRuntime): Promise<void> => {
-      await hooks.get(c);
-      await terminate(runtime, c);
+    const terminateAfterHook = async (container: ContainerRuntime): Promise<void> => {
+      await hooks.get(container);
+      await terminate(runtime, container);
     };
     const stopInOrder = async (): Promise<void> => {
       if (starts.length > 0) await grace.wait(Promise.all(starts));
-      const [regularContainers, sidecars] = [toStop.filter((c) => !isSidecar(c)), toStop.filter(isSidecar)];
+      const [regularContainers, sidecars] = [
+        toStop.filter((container) => !isSidecar(container)),
+        toStop.filter(isSidecar),
+      ];
       const ended = Promise.all(regularContainers.map(terminateAfterHook));
       if (sidecars.length > 0) await grace.wait(ended);
-      for (const c of sidecars) await grace.wait(terminateAfterHook(c));
+      for (const container of sidecars) await grace.wait(terminateAfterHook(container));
       await ended;
       grace.end();
     };
     void stopInOrder();
-    work.begin(runtime, ...toStop.map((c) => c.program?.whenIdle()));
+    work.begin(runtime, ...toStop.map((container) => container.program?.whenIdle()));
   };
 }

@@ -12,9 +12,9 @@ const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinis
 
 /** Stops what still runs, with sidecars in the reverse order of their start. */
 function finish(view: PodView): PodEvent[] {
-  const toKill = inStopOrder(view.runtime).filter((c) => !c.program?.stopping);
+  const toKill = inStopOrder(view.runtime).filter((container) => !container.program?.stopping);
   endPod(view);
-  return toKill.map((c) => killingEvent(c));
+  return toKill.map((container) => killingEvent(container));
 }
 
 export const ENDING: readonly PodStage[] = [
@@ -25,7 +25,7 @@ export const ENDING: readonly PodStage[] = [
     apply: (view) => {
       const sidecars = containersToSignal(view);
       view.runner?.stop(view.runtime, sidecars, gracePeriodMs(view.pod));
-      return sidecars.map((c) => killingEvent(c));
+      return sidecars.map((container) => killingEvent(container));
     },
     silent: true,
   },
@@ -33,7 +33,8 @@ export const ENDING: readonly PodStage[] = [
     name: "over",
     match: isDone,
     duration: () => NO_DELAY,
-    notBefore: (view) => Math.max(0, ...allContainers(view.runtime).map((c) => stoppedAt(view, c) ?? 0)),
+    notBefore: (view) =>
+      Math.max(0, ...allContainers(view.runtime).map((container) => stoppedAt(view, container) ?? 0)),
     apply: finish,
   },
 ];

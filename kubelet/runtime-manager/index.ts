@@ -46,11 +46,11 @@ export interface RuntimeManager extends RunningController {
   /** Why the pod's sandbox cannot be configured; undefined when it can. */
   sandboxFault(pod: Pod): string | undefined;
   /** What is missing for the container's environment; undefined when it is complete. */
-  environmentFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  environmentFault(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why the container runtime cannot create the container; undefined when it can. */
-  creationFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  creationFault(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why a mount does not fit the container's image; undefined when it does. */
-  mountFault(pod: Pod, c: ContainerRuntime): string | undefined;
+  mountFault(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why the pod is evicted for its disk usage; undefined when it can stay. */
   excess(pod: Pod, runtime: PodRuntime): string | undefined;
   /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
@@ -81,14 +81,14 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
   /** Restarts the programs of running containers after a restart of mockube. */
   const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
     const behaviour = options.behaviourOn(runtime.node);
-    for (const c of allContainers(runtime)) {
-      if (c.state.kind !== "running") continue;
-      const prediction = behaviour.predict(pod, c.spec, c.role);
+    for (const container of allContainers(runtime)) {
+      if (container.state.kind !== "running") continue;
+      const prediction = behaviour.predict(pod, container.spec, container.role);
       // a container from an earlier version of mockube keeps running without a program, although its command would now
       // end at once
-      if (c.prediction && prediction.run?.seconds === 0) continue;
-      c.prediction = c.prediction ? { ...prediction, run: FOREVER } : prediction;
-      start(pod, runtime, c);
+      if (container.prediction && prediction.run?.seconds === 0) continue;
+      container.prediction = container.prediction ? { ...prediction, run: FOREVER } : prediction;
+      start(pod, runtime, container);
     }
   };
 
@@ -106,16 +106,17 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     },
     find,
     sandboxFault: (pod) => validateHostname(pod, inside?.place.dns.domain ?? "cluster.local"),
-    environmentFault: (pod, c) =>
-      validateEnvironment(pod, c.spec, lookup(pod.metadata.namespace ?? "")) ?? helper.validateStart(pod, c),
-    creationFault: (pod, c) =>
+    environmentFault: (pod, container) =>
+      validateEnvironment(pod, container.spec, lookup(pod.metadata.namespace ?? "")) ??
+      helper.validateStart(pod, container),
+    creationFault: (pod, container) =>
       inside &&
       validateSeccompProfile(
         pod,
-        c.spec,
+        container.spec,
         (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
       ),
-    mountFault: (pod, c) => inside && helper.validateMounts(pod, c, inside.containers),
+    mountFault: (pod, container) => inside && helper.validateMounts(pod, container, inside.containers),
     excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
     address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),

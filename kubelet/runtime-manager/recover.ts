@@ -37,28 +37,29 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
   }
   const statusByName = new Map<string, core.ContainerStatus>();
   for (const containerStatus of statusesOf(pod)) statusByName.set(containerStatus.name, containerStatus);
-  for (const c of allContainers(runtime)) {
-    const containerStatus = statusByName.get(c.spec.name);
+  for (const container of allContainers(runtime)) {
+    const containerStatus = statusByName.get(container.spec.name);
     if (!containerStatus) continue;
-    c.restarts = containerStatus.restartCount ?? 0;
-    c.ready = containerStatus.ready ?? false;
-    c.started = containerStatus.started ?? false;
+    container.restarts = containerStatus.restartCount ?? 0;
+    container.ready = containerStatus.ready ?? false;
+    container.started = containerStatus.started ?? false;
     if (containerStatus.containerID) {
-      c.id = containerStatus.containerID;
-      c.image = resolveImage(c.spec.image ?? "");
+      container.id = containerStatus.containerID;
+      container.image = resolveImage(container.spec.image ?? "");
     }
     // Earlier versions of mockube never let containers outside Jobs exit. Keep that behaviour for containers that such
     // a version started.
-    if (c.id && !isJobPod(pod) && isOldID(c.id, runtime.uid, c.spec.name, c.restarts)) c.prediction = { stopCode: 0 };
+    if (container.id && !isJobPod(pod) && isOldID(container.id, runtime.uid, container.spec.name, container.restarts))
+      container.prediction = { stopCode: 0 };
     const last = containerStatus.lastState?.terminated && toContainerExit(containerStatus.lastState.terminated, now);
-    if (last) c.last = last;
+    if (last) container.last = last;
     if (containerStatus.state?.running)
-      c.state = { kind: "running", startedAt: notAfter(now, containerStatus.state.running.startedAt) ?? "" };
+      container.state = { kind: "running", startedAt: notAfter(now, containerStatus.state.running.startedAt) ?? "" };
     else if (containerStatus.state?.terminated)
-      c.state = { kind: "terminated", ...toContainerExit(containerStatus.state.terminated, now) };
+      container.state = { kind: "terminated", ...toContainerExit(containerStatus.state.terminated, now) };
     // the status does not contain the end of the back-off, so that the container restarts at once
     else if (containerStatus.state?.waiting?.reason === "CrashLoopBackOff" && last)
-      c.state = { kind: "terminated", ...last };
+      container.state = { kind: "terminated", ...last };
   }
   return runtime;
 }

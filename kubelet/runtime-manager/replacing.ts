@@ -10,33 +10,36 @@ import { startPodContainer } from "./starting.js";
 import { endContainer, gracePeriodMs, needsStopSignal, stopMs } from "./stopping.js";
 
 /** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
-const hasNewImage = (c: ContainerRuntime): boolean =>
-  c.state.kind === "running" && c.role !== "init" && c.image?.name !== c.spec.image;
+const hasNewImage = (container: ContainerRuntime): boolean =>
+  container.state.kind === "running" && container.role !== "init" && container.image?.name !== container.spec.image;
 
 /**
  * Restarts a container with its new image, whatever the restart policy. Source: kuberuntime_manager.go
  * computePodActions.
  */
-function replace(view: PodView, c: ContainerRuntime): PodEvent[] {
-  const events = [killingEvent(c, `Container ${c.spec.name} definition changed, will be restarted`)];
-  endContainer(view, c);
-  if (c.state.kind !== "terminated") return events;
-  const { last, state } = c;
+function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
+  const events = [killingEvent(container, `Container ${container.spec.name} definition changed, will be restarted`)];
+  endContainer(view, container);
+  if (container.state.kind !== "terminated") return events;
+  const { last, state } = container;
   const { kind: _, ...exit } = state;
-  c.last = exit;
-  events.push(...startPodContainer(view, c));
+  container.last = exit;
+  events.push(...startPodContainer(view, container));
   // if the new image cannot start, the restart policy applies again
-  if (isWaiting(c) && !shouldRestartContainer(c, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)) {
-    c.state = state;
-    c.last = last;
-    delete c.pull;
-    delete c.configRetryAt;
+  if (
+    isWaiting(container) &&
+    !shouldRestartContainer(container, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)
+  ) {
+    container.state = state;
+    container.last = last;
+    delete container.pull;
+    delete container.configRetryAt;
   }
   return events;
 }
 
-const needsStopForNewImage = (c: ContainerRuntime): boolean =>
-  hasNewImage(c) && (needsStopSignal(c) || c.program?.isDeferred === true);
+const needsStopForNewImage = (container: ContainerRuntime): boolean =>
+  hasNewImage(container) && (needsStopSignal(container) || container.program?.isDeferred === true);
 
 export const REPLACING: readonly PodStage[] = [
   {
@@ -56,13 +59,13 @@ export const REPLACING: readonly PodStage[] = [
       const grace = gracePeriodMs(view.pod);
       const changed = view.runtime.containers.filter(hasNewImage);
       const slowestStopMs = (pace: Pace, ms: number): number =>
-        changed.reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
+        changed.reduce((max, container) => Math.max(max, stopMs(view, container, grace, pace, ms)), 0);
       return {
         instant: slowestStopMs("instant", 0),
         brisk: slowestStopMs("brisk", 300) + 400,
         real: slowestStopMs("real", 1500) + 1500,
       };
     },
-    apply: (view) => view.runtime.containers.filter(hasNewImage).flatMap((c) => replace(view, c)),
+    apply: (view) => view.runtime.containers.filter(hasNewImage).flatMap((container) => replace(view, container)),
   },
 ];

@@ -17,8 +17,8 @@ const MESSAGE = "The container is removed because RestartAllContainers in place"
  * Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go
  * convertToAPIContainerStatuses.
  */
-function resetContainer(c: ContainerRuntime): void {
-  c.last = {
+function resetContainer(container: ContainerRuntime): void {
+  container.last = {
     exitCode: KILLED,
     reason: RESTARTING_ALL,
     message: MESSAGE,
@@ -26,11 +26,11 @@ function resetContainer(c: ContainerRuntime): void {
     finishedAt: null,
     containerID: "",
   };
-  c.state = { kind: "waiting", reason: RESTARTING_ALL, message: MESSAGE };
-  c.restarts++;
-  c.started = false;
-  c.ready = false;
-  for (const field of ["id", "image", "prediction", "forceRestart", "probes"] as const) delete c[field];
+  container.state = { kind: "waiting", reason: RESTARTING_ALL, message: MESSAGE };
+  container.restarts++;
+  container.started = false;
+  container.ready = false;
+  for (const field of ["id", "image", "prediction", "forceRestart", "probes"] as const) delete container[field];
 }
 
 export const RESTART_ALL: PodStage = {
@@ -45,10 +45,10 @@ export const RESTART_ALL: PodStage = {
   },
   apply({ runtime, now }): PodEvent[] {
     // a container that has never started just keeps waiting
-    const started = runtime.containers.filter((c) => c.state.kind !== "waiting");
-    const running = started.filter((c) => c.state.kind === "running");
-    for (const c of running) stopContainer(c, KILLED, timestamp(now));
-    for (const c of started) resetContainer(c);
-    return running.map((c) => killingEvent(c, "killing"));
+    const started = runtime.containers.filter((container) => container.state.kind !== "waiting");
+    const running = started.filter((container) => container.state.kind === "running");
+    for (const container of running) stopContainer(container, KILLED, timestamp(now));
+    for (const container of started) resetContainer(container);
+    return running.map((container) => killingEvent(container, "killing"));
   },
 };

@@ -20,19 +20,19 @@ const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): Containe
   spec.restartPolicyRules?.find((rule) => matchesExitCode(rule, exitCode));
 
 /** Source: ContainerShouldRestart. */
-export const shouldRestartContainer = (c: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
-  if (findRestartRule(c, exitCode)) return true;
+export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
+  if (findRestartRule(container, exitCode)) return true;
   // an init container that has succeeded does not run again, whatever the policy
-  if (c.role === "init" && exitCode === 0) return false;
-  const policy = c.spec.restartPolicy ?? podPolicy;
+  if (container.role === "init" && exitCode === 0) return false;
+  const policy = container.spec.restartPolicy ?? podPolicy;
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);
 };
 
 /** Whether a rule restarts the whole pod because this container has ended. */
-export const restartsAll = (c: ContainerRuntime): boolean =>
-  c.state.kind === "terminated" &&
-  !c.forceRestart &&
-  findRestartRule(c, c.state.exitCode)?.action === "RestartAllContainers";
+export const restartsAll = (container: ContainerRuntime): boolean =>
+  container.state.kind === "terminated" &&
+  !container.forceRestart &&
+  findRestartRule(container, container.state.exitCode)?.action === "RestartAllContainers";
 
 /** Whether the whole pod must still be restarted. */
 export const needsPodRestart = ({ containers, terminated }: PodRuntime): boolean =>

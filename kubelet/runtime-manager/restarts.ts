@@ -18,21 +18,23 @@ export function findContainersToRestart({ pod, runtime }: PodView): ContainerRun
   if (runtime.terminated) return [];
   const policy = pod.spec?.restartPolicy ?? "Always";
   return runtime.containers.filter(
-    (c) => c.state.kind === "terminated" && (c.forceRestart || shouldRestartContainer(c, policy, c.state.exitCode)),
+    (container) =>
+      container.state.kind === "terminated" &&
+      (container.forceRestart || shouldRestartContainer(container, policy, container.state.exitCode)),
   );
 }
 
 /** Whether all main containers have ended permanently. */
 export const hasFinished = (view: PodView): boolean =>
-  view.runtime.containers.every((c) => c.role !== "main" || c.state.kind === "terminated") &&
-  !findContainersToRestart(view).some((c) => c.role === "main");
+  view.runtime.containers.every((container) => container.role !== "main" || container.state.kind === "terminated") &&
+  !findContainersToRestart(view).some((container) => container.role === "main");
 
 /** Whether an init container has failed permanently. */
 export const hasInitFailed = (view: PodView): boolean => {
   const ended = view.runtime.containers.filter(
-    (c) => c.role === "init" && c.state.kind === "terminated" && c.state.exitCode !== 0,
+    (container) => container.role === "init" && container.state.kind === "terminated" && container.state.exitCode !== 0,
   );
-  return ended.length > 0 && ended.some((c) => !findContainersToRestart(view).includes(c));
+  return ended.length > 0 && ended.some((container) => !findContainersToRestart(view).includes(container));
 };
 
 /**
@@ -52,39 +54,39 @@ const podName = ({ pod: { metadata }, runtime }: PodView): string =>
   `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
 
 /** Decides when a container that has ended starts again. */
-export function backOff(view: PodView, c: ContainerRuntime): PodEvent[] {
-  c.ready = false;
-  if (c.restartedAt !== undefined && view.now - c.restartedAt > BACKOFF_RESET_MS) c.crashes = 0;
-  c.crashes = (c.crashes ?? 0) + 1;
+export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] {
+  container.ready = false;
+  if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
+  container.crashes = (container.crashes ?? 0) + 1;
   // If the kubelet stopped the container, it restarts it in the same sync, without the PLEG delay.
-  c.retryAt = view.now + (backOffMs(c) || (c.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
-  return c.crashes === 1 ? [] : [restartBackOffEvent(c, podName(view))];
+  container.retryAt = view.now + (backOffMs(container) || (container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace)));
+  return container.crashes === 1 ? [] : [restartBackOffEvent(container, podName(view))];
 }
 
 /**
  * When the status of a container that has ended becomes CrashLoopBackOff, in milliseconds. At pace `real` that is the
  * pod's next sync: when the back-off ends, or after a minute. Source: pod_workers.go completeWork.
  */
-export function crashLoopsAt({ pace }: Pick<PodView, "pace">, c: ContainerRuntime): number | undefined {
-  const wait = backOffMs(c);
-  if (c.state.kind !== "terminated" || c.retryAt === undefined || wait === 0) return undefined;
-  return c.retryAt - wait + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
+export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
+  const wait = backOffMs(container);
+  if (container.state.kind !== "terminated" || container.retryAt === undefined || wait === 0) return undefined;
+  return container.retryAt - wait + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
 }
 
 /** Keeps how the container has ended, for `lastState`. */
-export function rememberExit(c: ContainerRuntime): void {
-  if (c.state.kind !== "terminated") return;
-  const { kind: _, ...exit } = c.state;
-  c.last = exit;
+export function rememberExit(container: ContainerRuntime): void {
+  if (container.state.kind !== "terminated") return;
+  const { kind: _, ...exit } = container.state;
+  container.last = exit;
 }
 
-export function showCrashLoop(view: PodView, c: ContainerRuntime): void {
-  rememberExit(c);
-  const seconds = backOffMs(c) / 1000;
+export function showCrashLoop(view: PodView, container: ContainerRuntime): void {
+  rememberExit(container);
+  const seconds = backOffMs(container) / 1000;
   const shown = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
-  c.state = {
+  container.state = {
     kind: "waiting",
     reason: "CrashLoopBackOff",
-    message: `back-off ${shown} restarting failed container=${c.spec.name} pod=${podName(view)}`,
+    message: `back-off ${shown} restarting failed container=${container.spec.name} pod=${podName(view)}`,
   };
 }

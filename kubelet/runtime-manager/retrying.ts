@@ -13,76 +13,79 @@ import { startPodContainer } from "./starting.js";
  */
 const retryStage = (
   name: string,
-  retryTime: (c: ContainerRuntime) => number | undefined,
-  prepare?: (c: ContainerRuntime, now: number) => void,
+  retryTime: (container: ContainerRuntime) => number | undefined,
+  prepare?: (container: ContainerRuntime, now: number) => void,
 ): PodStage => ({
   name,
   yields: true,
-  match: ({ runtime }) => startableContainers(runtime).some((c) => retryTime(c) !== undefined),
+  match: ({ runtime }) => startableContainers(runtime).some((container) => retryTime(container) !== undefined),
   duration: () => NO_DELAY,
   notBefore: ({ runtime }) => earliest(startableContainers(runtime), retryTime),
   apply: (view) =>
     startableContainers(view.runtime)
-      .filter((c) => (retryTime(c) ?? Number.POSITIVE_INFINITY) <= view.now)
-      .flatMap((c) => {
-        prepare?.(c, view.now);
-        return startPodContainer(view, c);
+      .filter((container) => (retryTime(container) ?? Number.POSITIVE_INFINITY) <= view.now)
+      .flatMap((container) => {
+        prepare?.(container, view.now);
+        return startPodContainer(view, container);
       }),
 });
 
 const newlyEnded = (view: PodView): ContainerRuntime[] =>
-  findContainersToRestart(view).filter((c) => c.retryAt === undefined);
+  findContainersToRestart(view).filter((container) => container.retryAt === undefined);
 
 export const RETRYING: readonly PodStage[] = [
   {
     name: "failed",
     match: (view) => newlyEnded(view).length > 0,
     duration: () => NO_DELAY,
-    apply: (view) => newlyEnded(view).flatMap((c) => backOff(view, c)),
+    apply: (view) => newlyEnded(view).flatMap((container) => backOff(view, container)),
   },
   {
     name: "backs off",
     yields: true,
-    match: (view) => view.runtime.containers.some((c) => crashLoopsAt(view, c) !== undefined),
+    match: (view) => view.runtime.containers.some((container) => crashLoopsAt(view, container) !== undefined),
     duration: () => NO_DELAY,
-    notBefore: (view) => earliest(view.runtime.containers, (c) => crashLoopsAt(view, c)),
+    notBefore: (view) => earliest(view.runtime.containers, (container) => crashLoopsAt(view, container)),
     apply: (view) => {
-      for (const c of view.runtime.containers)
-        if ((crashLoopsAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, c);
+      for (const container of view.runtime.containers)
+        if ((crashLoopsAt(view, container) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, container);
       return [];
     },
   },
   retryStage(
     "started again",
-    (c) => c.retryAt,
-    (c, now) => {
-      rememberExit(c);
-      delete c.retryAt;
-      delete c.forceRestart;
-      c.restartedAt = now;
+    (container) => container.retryAt,
+    (container, now) => {
+      rememberExit(container);
+      delete container.retryAt;
+      delete container.forceRestart;
+      container.restartedAt = now;
     },
   ),
   {
     name: "pull backs off",
     match: ({ runtime }) =>
-      startableContainers(runtime).some((c) => c.state.kind === "waiting" && c.state.reason === "ErrImagePull"),
+      startableContainers(runtime).some(
+        (container) => container.state.kind === "waiting" && container.state.reason === "ErrImagePull",
+      ),
     duration: () => ({ brisk: 1000, real: 10_000 }),
     apply: ({ runtime }) =>
-      startableContainers(runtime).flatMap((c) => {
-        if (c.state.kind !== "waiting" || c.state.reason !== "ErrImagePull" || !c.pull) return [];
-        const { needed, message } = c.pull;
-        c.state = {
+      startableContainers(runtime).flatMap((container) => {
+        if (container.state.kind !== "waiting" || container.state.reason !== "ErrImagePull" || !container.pull)
+          return [];
+        const { needed, message } = container.pull;
+        container.state = {
           kind: "waiting",
           reason: "ImagePullBackOff",
           message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}`,
         };
-        return pullBackOffEvents(c, needed);
+        return pullBackOffEvents(container, needed);
       }),
   },
-  retryStage("pull again", (c) => c.pull?.retryAt),
+  retryStage("pull again", (container) => container.pull?.retryAt),
   retryStage(
     "configured again",
-    (c) => c.configRetryAt,
-    (c) => void delete c.configRetryAt,
+    (container) => container.configRetryAt,
+    (container) => void delete container.configRetryAt,
   ),
 ];

@@ -10,43 +10,46 @@ import { currentInit, earliest } from "./start-order.js";
 import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
 
 /** How long it takes until a probe that always passes has passed. */
-const probeDelay = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
-  const p = c.spec[probe];
+const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
+  const p = container.spec[probe];
   if (!p) return NO_DELAY;
   const real = (p.initialDelaySeconds ?? 0) * 1000 + 500;
   return hasLongInitialDelay(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
 
 /** Whether the container ends before the probe's first round, which faster paces would otherwise bring forward. */
-function endsBeforeProbe(view: PodView, c: ContainerRuntime, type: "startupProbe" | "readinessProbe"): boolean {
-  const probe = c.spec[type];
+function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "startupProbe" | "readinessProbe"): boolean {
+  const probe = container.spec[type];
   if (!probe) return false;
-  const run = view.behaviour.run(view.pod, c);
+  const run = view.behaviour.run(view.pod, container);
   // an annotation can keep a container running after its program has ended
-  const hasEnded = c.program?.hasExited === true && run === c.prediction?.run && !c.prediction?.outlivesProgram;
+  const hasEnded =
+    container.program?.hasExited === true &&
+    run === container.prediction?.run &&
+    !container.prediction?.outlivesProgram;
   return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
 }
 
-const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
-  c.state.kind === "running" &&
-  !c.started &&
-  c.role !== "init" &&
-  c.postStart === undefined &&
-  !isProbed(view, c, "startup") &&
-  !endsBeforeProbe(view, c, "startupProbe");
+const isStarting = (view: PodView, container: ContainerRuntime): boolean =>
+  container.state.kind === "running" &&
+  !container.started &&
+  container.role !== "init" &&
+  container.postStart === undefined &&
+  !isProbed(view, container, "startup") &&
+  !endsBeforeProbe(view, container, "startupProbe");
 
 /** Predicts when a running container exits, in milliseconds. Returns Infinity for never, and undefined if unknown. */
 function predictedExit(
   { pod, behaviour }: PodView,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
 ): { at: number; exitCode: number; reason?: string } | undefined {
-  if (c.state.kind !== "running") return undefined;
+  if (container.state.kind !== "running") return undefined;
   // The prediction is lost when the kubelet restarts.
-  c.prediction ??= behaviour.predict(pod, c.spec, c.role);
-  const run = behaviour.run(pod, c);
+  container.prediction ??= behaviour.predict(pod, container.spec, container.role);
+  const run = behaviour.run(pod, container);
   return (
     run && {
-      at: Date.parse(c.state.startedAt) + Math.round(run.seconds * 1000),
+      at: Date.parse(container.state.startedAt) + Math.round(run.seconds * 1000),
       exitCode: run.exitCode,
       reason: run.reason,
     }
@@ -57,55 +60,71 @@ function predictedExit(
  * When a container becomes ready, in milliseconds; infinite if it is ready already, never will be, or its readiness
  * probe decides.
  */
-function readyAt(view: PodView, c: ContainerRuntime): number {
-  if (c.role === "init" || c.state.kind !== "running" || !c.started || c.ready || isProbed(view, c, "readiness"))
+function readyAt(view: PodView, container: ContainerRuntime): number {
+  if (
+    container.role === "init" ||
+    container.state.kind !== "running" ||
+    !container.started ||
+    container.ready ||
+    isProbed(view, container, "readiness")
+  )
     return Number.POSITIVE_INFINITY;
-  if (endsBeforeProbe(view, c, "readinessProbe")) return Number.POSITIVE_INFINITY;
+  if (endsBeforeProbe(view, container, "readinessProbe")) return Number.POSITIVE_INFINITY;
   const { pod, behaviour } = view;
-  return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
+  return Date.parse(container.state.startedAt) + (behaviour.readyAfter?.(pod, container.spec) ?? 0) * 1000;
 }
-const nextEnd = (view: PodView): number => earliest(allContainers(view.runtime), (c) => predictedExit(view, c)?.at);
+const nextEnd = (view: PodView): number =>
+  earliest(allContainers(view.runtime), (container) => predictedExit(view, container)?.at);
 
 /**
  * Whether a program has already exited. Its exit is then reported without delay, or kubectl would see a running
  * container and try to attach.
  */
 const hasProgramExited = (view: PodView, end: number): boolean =>
-  allContainers(view.runtime).some((c) => c.program?.hasExited && predictedExit(view, c)?.at === end);
-const nextReady = (view: PodView): number => earliest(view.runtime.containers, (c) => readyAt(view, c));
+  allContainers(view.runtime).some(
+    (container) => container.program?.hasExited && predictedExit(view, container)?.at === end,
+  );
+const nextReady = (view: PodView): number => earliest(view.runtime.containers, (container) => readyAt(view, container));
 
 /** The stages from the start of containers to their end. */
 export const RUNNING: readonly PodStage[] = [
   {
     name: "started",
-    match: (view) => view.runtime.containers.some((c) => isStarting(view, c)),
+    match: (view) => view.runtime.containers.some((container) => isStarting(view, container)),
     duration: (view) =>
-      longest(view.runtime.containers.filter((c) => isStarting(view, c)).map((c) => probeDelay(c, "startupProbe"))),
+      longest(
+        view.runtime.containers
+          .filter((container) => isStarting(view, container))
+          .map((container) => probeDelay(container, "startupProbe")),
+      ),
     apply: (view) => {
-      for (const c of view.runtime.containers) if (isStarting(view, c)) c.started = true;
+      for (const container of view.runtime.containers) if (isStarting(view, container)) container.started = true;
       return [];
     },
   },
   {
     name: "postStart hook failed",
-    match: ({ runtime }) => runtime.containers.some((c) => c.postStart === "failed"),
+    match: ({ runtime }) => runtime.containers.some((container) => container.postStart === "failed"),
     duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
-      const failing = runtime.containers.filter((c) => c.postStart === "failed");
-      for (const c of failing) delete c.postStart;
+      const failing = runtime.containers.filter((container) => container.postStart === "failed");
+      for (const container of failing) delete container.postStart;
       runner?.stop(runtime, failing, gracePeriodMs(pod));
-      return failing.flatMap((c) => [hookFailedEvent(c, "PostStart"), killingEvent(c, "FailedPostStartHook")]);
+      return failing.flatMap((container) => [
+        hookFailedEvent(container, "PostStart"),
+        killingEvent(container, "FailedPostStartHook"),
+      ]);
     },
   },
   {
     name: "told to stop alone",
     yields: true,
-    match: (view) => view.runtime.containers.some((c) => stoppedAt(view, c) !== undefined),
+    match: (view) => view.runtime.containers.some((container) => stoppedAt(view, container) !== undefined),
     duration: () => NO_DELAY,
-    notBefore: (view) => earliest(view.runtime.containers, (c) => stoppedAt(view, c)),
+    notBefore: (view) => earliest(view.runtime.containers, (container) => stoppedAt(view, container)),
     apply: (view) => {
-      for (const c of view.runtime.containers)
-        if ((stoppedAt(view, c) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, c);
+      for (const container of view.runtime.containers)
+        if ((stoppedAt(view, container) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, container);
       return [];
     },
   },
@@ -131,12 +150,14 @@ export const RUNNING: readonly PodStage[] = [
     duration: (view) => {
       const next = nextReady(view);
       return longest(
-        view.runtime.containers.filter((c) => readyAt(view, c) === next).map((c) => probeDelay(c, "readinessProbe")),
+        view.runtime.containers
+          .filter((container) => readyAt(view, container) === next)
+          .map((container) => probeDelay(container, "readinessProbe")),
       );
     },
     notBefore: nextReady,
     apply: (view) => {
-      for (const c of view.runtime.containers) if (readyAt(view, c) <= view.now) c.ready = true;
+      for (const container of view.runtime.containers) if (readyAt(view, container) <= view.now) container.ready = true;
       return [];
     },
   },
@@ -152,15 +173,17 @@ export const RUNNING: readonly PodStage[] = [
       return (
         restartsAlways &&
         allContainers(view.runtime).every(
-          (c) => predictedExit(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.prediction?.run,
+          (container) =>
+            predictedExit(view, container)?.at !== next ||
+            view.behaviour.run(view.pod, container) === container.prediction?.run,
         )
       );
     },
     apply: (view) => {
       const { runtime } = view;
-      for (const c of allContainers(runtime)) {
-        const end = predictedExit(view, c);
-        if (end && end.at <= view.now) stopContainer(c, end.exitCode, timestamp(view.now), end.reason);
+      for (const container of allContainers(runtime)) {
+        const end = predictedExit(view, container);
+        if (end && end.at <= view.now) stopContainer(container, end.exitCode, timestamp(view.now), end.reason);
       }
       return [];
     },

@@ -179,7 +179,7 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     mounted: false,
     // Use concat, because a spread would allocate room for sixteen extra elements.
     containers: inits
-      .map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init"))
+      .map((container) => newContainer(pod, container, isSidecar(container) ? "sidecar" : "init"))
       .concat(createContainers("main", pod.spec?.containers)),
     ephemeral: createContainers("ephemeral", pod.spec?.ephemeralContainers),
     since: now,
@@ -213,9 +213,9 @@ export function startContainer(runtime: PodRuntime, container: ContainerRuntime,
  * kuberuntime_termination_order.go.
  */
 export const inStopOrder = (runtime: PodRuntime): ContainerRuntime[] => {
-  const running = allContainers(runtime).filter((c) => c.state.kind === "running");
-  const isInit = (c: ContainerRuntime): boolean => c.role === "init" || c.role === "sidecar";
-  return [...running.filter((c) => !isInit(c)), ...running.filter(isInit).reverse()];
+  const running = allContainers(runtime).filter((container) => container.state.kind === "running");
+  const isInit = (container: ContainerRuntime): boolean => container.role === "init" || container.role === "sidecar";
+  return [...running.filter((container) => !isInit(container)), ...running.filter(isInit).reverse()];
 };
 
 /**

@@ -36,44 +36,46 @@ function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts
 /** Pulls an image if needed. False if that failed, and the container waits. */
 function ensureImage(
   { pod, behaviour, now, images }: PodView,
-  c: ContainerRuntime,
+  container: ContainerRuntime,
   needed: NeededImage,
   events: PodEvent[],
 ): boolean {
-  const { events: pullEvents, fault } = images.ensureImageExists({ pod, container: c, needed, behaviour, now });
+  const { events: pullEvents, fault } = images.ensureImageExists({ pod, container: container, needed, behaviour, now });
   events.push(...pullEvents);
   if (!fault) return true;
-  c.pull = fault.pull;
-  c.state = { kind: "waiting", reason: fault.reason, message: fault.pull.message };
+  container.pull = fault.pull;
+  container.state = { kind: "waiting", reason: fault.reason, message: fault.pull.message };
   return false;
 }
 
-export function startPodContainer(view: PodView, c: ContainerRuntime): PodEvent[] {
+export function startPodContainer(view: PodView, container: ContainerRuntime): PodEvent[] {
   const { pod, runtime, behaviour, now } = view;
   const events: PodEvent[] = [];
-  if (!neededImages(pod, c.spec).every((needed) => ensureImage(view, c, needed, events))) return events;
-  delete c.pull;
-  const prediction = behaviour.predict(pod, c.spec, c.role);
-  const configError = view.runtimes.environmentFault(pod, c) ?? verifyRunAsNonRoot(pod, c.spec, prediction.user);
-  const fault = configError ?? view.runtimes.creationFault(pod, c);
+  if (!neededImages(pod, container.spec).every((needed) => ensureImage(view, container, needed, events))) return events;
+  delete container.pull;
+  const prediction = behaviour.predict(pod, container.spec, container.role);
+  const configError =
+    view.runtimes.environmentFault(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
+  const fault = configError ?? view.runtimes.creationFault(pod, container);
   if (fault !== undefined) {
-    c.configRetryAt = now + SYNC_MS;
-    c.state = {
+    container.configRetryAt = now + SYNC_MS;
+    container.state = {
       kind: "waiting",
       reason: configError === undefined ? "CreateContainerError" : "CreateContainerConfigError",
       message: fault,
     };
-    return [...events, creationFailedEvent(c, fault)];
+    return [...events, creationFailedEvent(container, fault)];
   }
-  c.prediction = prediction;
-  startContainer(runtime, c, timestamp(now));
+  container.prediction = prediction;
+  startContainer(runtime, container, timestamp(now));
   const startError =
-    view.runtimes.mountFault(pod, c) ?? (view.runner ? view.runner.start(pod, runtime, c) : prediction.fault);
+    view.runtimes.mountFault(pod, container) ??
+    (view.runner ? view.runner.start(pod, runtime, container) : prediction.fault);
   if (startError === undefined) {
-    view.runner?.afterStart(runtime, c);
-    return [...events, ...startedEvents(c)];
+    view.runner?.afterStart(runtime, container);
+    return [...events, ...startedEvents(container)];
   }
-  c.state = { kind: "running", startedAt: NEVER };
-  stopContainer(c, NOT_STARTED, timestamp(now), START_ERROR, startError);
-  return [...events, ...startFailedEvents(c, startError)];
+  container.state = { kind: "running", startedAt: NEVER };
+  stopContainer(container, NOT_STARTED, timestamp(now), START_ERROR, startError);
+  return [...events, ...startFailedEvents(container, startError)];
 }

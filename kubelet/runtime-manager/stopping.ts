@@ -23,13 +23,13 @@ export const gracePeriodMs = ({ spec }: Pod): number => milliseconds(spec.termin
 /** Ends a running container as SIGTERM does. */
 export const endContainer = (
   { pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">,
-  c: ContainerRuntime,
-): void => stopContainer(c, behaviour.stopCode(pod, c) ?? KILLED, timestamp(now));
+  container: ContainerRuntime,
+): void => stopContainer(container, behaviour.stopCode(pod, container) ?? KILLED, timestamp(now));
 
 /** Ends all containers of a pod permanently. */
 export function endPod(view: PodView): void {
   const { runtime } = view;
-  for (const c of inStopOrder(runtime)) endContainer(view, c);
+  for (const container of inStopOrder(runtime)) endContainer(view, container);
   if (runtime.sandbox) runtime.sandbox.running = false;
   runtime.killed = true;
   runtime.terminated = true;
@@ -51,23 +51,27 @@ const MIN_GRACE_MS = 2000;
  * Computes how long a container takes to stop, in milliseconds. At pace `real`, a container that ignores SIGTERM uses
  * its entire grace period.
  */
-export function stopMs(view: PodView, c: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
-  if (c.state.kind !== "running") return 0;
-  const code = view.behaviour.stopCode(view.pod, c);
-  const stopping = c.program?.stopping;
-  const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(c));
+export function stopMs(view: PodView, container: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
+  if (container.state.kind !== "running") return 0;
+  const code = view.behaviour.stopCode(view.pod, container);
+  const stopping = container.program?.stopping;
+  const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(container));
   const longest = Math.max(grace, termMs + MIN_GRACE_MS);
-  if (code === undefined || stopping?.isBusy || (pace === "real" && c.prediction?.ignoresSigterm && code === KILLED))
+  if (
+    code === undefined ||
+    stopping?.isBusy ||
+    (pace === "real" && container.prediction?.ignoresSigterm && code === KILLED)
+  )
     return longest;
   return Math.min(longest, termMs + ms);
 }
 
 /** The time (ms) at which a container that is being stopped individually will have exited. */
-export function stoppedAt(view: PodView, c: ContainerRuntime): number | undefined {
-  const stopping = c.state.kind === "running" ? c.program?.stopping : undefined;
+export function stoppedAt(view: PodView, container: ContainerRuntime): number | undefined {
+  const stopping = container.state.kind === "running" ? container.program?.stopping : undefined;
   return (
     stopping &&
-    stopping.since + stopMs(view, c, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace))
+    stopping.since + stopMs(view, container, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace))
   );
 }
 
@@ -80,7 +84,7 @@ const STOP_ALIGNMENT_MS = 100;
 const stopTime = (view: PodView): PacedDuration => {
   const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
   const slowestStopMs = (pace: Pace, ms: number): number =>
-    allContainers(view.runtime).reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);
+    allContainers(view.runtime).reduce((max, container) => Math.max(max, stopMs(view, container, grace, pace, ms)), 0);
   return {
     instant: slowestStopMs("instant", view.shortestStopMs),
     brisk: slowestStopMs("brisk", 300),
@@ -98,7 +102,7 @@ export const STOPPING: readonly PodStage[] = [
       runtime.killed = true;
       const running = inStopOrder(runtime);
       runner?.stop(runtime, running, Number(pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000);
-      return running.map((c) => killingEvent(c));
+      return running.map((container) => killingEvent(container));
     },
     silent: true,
   },

@@ -34,10 +34,17 @@ const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 /** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
 function initialized(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
-  if (runtime.containers.some((c) => c.role === "main" && (c.state.kind !== "waiting" || c.last))) return TRUE;
+  if (
+    runtime.containers.some(
+      (container) => container.role === "main" && (container.state.kind !== "waiting" || container.last),
+    )
+  )
+    return TRUE;
   const incomplete = runtime.containers
-    .filter((c) => (c.role === "init" ? !c.ready : c.role === "sidecar" && !c.started))
-    .map((c) => c.spec.name);
+    .filter((container) =>
+      container.role === "init" ? !container.ready : container.role === "sidecar" && !container.started,
+    )
+    .map((container) => container.spec.name);
   return incomplete.length > 0
     ? falseBecause("ContainersNotInitialized", `containers with incomplete status: ${formatNames(incomplete)}`)
     : TRUE;
@@ -47,7 +54,9 @@ function initialized(runtime: PodRuntime, phase: string): ConditionState {
 function containersReady(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
-  const unready = runtime.containers.filter((c) => c.role !== "init" && !c.ready).map((c) => c.spec.name);
+  const unready = runtime.containers
+    .filter((container) => container.role !== "init" && !container.ready)
+    .map((container) => container.spec.name);
   return unready.length > 0
     ? falseBecause("ContainersNotReady", `containers with unready status: ${formatNames(unready)}`)
     : TRUE;
@@ -62,7 +71,7 @@ function ready(pod: Pod, runtime: PodRuntime, phase: string, otherConditions: re
   if (containers.status !== "True") return containers;
   const missing: string[] = [];
   for (const gate of pod.spec.readinessGates ?? []) {
-    const gateCondition = otherConditions.find((c) => c.type === gate.conditionType);
+    const gateCondition = otherConditions.find((condition) => condition.type === gate.conditionType);
     if (!gateCondition)
       missing.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
     else if (gateCondition.status !== "True")
@@ -93,11 +102,13 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
   const disrupted = runtime.failure?.disruption ? runtime.failure : undefined;
   const otherConditions = old.filter(
-    (c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type) && !(disrupted && c.type === DISRUPTION_TARGET),
+    (condition) =>
+      !(KUBELET_CONDITIONS as readonly string[]).includes(condition.type) &&
+      !(disrupted && condition.type === DISRUPTION_TARGET),
   );
   const generation = pod.metadata.generation;
   const buildCondition = (type: string, verdict: ConditionState): PodCondition => {
-    const before = old.find((c) => c.type === type);
+    const before = old.find((condition) => condition.type === type);
     return {
       type,
       ...(generation ? { observedGeneration: generation } : {}),

@@ -12,7 +12,9 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (runtime.failure) return "Failed";
   const policy: string = pod.spec?.restartPolicy ?? "Always";
   const terminal = runtime.terminated;
-  const started = runtime.containers.some((c) => c.role === "main" && c.state.kind !== "waiting");
+  const started = runtime.containers.some(
+    (container) => container.role === "main" && container.state.kind !== "waiting",
+  );
   let pendingInit = 0;
   let pendingSidecars = 0;
   let waiting = 0;
@@ -20,26 +22,31 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   let stopped = 0;
   let stoppedPermanently = 0;
   let succeeded = 0;
-  const isPermanent = (c: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
-    reason !== RESTARTING_ALL && !c.forceRestart && !shouldRestartContainer(c, policy, exitCode);
-  for (const c of runtime.containers) {
-    const ended = c.state.kind === "terminated" ? c.state : c.state.kind === "waiting" ? c.last : undefined;
-    if (c.role === "init") {
+  const isPermanent = (container: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
+    reason !== RESTARTING_ALL && !container.forceRestart && !shouldRestartContainer(container, policy, exitCode);
+  for (const container of runtime.containers) {
+    const ended =
+      container.state.kind === "terminated"
+        ? container.state
+        : container.state.kind === "waiting"
+          ? container.last
+          : undefined;
+    if (container.role === "init") {
       if (!ended) pendingInit++;
-      else if (ended.exitCode !== 0 && isPermanent(c, ended)) return "Failed";
-    } else if (c.role === "sidecar") {
-      if (c.state.kind === "running") {
+      else if (ended.exitCode !== 0 && isPermanent(container, ended)) return "Failed";
+    } else if (container.role === "sidecar") {
+      if (container.state.kind === "running") {
         running++;
-        if (!c.started) pendingSidecars++;
-      } else if (c.state.kind === "waiting" && !c.last) {
+        if (!container.started) pendingSidecars++;
+      } else if (container.state.kind === "waiting" && !container.last) {
         pendingSidecars++;
         waiting++;
       }
-    } else if (c.state.kind === "running") running++;
+    } else if (container.state.kind === "running") running++;
     else if (ended) {
       stopped++;
-      if (isPermanent(c, ended)) stoppedPermanently++;
-      if (c.state.kind === "terminated" && ended.exitCode === 0) succeeded++;
+      if (isPermanent(container, ended)) stoppedPermanently++;
+      if (container.state.kind === "terminated" && ended.exitCode === 0) succeeded++;
     } else waiting++;
   }
   // status_manager.go TerminatePod: a pod that stops before all its containers have run is Failed.
@@ -52,18 +59,20 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   return stopped === succeeded ? "Succeeded" : "Failed";
 }
 
-function volumeMounts(c: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"> {
-  const mounts = c.spec.volumeMounts ?? [];
+function volumeMounts(container: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"> {
+  const mounts = container.spec.volumeMounts ?? [];
   if (mounts.length === 0) return {};
   return {
-    volumeMounts: mounts.map((m) => ({
-      name: m.name,
-      mountPath: m.mountPath,
-      ...(m.readOnly
+    volumeMounts: mounts.map((mount) => ({
+      name: mount.name,
+      mountPath: mount.mountPath,
+      ...(mount.readOnly
         ? {
             readOnly: true,
             recursiveReadOnly:
-              m.recursiveReadOnly === "Enabled" || m.recursiveReadOnly === "IfPossible" ? "Enabled" : "Disabled",
+              mount.recursiveReadOnly === "Enabled" || mount.recursiveReadOnly === "IfPossible"
+                ? "Enabled"
+                : "Disabled",
           }
         : {}),
     })),
@@ -74,42 +83,47 @@ function volumeMounts(c: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"
  * Reports a container that failed to start, and will be retried, as RunContainerError. Source: kubelet_pods.go
  * convertToAPIContainerStatuses.
  */
-function withStartError(c: ContainerRuntime): ContainerRuntime {
-  if (c.state.kind !== "terminated" || c.state.reason !== START_ERROR || c.retryAt === undefined) return c;
-  const { kind: _, ...last } = c.state;
-  return { ...c, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
+function withStartError(container: ContainerRuntime): ContainerRuntime {
+  if (
+    container.state.kind !== "terminated" ||
+    container.state.reason !== START_ERROR ||
+    container.retryAt === undefined
+  )
+    return container;
+  const { kind: _, ...last } = container.state;
+  return { ...container, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
 }
 
 function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
-  const c = withStartError(actual);
-  const exists = c.id !== undefined;
+  const container = withStartError(actual);
+  const exists = container.id !== undefined;
   const state =
-    c.state.kind === "running"
-      ? { running: { startedAt: c.state.startedAt } }
-      : c.state.kind === "terminated"
-        ? { terminated: toTerminatedState(c.state) }
+    container.state.kind === "running"
+      ? { running: { startedAt: container.state.startedAt } }
+      : container.state.kind === "terminated"
+        ? { terminated: toTerminatedState(container.state) }
         : {
             waiting: {
-              ...(c.state.reason ? { reason: c.state.reason } : {}),
-              ...(c.state.message ? { message: c.state.message } : {}),
+              ...(container.state.reason ? { reason: container.state.reason } : {}),
+              ...(container.state.message ? { message: container.state.message } : {}),
             },
           };
-  const user = exists ? buildContainerUser(pod, c.spec, c.prediction?.user) : undefined;
+  const user = exists ? buildContainerUser(pod, container.spec, container.prediction?.user) : undefined;
   return {
-    name: c.spec.name,
+    name: container.spec.name,
     state,
-    lastState: c.last ? { terminated: toTerminatedState(c.last) } : {},
-    ready: c.ready,
-    restartCount: c.restarts,
+    lastState: container.last ? { terminated: toTerminatedState(container.last) } : {},
+    ready: container.ready,
+    restartCount: container.restarts,
     // Report the image name from the spec until the container exists, and the fully qualified name afterwards.
-    image: c.image?.full ?? c.spec.image ?? "",
-    imageID: c.image?.id ?? "",
-    ...(exists ? { containerID: c.id } : {}),
+    image: container.image?.full ?? container.spec.image ?? "",
+    imageID: container.image?.id ?? "",
+    ...(exists ? { containerID: container.id } : {}),
     // prober_manager.go UpdatePodStatus: ephemeral containers have no probes, and so no `started`
-    ...(c.role === "ephemeral" ? {} : { started: c.started }),
-    ...(exists && c.spec.resources?.requests ? { allocatedResources: c.spec.resources.requests } : {}),
-    ...(exists ? { resources: c.spec.resources ?? {} } : {}),
-    ...volumeMounts(c),
+    ...(container.role === "ephemeral" ? {} : { started: container.started }),
+    ...(exists && container.spec.resources?.requests ? { allocatedResources: container.spec.resources.requests } : {}),
+    ...(exists ? { resources: container.spec.resources ?? {} } : {}),
+    ...volumeMounts(container),
     ...(user ? { user } : {}),
   };
 }
@@ -143,12 +157,17 @@ const foreignFields = (status: PodStatus): Partial<PodStatus> =>
  * startContainer.
  */
 function withPendingHooks(runtime: PodRuntime): PodRuntime {
-  if (!runtime.containers.some((c) => c.postStart === "open")) return runtime;
+  if (!runtime.containers.some((container) => container.postStart === "open")) return runtime;
   const state = {
     kind: "waiting",
     reason: runtime.containers[0].role === "main" ? "ContainerCreating" : "PodInitializing",
   } as const;
-  return { ...runtime, containers: runtime.containers.map((c) => (c.postStart === "open" ? { ...c, state } : c)) };
+  return {
+    ...runtime,
+    containers: runtime.containers.map((container) =>
+      container.postStart === "open" ? { ...container, state } : container,
+    ),
+  };
 }
 
 /**
@@ -161,8 +180,8 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
   if (old.phase === "Succeeded" || old.phase === "Failed") phase = old.phase;
-  const inits = runtime.containers.filter((c) => c.role !== "main");
-  const mains = runtime.containers.filter((c) => c.role === "main").sort(byName);
+  const inits = runtime.containers.filter((container) => container.role !== "main");
+  const mains = runtime.containers.filter((container) => container.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
   const failureField = (field: "message" | "reason"): object => {
     const text = runtime.failure?.[field] ?? (old.phase === phase && old[field]);
@@ -178,10 +197,14 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
     hostIPs: [{ ip: hostIP }],
     ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
     ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
-    ...(inits.length > 0 ? { initContainerStatuses: inits.map((c) => containerStatus(pod, c)) } : {}),
-    containerStatuses: mains.map((c) => containerStatus(pod, c)),
+    ...(inits.length > 0 ? { initContainerStatuses: inits.map((container) => containerStatus(pod, container)) } : {}),
+    containerStatuses: mains.map((container) => containerStatus(pod, container)),
     ...(runtime.ephemeral.length > 0
-      ? { ephemeralContainerStatuses: [...runtime.ephemeral].sort(byName).map((c) => containerStatus(pod, c)) }
+      ? {
+          ephemeralContainerStatuses: [...runtime.ephemeral]
+            .sort(byName)
+            .map((container) => containerStatus(pod, container)),
+        }
       : {}),
     qosClass: old.qosClass ?? "BestEffort",
     ...foreignFields(old),
@@ -202,7 +225,9 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
  */
 export function rejectedStatus(pod: Pod, { reason, message }: PodRejection, now: string): PodStatus {
   const { conditions = [], qosClass, startTime = now, ...old } = pod.status ?? {};
-  const otherConditions = conditions.filter((c) => !(KUBELET_CONDITIONS as readonly string[]).includes(c.type));
+  const otherConditions = conditions.filter(
+    (condition) => !(KUBELET_CONDITIONS as readonly string[]).includes(condition.type),
+  );
   return {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase: "Failed",

@@ -41,7 +41,7 @@ interface Attachments extends RunningController {
 
 const BY_NODE = "kubelet/mounts";
 const joinNames = (list: readonly { readonly name: string }[] | undefined): string =>
-  (list ?? []).map((v) => v.name).join();
+  (list ?? []).map((value) => value.name).join();
 
 /** Reports the volumes in use on all nodes. */
 export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
@@ -84,7 +84,10 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const reported = node.status?.volumesInUse ?? [];
       const used = inUse(name);
       // Volumes keep the order in which they came into use.
-      const next = [...reported.filter((v) => used.includes(v)), ...used.filter((v) => !reported.includes(v))];
+      const next = [
+        ...reported.filter((value) => used.includes(value)),
+        ...used.filter((value) => !reported.includes(value)),
+      ];
       if (next.join() === reported.join()) return;
       try {
         await options
@@ -127,7 +130,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const name = pod.spec?.nodeName ?? "";
       const node = nodes.get("", name);
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
-      const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
+      const attached = new Set((node?.status?.volumesAttached ?? []).map((volume) => volume.name));
       const wanted = [...findAttachableVolumes(pod)];
       // Report volumes as in use even if the controller has already attached them.
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);

@@ -42,7 +42,7 @@ export function nodeExpansionSize(claim: PersistentVolumeClaim, volume: Persiste
 
 /** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
 const mountsWritable = (pod: Pod, name: string): boolean =>
-  pod.spec.volumes?.some((v) => claimOf(pod, v) === name && !v.persistentVolumeClaim?.readOnly) === true;
+  pod.spec.volumes?.some((volume) => claimOf(pod, volume) === name && !volume.persistentVolumeClaim?.readOnly) === true;
 
 interface ExpansionOptions {
   readonly pace: Pace;
@@ -74,7 +74,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     const [namespace, name] = key.split("/");
     const claim = claims.get(namespace, name);
     const size = sizeFor(claim);
-    const pod = claim && size && options.users(namespace, name).find((p) => mountsWritable(p, name));
+    const pod = claim && size && options.users(namespace, name).find((pod) => mountsWritable(pod, name));
     if (!claim || !size || !pod) {
       startedAt.delete(key);
       return undefined;

@@ -164,7 +164,9 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
       if (names.length === 0) return [];
       const boundVolume = (claim = ""): string =>
         claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
-      return usedVolumes(pod).flatMap((v) => (names.includes(boundVolume(claimOf(pod, v))) ? [v.name] : []));
+      return usedVolumes(pod).flatMap((volume) =>
+        names.includes(boundVolume(claimOf(pod, volume))) ? [volume.name] : [],
+      );
     },
     faults: (pod) => [
       ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),

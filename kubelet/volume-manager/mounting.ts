@@ -65,7 +65,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
       apply() {
         checks.set(runtime, { isMounted, at: now + period });
         if (isMounted) return { events: images.syncWarnings(pod), silent: true };
-        const failed = volumes.faults(pod).map((f) => f.volume);
+        const failed = volumes.faults(pod).map((failure) => failure.volume);
         return {
           events: [createFailedMountEvent(volumes.unprocessed(pod), failed, volumes.unattached(pod))],
           silent: true,

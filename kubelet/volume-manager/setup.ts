@@ -49,8 +49,8 @@ function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpCont
   return `kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver ${name} (only supports [${only}])`;
 }
 
-const hostPathOf = (v: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] =>
-  v.hostPath ?? persistent?.spec.hostPath;
+const hostPathOf = (volume: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] =>
+  volume.hostPath ?? persistent?.spec.hostPath;
 
 /**
  * Whether the kubelet enforces ReadWriteOncePod for the volume. It cannot for hostPath and NFS, whose mounts are
@@ -103,17 +103,17 @@ function findFailedStep(
 
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
 export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure[] {
-  return findFallibleVolumes(pod).flatMap((v): SetUpFailure[] => {
-    const persistent = findPersistentVolume(pod, v, context);
-    const name = persistent?.metadata.name ?? v.name;
-    const failed = persistent && findFailedStep(persistent, claimOf(pod, v) ?? "", context);
+  return findFallibleVolumes(pod).flatMap((volume): SetUpFailure[] => {
+    const persistent = findPersistentVolume(pod, volume, context);
+    const name = persistent?.metadata.name ?? volume.name;
+    const failed = persistent && findFailedStep(persistent, claimOf(pod, volume) ?? "", context);
     if (failed) {
       const message = `${failed[0]} failed for volume "${name}" : ${failed[1]}`;
-      return [{ volume: v.name, event: { type: "Warning", reason: "FailedMount", message } }];
+      return [{ volume: volume.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
-    const path = hostPathOf(v, persistent);
-    const fault = path ? context.disk.setUp(path) : v.csi && validateInlineVolume(v.csi, context.driver);
-    return fault === undefined ? [] : [{ volume: v.name, event: mountFailedEvent(name, fault) }];
+    const path = hostPathOf(volume, persistent);
+    const fault = path ? context.disk.setUp(path) : volume.csi && validateInlineVolume(volume.csi, context.driver);
+    return fault === undefined ? [] : [{ volume: volume.name, event: mountFailedEvent(name, fault) }];
   });
 }
 
@@ -124,9 +124,9 @@ const KUBELET = "/var/lib/kubelet";
  * GenerateMapVolumeFunc.
  */
 export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk">): PodEvent[] {
-  return findFallibleVolumes(pod).flatMap((v) => {
-    const persistent = findPersistentVolume(pod, v, context);
-    const path = hostPathOf(v, persistent);
+  return findFallibleVolumes(pod).flatMap((volume) => {
+    const persistent = findPersistentVolume(pod, volume, context);
+    const path = hostPathOf(volume, persistent);
     if (path) context.disk.ensureExists(path);
     // Earlier releases mounted local volumes whose directory did not exist. Create it, so that replacement pods can
     // mount the volume too.

@@ -16,9 +16,9 @@ interface VolumeUses {
 function collectVolumeUses({ spec }: Pod): VolumeUses {
   const [mounts, devices] = [new Set<string>(), new Set<string>()];
   for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
-    for (const c of list ?? []) {
-      for (const { name } of c.volumeMounts ?? []) mounts.add(name);
-      for (const { name } of c.volumeDevices ?? []) devices.add(name);
+    for (const container of list ?? []) {
+      for (const { name } of container.volumeMounts ?? []) mounts.add(name);
+      for (const { name } of container.volumeDevices ?? []) devices.add(name);
     }
   return { mounts, devices };
 }
@@ -36,12 +36,12 @@ const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection
   secret !== undefined ||
   !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 
-const isFallible = (v: core.Volume): boolean =>
-  hasReferences(v) ||
-  !!v.projected?.sources?.some(
+const isFallible = (volume: core.Volume): boolean =>
+  hasReferences(volume) ||
+  !!volume.projected?.sources?.some(
     (source) => hasReferences(source) || source.clusterTrustBundle || source.podCertificate,
   ) ||
-  !!(v.persistentVolumeClaim ?? v.ephemeral ?? v.hostPath ?? v.csi);
+  !!(volume.persistentVolumeClaim ?? volume.ephemeral ?? volume.hostPath ?? volume.csi);
 
 /**
  * Returns the volumes that at least one container uses. The kubelet ignores unused volumes, even if they are invalid.
@@ -71,7 +71,8 @@ export const claimOf = (
   persistentVolumeClaim ? persistentVolumeClaim.claimName : ephemeral ? `${pod.metadata.name}-${name}` : undefined;
 
 /** The claims that the pod needs on its node. */
-export const claimsOf = (pod: Pod): string[] => findFallibleVolumes(pod).flatMap((v) => claimOf(pod, v) ?? []);
+export const claimsOf = (pod: Pod): string[] =>
+  findFallibleVolumes(pod).flatMap((volume) => claimOf(pod, volume) ?? []);
 
 export interface VolumeLookup {
   claim(name: string): PersistentVolumeClaim | undefined;
@@ -141,9 +142,9 @@ function validateVolume(
 export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
   if (claimsOf(pod).length === 0) return [];
   const uses = collectVolumeUses(pod);
-  return usedVolumes(pod).flatMap((v) => {
-    const message = validateVolume(pod, v, uses, lookup);
-    return message === undefined ? [] : [{ volume: v.name, message }];
+  return usedVolumes(pod).flatMap((volume) => {
+    const message = validateVolume(pod, volume, uses, lookup);
+    return message === undefined ? [] : [{ volume: volume.name, message }];
   });
 }
 
@@ -158,8 +159,8 @@ export function createFailedMountEvent(
   unmounted: readonly string[],
   unattached: readonly string[],
 ): PodEvent {
-  const failed = faults.map((f) => f.volume);
-  const why = [...new Set(faults.map((f) => f.message))].sort().join("; ");
+  const failed = faults.map((failure) => failure.volume);
+  const why = [...new Set(faults.map((failure) => failure.message))].sort().join("; ");
   const lists = `unmounted volumes=${formatNames([...failed, ...unmounted, ...unattached])}, unattached volumes=${formatNames(unattached)}, failed to process volumes=${formatNames(failed)}`;
   return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${why}` };
 }

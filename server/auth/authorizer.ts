@@ -21,7 +21,8 @@ export interface NonResourceAuthAttributes {
 
 export type AuthorizationAttributes = ResourceAttributes | NonResourceAuthAttributes;
 
-export const isNonResourceRequest = (a: AuthorizationAttributes): a is NonResourceAuthAttributes => "path" in a;
+export const isNonResourceRequest = (attributes: AuthorizationAttributes): attributes is NonResourceAuthAttributes =>
+  "path" in attributes;
 
 export interface AuthorizationDecision {
   readonly allowed: boolean;

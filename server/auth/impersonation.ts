@@ -118,7 +118,7 @@ export function createImpersonation(
   return (attributes, target) => {
     const lastMode = lastModeByUser.get(attributes.user.name);
     let firstError: unknown;
-    for (const mode of lastMode ? [lastMode, ...MODES.filter((m) => m !== lastMode)] : MODES) {
+    for (const mode of lastMode ? [lastMode, ...MODES.filter((mode) => mode !== lastMode)] : MODES) {
       if (!mode.applies(target, attributes.user)) continue;
       try {
         const user = authorizeImpersonation(authorizer, mode.name, attributes, target);
@@ -141,9 +141,9 @@ function authorizeImpersonation(
   attributes: AuthorizationAttributes,
   target: UserInfo,
 ): UserInfo {
-  const check = (a: AuthorizationAttributes): void => {
-    const { allowed, reason } = authorizer.authorize(a);
-    if (!allowed) throw forbiddenStatusError(a, reason);
+  const check = (attributes: AuthorizationAttributes): void => {
+    const { allowed, reason } = authorizer.authorize(attributes);
+    if (!allowed) throw forbiddenStatusError(attributes, reason);
   };
   if (mode) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
   const permission = (resource: string, name: string, more: Partial<ResourceAttributes> = {}): ResourceAttributes => ({
@@ -184,9 +184,12 @@ function authorizeImpersonation(
     : { ...target, groups };
 }
 
-const allowed = (check: (a: AuthorizationAttributes) => void, a: AuthorizationAttributes): boolean => {
+const allowed = (
+  check: (attributes: AuthorizationAttributes) => void,
+  attributes: AuthorizationAttributes,
+): boolean => {
   try {
-    check(a);
+    check(attributes);
     return true;
   } catch {
     return false;
@@ -197,7 +200,7 @@ function checkGroups(
   groups: readonly string[],
   constrained: boolean,
   permission: (name: string) => AuthorizationAttributes,
-  check: (a: AuthorizationAttributes) => void,
+  check: (attributes: AuthorizationAttributes) => void,
 ): void {
   if (constrained) {
     if (groups.includes(""))
@@ -213,7 +216,7 @@ function checkExtra(
   extra: Readonly<Record<string, readonly string[]>>,
   constrained: boolean,
   permission: (name: string, key: string) => AuthorizationAttributes,
-  check: (a: AuthorizationAttributes) => void,
+  check: (attributes: AuthorizationAttributes) => void,
 ): void {
   const entries = Object.entries(extra);
   if (constrained && entries.length) {
@@ -231,7 +234,7 @@ function checkExtra(
 function validateExtra(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
   for (const [key, values] of entries) {
     if (key === "") return "impersonating the empty string key in extra is not allowed";
-    const errors = isDomainPrefixedPath("extra.key", key).map((f) => `${f.field}: ${f.message}`);
+    const errors = isDomainPrefixedPath("extra.key", key).map((error) => `${error.field}: ${error.message}`);
     if (errors.length) return `impersonating an invalid key in extra is not allowed: ${aggregate(errors)}`;
     if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quote(key)}`;
     if (values.includes("")) return "impersonating the empty string value in extra is not allowed";

@@ -43,7 +43,9 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 /** Lists a spec's managed field paths. Structs are expanded, and lists are atomic. */
 function managedFieldPaths(value: unknown, path: string, structs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];
-  const members = Object.entries(value).flatMap(([field, v]) => managedFieldPaths(v, `${path} f:${field}`, structs));
+  const members = Object.entries(value).flatMap(([field, value]) =>
+    managedFieldPaths(value, `${path} f:${field}`, structs),
+  );
   // an optional struct also gets a "." entry, which marks ownership of the struct itself
   return structs.some((field) => path.endsWith(` f:${field}`)) ? [`${path} .`, ...members] : members;
 }

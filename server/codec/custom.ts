@@ -93,20 +93,20 @@ export function withSortedKeys<T>(value: T): T {
     return (items as T | undefined) ?? value;
   }
   if (hasKeysInOrder(value)) {
-    let out: T | undefined;
+    let result: T | undefined;
     for (const key in value) {
       if (typeof value[key] !== "object") continue;
       const item = withSortedKeys(value[key]);
       if (item === value[key]) continue;
-      out ??= { ...value };
-      setOwnProperty(out as Record<string, unknown>, key, item);
+      result ??= { ...value };
+      setOwnProperty(result as Record<string, unknown>, key, item);
     }
-    return out ?? value;
+    return result ?? value;
   }
-  const out: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort())
-    setOwnProperty(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
-  return out as T;
+    setOwnProperty(result, key, withSortedKeys((value as Record<string, unknown>)[key]));
+  return result as T;
 }
 
 function hasKeysInOrder(value: object): boolean {

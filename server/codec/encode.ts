@@ -44,15 +44,15 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);
   const empty = bytes.length <= 2;
-  const out = Buffer.allocUnsafe(prefix.length + bytes.length + (empty ? -1 : 0));
-  prefix.copy(out);
-  if (empty) out[prefix.length] = 0x7d;
+  const result = Buffer.allocUnsafe(prefix.length + bytes.length + (empty ? -1 : 0));
+  prefix.copy(result);
+  if (empty) result[prefix.length] = 0x7d;
   else {
     // The stored opening brace becomes the comma.
-    bytes.copy(out, prefix.length);
-    out[prefix.length] = 0x2c;
+    bytes.copy(result, prefix.length);
+    result[prefix.length] = 0x2c;
   }
-  return out;
+  return result;
 }
 
 /** The bytes around and between the items of a list. */

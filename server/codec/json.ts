@@ -331,7 +331,7 @@ export function nestsTooDeep(value: unknown): boolean {
     if (depth > MAX_PARSED_DEPTH * 2) return true;
     level = level.flatMap((item) =>
       typeof item === "object" && item !== null
-        ? Object.values(item).filter((v) => typeof v === "object" && v !== null)
+        ? Object.values(item).filter((value) => typeof value === "object" && value !== null)
         : [],
     );
   }
@@ -370,9 +370,9 @@ export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boo
   if (Array.isArray(value)) return value.map((item) => toPlainJson(item, keep));
   if (value instanceof JsonEntries)
     return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
-  const out: Record<string, unknown> = {};
-  for (const key in value) setOwnProperty(out, key, toPlainJson(value[key], keep));
-  return out;
+  const result: Record<string, unknown> = {};
+  for (const key in value) setOwnProperty(result, key, toPlainJson(value[key], keep));
+  return result;
 }
 
 /** Returns the number of keys at all levels of a value. */

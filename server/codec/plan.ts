@@ -260,15 +260,15 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
     if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, go, tracker);
     const n = value.length;
     if (n === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
-    const out: unknown[] = new Array(n);
+    const result: unknown[] = new Array(n);
     const path = tracker?.path;
     for (let i = 0; i < n; i++) {
       if (tracker) tracker.path = `${path}[${i}]`;
       const read = value[i] === undefined ? undefined : item(value[i], tracker);
-      out[i] = read === undefined ? zero() : read;
+      result[i] = read === undefined ? zero() : read;
     }
     if (tracker) tracker.path = path as string;
-    return out;
+    return result;
   };
 }
 
@@ -286,7 +286,7 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     const keys = entryMap ? [...entryMap.keys()] : Object.keys(value);
     if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
-    const out: Record<string, unknown> = {};
+    const result: Record<string, unknown> = {};
     if (tracker) {
       // Errors are reported in input order, while the entries are sorted by key.
       const path = tracker.path;
@@ -297,16 +297,16 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
         read.set(key, item(each, tracker));
         tracker.path = path;
       }
-      for (const key of keys.sort(byBytes)) setOwnProperty(out, key, read.get(key) ?? zero());
-      return out;
+      for (const key of keys.sort(byBytes)) setOwnProperty(result, key, read.get(key) ?? zero());
+      return result;
     }
     if (!ascending(keys)) keys.sort(byBytes);
     for (const key of keys) {
       const each = (value as Record<string, ExactJson>)[key];
       const read = each === undefined ? undefined : item(each, undefined);
-      setOwnProperty(out, key, read === undefined ? zero() : read);
+      setOwnProperty(result, key, read === undefined ? zero() : read);
     }
-    return out;
+    return result;
   };
 }
 
@@ -337,10 +337,10 @@ function specialDecoder(name: GoSpecial): Decoder {
   return (value, tracker) => {
     if (value === null) return undefined;
     if (fastDecodeState.counting && typeof value === "object") countKeys(value);
-    const out = read(value);
-    if (!(out instanceof InvalidSpecialValue)) return out;
+    const result = read(value);
+    if (!(result instanceof InvalidSpecialValue)) return result;
     if (!tracker) throw RETRY;
-    return tracker.abort(out.reason);
+    return tracker.abort(result.reason);
   };
 }
 
@@ -361,20 +361,20 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
   const inner = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
     if (!tracker) {
       const { unknown } = fastDecodeState;
-      const out = decode(value, undefined);
+      const result = decode(value, undefined);
       fastDecodeState.unknown = unknown;
-      return out;
+      return result;
     }
     const nestedTracker = new DecodeTracker();
-    let out: unknown;
+    let result: unknown;
     try {
-      out = decode(value, nestedTracker);
+      result = decode(value, nestedTracker);
     } catch (error) {
       if (error instanceof TypeMismatchError) tracker.abort(error.mismatch);
       throw error;
     }
     if (nestedTracker.error) tracker.abort(nestedTracker.error.mismatch ?? nestedTracker.error.message);
-    return out;
+    return result;
   };
   return (value, tracker) => {
     if (name === "JSONSchemaPropsOrBool") {
@@ -412,20 +412,20 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
       read[i] = fastDecodeState.kept?.has(item) ? item : slots[i].decode(item, undefined);
       pendingBits |= 1 << i;
     }
-  const out: Record<string, unknown> = {};
-  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) writeSlot(out, slots[i], read[i]);
+  const result: Record<string, unknown> = {};
+  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], read[i]);
   // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
       const i = 31 - Math.clz32(pendingBits & -pendingBits);
-      writeSlot(out, slots[i], read[i]);
+      writeSlot(result, slots[i], read[i]);
     }
-  return out;
+  return result;
 }
 
-function writeSlot(out: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
-  if (slot.write === "always") out[slot.name] = value === undefined ? slot.zero() : value;
-  else if (value !== undefined && (slot.write === "present" || value)) out[slot.name] = value;
+function writeSlot(result: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
+  if (slot.write === "always") result[slot.name] = value === undefined ? slot.zero() : value;
+  else if (value !== undefined && (slot.write === "present" || value)) result[slot.name] = value;
 }
 
 function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
@@ -484,15 +484,15 @@ function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, 
   if (!isObject(first) || !isObject(second)) return second;
   if (type.k === "map") return { ...first, ...second };
   if (type.k !== "struct") return second;
-  const out: { [key: string]: ExactJson } = { ...first };
+  const result: { [key: string]: ExactJson } = { ...first };
   const { slots, index } = getStructPlan(type.name);
   for (const [key, value] of Object.entries(second)) {
     const slot = slots[index.get(key) ?? -1];
     setOwnProperty(
-      out,
+      result,
       key,
       slot && key in first ? overlay(slot.field.type, slot.field.pointer, first[key], value) : value,
     );
   }
-  return out;
+  return result;
 }

@@ -57,10 +57,10 @@ export function sortedDeep(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sortedDeep);
   if (value === null || typeof value !== "object" || value instanceof RawText || value instanceof NumberText)
     return value;
-  const out: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort())
-    setOwnProperty(out, key, sortedDeep((value as Record<string, unknown>)[key]));
-  return out;
+    setOwnProperty(result, key, sortedDeep((value as Record<string, unknown>)[key]));
+  return result;
 }
 
 /** Reads an own property, so that user-supplied keys such as "constructor" do not match inherited properties. */
@@ -86,9 +86,9 @@ export const plainFields = new WeakSet<object>();
 /** Decodes a FieldsV1 value. These values are immutable, so each is checked only once. */
 function decodeFieldsV1(value: ExactJson): unknown {
   if (typeof value === "object" && value !== null && plainFields.has(value)) return value;
-  const out = decodeRaw(value);
-  if (typeof out === "object" && out !== null && out === value) plainFields.add(out);
-  return out;
+  const result = decodeRaw(value);
+  if (typeof result === "object" && result !== null && result === value) plainFields.add(result);
+  return result;
 }
 
 type SpecialDecoder = (value: ExactJson) => unknown;

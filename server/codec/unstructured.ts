@@ -54,7 +54,7 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
   if (goKindName(value) !== "map") throw new DecodeError(`cannot restore struct from: ${goKindName(value)}`);
   if (value instanceof RawText) return value;
   const object = value as Record<string, unknown>;
-  let out: Record<string, unknown> | undefined;
+  let result: Record<string, unknown> | undefined;
   const childPath = (key: string): string => (path ? `${path}.${key}` : key);
   const unknownNames = fastDecodeState.unknownFields?.[name];
   for (const field of mustStruct(name).fields) {
@@ -62,13 +62,13 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
     const input = getOwnValue(object, field.name);
     const converted = convertValue(field.type, input, childPath(field.name), unknown);
     if (converted === input) continue;
-    out ??= { ...object };
-    out[field.name] = converted;
+    result ??= { ...object };
+    result[field.name] = converted;
   }
   const fields = fieldsOf(name);
   for (const key of Object.keys(object))
     if (!fields.has(key) || unknownNames?.includes(key)) unknown.push(`unknown field "${childPath(key)}"`);
-  return out ?? object;
+  return result ?? object;
 }
 
 function convertValue(type: TypeRef, value: unknown, path: string, unknown: string[]): unknown {

@@ -25,7 +25,7 @@ function parseClause(part: string): AcceptClause | undefined {
   return { type, subtype: subtype === "" ? "*" : trim(subtype), q, params };
 }
 
-const wildcards = (c: AcceptClause): number => Number(c.type === "*") + Number(c.subtype === "*");
+const wildcards = (clause: AcceptClause): number => Number(clause.type === "*") + Number(clause.subtype === "*");
 
 /**
  * Parses an Accept header, sorted by quality and then specificity. Invalid clauses are ignored. Source:

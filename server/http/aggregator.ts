@@ -37,9 +37,11 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
     add(group, version, { group: groupPriorityMinimum, version: versionPriority });
   }
   const ranked = [...groups].map(([name, versions]) => {
-    const rank = Math.max(...versions.map((v) => v.priority.group));
+    const rank = Math.max(...versions.map((version) => version.priority.group));
     // with equal priorities, the group whose service has the smaller name comes first
-    const names = versions.filter((v) => v.priority.group === rank).map((v) => `${v.version}.${name}`);
+    const names = versions
+      .filter((version) => version.priority.group === rank)
+      .map((version) => `${version.version}.${name}`);
     return { name, versions, rank, tie: form === "aggregated" ? name : names.reduce((a, b) => (b < a ? b : a)) };
   });
   return ranked
@@ -48,6 +50,6 @@ export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plai
       name,
       versions: versions
         .sort((a, b) => b.priority.version - a.priority.version || compareVersions(a.version, b.version))
-        .map((v) => v.version),
+        .map((version) => version.version),
     }));
 }

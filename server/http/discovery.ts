@@ -15,7 +15,10 @@ interface DiscoverySubresource {
 /** The subresources of a kind, by name. */
 function subresourcesOf(kind: Kind): DiscoverySubresource[] {
   const subs: DiscoverySubresource[] = [];
-  for (const name of [...(kind.status ? ["status"] : []), ...(kind.views ?? []).map((v) => v.name)]) {
+  for (const name of [
+    ...(kind.status ? ["status"] : []),
+    ...(kind.views ?? []).map((subresource) => subresource.name),
+  ]) {
     const view = getSubresourceView(kind, name);
     if (view) subs.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
   }
@@ -82,8 +85,8 @@ export const apiGroupList = (groups: readonly ApiGroup[]): object => ({
   kind: "APIGroupList",
   apiVersion: "v1",
   groups: groups
-    .filter((g) => g.name)
-    .map((g) => ({ name: g.name, versions: versionsOf(g), preferredVersion: versionsOf(g)[0] })),
+    .filter((group) => group.name)
+    .map((group) => ({ name: group.name, versions: versionsOf(group), preferredVersion: versionsOf(group)[0] })),
 });
 
 /** Builds the APIVersions for `/api`. */
@@ -105,7 +108,7 @@ export function aggregateDiscovery(
   const items = groups.map((group) => ({
     metadata: group.name ? { name: group.name } : {},
     versions: group.versions.map((version) => {
-      const localKinds = kinds.filter((k) => k.group === group.name && k.version === version);
+      const localKinds = kinds.filter((kind) => kind.group === group.name && kind.version === version);
       if (localKinds.length > 0)
         return { version, resources: sortByResource(localKinds).map(describeResource), freshness: "Current" };
       const remoteVersion = remote.get(`${group.name}/${version}`);
@@ -128,10 +131,10 @@ function describeResource(kind: Kind): object {
     ...(kind.categories?.length ? { categories: kind.categories } : {}),
     ...(subs.length
       ? {
-          subresources: subs.map((s) => ({
-            subresource: s.name,
-            responseKind: { group: s.group, version: s.version, kind: s.kind },
-            verbs: s.verbs,
+          subresources: subs.map((subresource) => ({
+            subresource: subresource.name,
+            responseKind: { group: subresource.group, version: subresource.version, kind: subresource.kind },
+            verbs: subresource.verbs,
           })),
         }
       : {}),

@@ -173,7 +173,7 @@ async function serveDiscovery(
     const aggregatedType = negotiateAggregated(accept);
     if (aggregatedType) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
-      const picked = groups.filter((g) => (head === "api") === (g.name === ""));
+      const picked = groups.filter((group) => (head === "api") === (group.name === ""));
       const remote = await discoverAggregated(options.aggregator, kinds, picked);
       return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), aggregatedType);
     }
@@ -188,7 +188,7 @@ async function serveDiscovery(
   }
   const version = head === "api" ? second : third;
   const candidateGroups = version === undefined ? registeredGroups(kinds, store, "plain") : kinds.groups;
-  const group = candidateGroups.find((g) => g.name === (head === "api" ? "" : second));
+  const group = candidateGroups.find((group) => group.name === (head === "api" ? "" : second));
   if (!group) return plainNotFound(reply);
   if (version === undefined) return sendValue(reply, apiGroup(group), negotiate(accept, { transforms: false, routed }));
   if (!group.versions.includes(version)) {
@@ -196,7 +196,7 @@ async function serveDiscovery(
     throw unknownResource();
   }
   if (request.method !== "GET") throw methodNotSupported();
-  const versionKinds = kinds.all.filter((k) => k.group === group.name && k.version === version);
+  const versionKinds = kinds.all.filter((kind) => kind.group === group.name && kind.version === version);
   return sendValue(reply, resourceList(group.name, version, versionKinds), negotiate(accept, { transforms: false }));
 }
 
@@ -241,7 +241,7 @@ async function sendAggregated(
 function listRootPaths(options: NonResourceOptions): string[] {
   const paths = ["/api", "/api/v1", "/apis", "/apis/"];
   for (const group of options.services.kinds.groups)
-    if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((v) => `/apis/${group.name}/${v}`));
+    if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((value) => `/apis/${group.name}/${value}`));
   if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
   if (options.services.kinds.release.features.ComponentFlagz) paths.push("/flagz");
   if (options.services.kinds.release.features.ComponentStatusz) paths.push("/statusz");

@@ -234,7 +234,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
     apiVersion: `meta.k8s.io/${version}`,
     metadata,
     // upstream appends to a nil slice, so an empty list is null
-    items: objects.length ? objects.map((o) => toPartialObjectMetadata(kind, o, version)) : null,
+    items: objects.length ? objects.map((object) => toPartialObjectMetadata(kind, object, version)) : null,
   };
   return send(reply, 200, accepted, valueBody(body));
 }

@@ -17,12 +17,12 @@ export interface TableOptions {
   readonly isList?: boolean;
 }
 
-const definition = (c: TableColumn): object => ({
-  name: c.name,
-  type: c.type,
-  format: c.format ?? "",
-  description: c.description ?? "",
-  priority: c.priority ?? 0,
+const definition = (column: TableColumn): object => ({
+  name: column.name,
+  type: column.type,
+  format: column.format ?? "",
+  description: column.description ?? "",
+  priority: column.priority ?? 0,
 });
 
 /**

@@ -4,7 +4,7 @@ import type { DeleteParameters } from "./delete.js";
 /** Validates the options of a deletion. Source: apimachinery pkg/apis/meta/v1/validation ValidateDeleteOptions. */
 
 export const validateDryRun = (values: readonly string[]): FieldError[] =>
-  values.some((v) => v !== "All") ? [notSupported("dryRun", values, ["All"])] : [];
+  values.some((value) => value !== "All") ? [notSupported("dryRun", values, ["All"])] : [];
 
 export function validateDeleteOptions(
   options: DeleteParameters & { readonly dryRun?: readonly string[] },

@@ -165,6 +165,6 @@ function writtenAt(entry: KeyValue, kind: Kind): number {
   const { creationTimestamp, managedFields = [] } = readWrittenObject(entry, kind).metadata;
   return Math.max(
     0,
-    ...[creationTimestamp, ...managedFields.map((m) => m.time)].map((time) => Date.parse(time ?? "") || 0),
+    ...[creationTimestamp, ...managedFields.map((entry) => entry.time)].map((time) => Date.parse(time ?? "") || 0),
   );
 }

@@ -259,13 +259,13 @@ export function copyToEdit<T extends ApiObject>(object: T): T {
 /** Copies metadata, inserting the resourceVersion between uid and generation to match Go's field order. */
 function withResourceVersion(meta: ObjectMeta, resourceVersion: string): ObjectMeta {
   const { name, generateName, namespace, selfLink: _, uid, resourceVersion: __, ...rest } = meta;
-  const out: ObjectMeta = {};
-  if (name) out.name = name;
-  if (generateName) out.generateName = generateName;
-  if (namespace) out.namespace = namespace;
-  if (uid) out.uid = uid;
-  out.resourceVersion = resourceVersion;
-  return Object.assign(out, rest);
+  const result: ObjectMeta = {};
+  if (name) result.name = name;
+  if (generateName) result.generateName = generateName;
+  if (namespace) result.namespace = namespace;
+  if (uid) result.uid = uid;
+  result.resourceVersion = resourceVersion;
+  return Object.assign(result, rest);
 }
 
 /** Serializes a built-in object for storage, without kind and apiVersion. */

@@ -315,7 +315,7 @@ function patchedText(value: unknown, touched: TouchedPaths): string {
   if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
   const fields = Object.entries(value)
-    .filter(([, v]) => v !== undefined)
+    .filter(([, value]) => value !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-  return `{${fields.map(([k, v]) => `${stringify(k)}:${patchedText(v, Object.hasOwn(touched, k) ? touched[k] : undefined)}`).join(",")}}`;
+  return `{${fields.map(([k, value]) => `${stringify(k)}:${patchedText(value, Object.hasOwn(touched, k) ? touched[k] : undefined)}`).join(",")}}`;
 }

@@ -197,27 +197,27 @@ function commentEnd(text: string, start: number): number {
 
 /** Rewrites a page's links. As upstream, an unterminated tag is dropped. */
 export function rewritePage(text: string, rewrite: (url: string) => string): string {
-  const out: string[] = [];
+  const result: string[] = [];
   let done = 0;
-  for (let found = matchAt(MARKUP, text, 0); found; found = matchAt(MARKUP, text, done)) {
-    const start = found.index;
+  for (let match = matchAt(MARKUP, text, 0); match; match = matchAt(MARKUP, text, done)) {
+    const start = match.index;
     const isEnd = /[A-Za-z]/.test(text[start + 2] ?? "") && text[start + 1] === "/";
     const isStart = /[A-Za-z]/.test(text[start + 1] ?? "");
-    out.push(text.slice(done, start));
+    result.push(text.slice(done, start));
     if (!isStart && !isEnd) {
       done = commentEnd(text, start);
-      out.push(text.slice(start, done));
+      result.push(text.slice(start, done));
       continue;
     }
     const tag = parseTag(text, start + (isEnd ? 2 : 1));
-    if (!tag) return out.join("");
+    if (!tag) return result.join("");
     done = tag.end;
-    out.push(isEnd ? text.slice(start, done) : formatTag(tag, rewrite));
+    result.push(isEnd ? text.slice(start, done) : formatTag(tag, rewrite));
     if (isEnd) continue;
     const end = tag.name === "plaintext" ? text.length : RAW.has(tag.name) ? rawEnd(text, tag.name, done) : done;
-    out.push(text.slice(done, end));
+    result.push(text.slice(done, end));
     done = end;
   }
-  out.push(text.slice(done));
-  return out.join("");
+  result.push(text.slice(done));
+  return result.join("");
 }

@@ -33,11 +33,11 @@ const isScalar = (type: CelType): boolean =>
 const isAccumulator = (name: string | undefined): boolean => name === "@result" || name === "__result__";
 
 /** Returns the size of a literal. */
-function literalSize(e: Expr): number | undefined {
-  if (e.kind === "list") return e.elements.length;
-  if (e.kind === "map") return e.entries.length;
-  if (e.kind !== "literal") return undefined;
-  return typeof e.value === "string" ? [...e.value].length : 1;
+function literalSize(expr: Expr): number | undefined {
+  if (expr.kind === "list") return expr.elements.length;
+  if (expr.kind === "map") return expr.entries.length;
+  if (expr.kind !== "literal") return undefined;
+  return typeof expr.value === "string" ? [...expr.value].length : 1;
 }
 
 const ANY: readonly (Overload | undefined)[] = [undefined];
@@ -55,168 +55,172 @@ class Estimator {
   ) {}
 
   /** Estimates a node's cost. The result is cached, because a macro can use the same node twice. */
-  cost(e: Expr): CostRange {
-    let cost = this.costs.get(e);
+  cost(expr: Expr): CostRange {
+    let cost = this.costs.get(expr);
     if (!cost) {
-      cost = this.computeCost(e);
-      this.costs.set(e, cost);
+      cost = this.computeCost(expr);
+      this.costs.set(expr, cost);
     }
     return cost;
   }
 
-  private computeCost(e: Expr): CostRange {
+  private computeCost(expr: Expr): CostRange {
     // A qualified name such as `a.b` costs the same as a single variable.
-    if (e.kind === "ident" || this.facts.names.has(e)) {
-      const name = this.facts.names.get(e) ?? (e as { name: string }).name;
-      this.paths.set(e, this.locals.get(name)?.path ?? [name]);
+    if (expr.kind === "ident" || this.facts.names.has(expr)) {
+      const name = this.facts.names.get(expr) ?? (expr as { name: string }).name;
+      this.paths.set(expr, this.locals.get(name)?.path ?? [name]);
       return ONE;
     }
-    switch (e.kind) {
+    switch (expr.kind) {
       case "select":
-        return this.select(e);
+        return this.select(expr);
       case "call":
-        return this.call(e);
+        return this.call(expr);
       case "list":
-        return add(fixed(LIST_COST), this.construct(e, "list", [], e.elements));
+        return add(fixed(LIST_COST), this.construct(expr, "list", [], expr.elements));
       case "map":
-        return add(fixed(MAP_COST), this.construct(e, "map", e.entries.map((entry) => entry.key), e.entries.map((entry) => entry.value))); // biome-ignore format: one line
+        return add(fixed(MAP_COST), this.construct(expr, "map", expr.entries.map((entry) => entry.key), expr.entries.map((entry) => entry.value))); // biome-ignore format: one line
       case "struct":
-        return add(fixed(STRUCT_COST), ...e.fields.map((field) => this.cost(field.value)));
+        return add(fixed(STRUCT_COST), ...expr.fields.map((field) => this.cost(field.value)));
       case "comprehension":
-        return this.isBind(e) ? this.bind(e) : this.loop(e);
+        return this.isBind(expr) ? this.bind(expr) : this.loop(expr);
       default:
         return ZERO;
     }
   }
 
-  private select(e: Expr & { kind: "select" }): CostRange {
-    const operand = this.cost(e.operand);
-    if (e.testOnly) return operand;
-    this.paths.set(e, [...this.pathOf(e.operand), e.written ?? e.field]);
-    return ["map", "struct", "param"].includes(this.facts.typeOf(e.operand).kind) ? add(operand, ONE) : operand;
+  private select(expr: Expr & { kind: "select" }): CostRange {
+    const operand = this.cost(expr.operand);
+    if (expr.testOnly) return operand;
+    this.paths.set(expr, [...this.pathOf(expr.operand), expr.written ?? expr.field]);
+    return ["map", "struct", "param"].includes(this.facts.typeOf(expr.operand).kind) ? add(operand, ONE) : operand;
   }
 
-  private call(e: Expr & { kind: "call" }): CostRange {
-    const callee = this.facts.calls.get(e);
-    const args = e.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
-    if (e.name === "dyn") {
-      this.copySizes(e, e.args[0]);
+  private call(expr: Expr & { kind: "call" }): CostRange {
+    const callee = this.facts.calls.get(expr);
+    const args = expr.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
+    if (expr.name === "dyn") {
+      this.copySizes(expr, expr.args[0]);
       return add(ONE, args[0]);
     }
-    if (e.name === "_&&_" || e.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
-    if (e.name === "_?_:_") return this.conditional(e.args as [Expr, Expr, Expr], e, args);
+    if (expr.name === "_&&_" || expr.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
+    if (expr.name === "_?_:_") return this.conditional(expr.args as [Expr, Expr, Expr], expr, args);
     const member = callee?.member ?? false;
-    const target = member && e.target ? this.cost(e.target) : ZERO;
-    const nodes = (member && e.target ? [e.target, ...e.args] : e.args).map((arg) =>
+    const target = member && expr.target ? this.cost(expr.target) : ZERO;
+    const nodes = (member && expr.target ? [expr.target, ...expr.args] : expr.args).map((arg) =>
       this.argument(arg),
     ) as unknown as Parameters<Estimate>[0];
     let estimate: CallEstimate | undefined;
     for (const overload of callee?.overloads ?? ANY) {
       estimate = unionEstimates(
         estimate,
-        estimateCall({ name: callee?.name ?? e.name, overload, member, args: nodes }),
+        estimateCall({ name: callee?.name ?? expr.name, overload, member, args: nodes }),
       );
-      const container = e.name === "_[_]" ? overload?.args[0]?.kind : undefined;
+      const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
         const { size: _, ...rest } = estimate;
-        const size = this.entryOf(e.args[0])?.value;
+        const size = this.entryOf(expr.args[0])?.value;
         estimate = size ? { ...rest, size } : rest;
-        this.paths.set(e, [...this.pathOf(e.args[0]), container === "list" ? "@items" : "@values"]);
+        this.paths.set(expr, [...this.pathOf(expr.args[0]), container === "list" ? "@items" : "@values"]);
       }
-      const size = estimate.size ?? this.sizeOf(e);
+      const size = estimate.size ?? this.sizeOf(expr);
       if (size) estimate = { ...estimate, size };
     }
-    if (e.name === "_+_") this.joinEntries(e, e.args[0], e.args[1]);
-    if (estimate?.size) this.sizes.set(e, estimate.size);
+    if (expr.name === "_+_") this.joinEntries(expr, expr.args[0], expr.args[1]);
+    if (estimate?.size) this.sizes.set(expr, estimate.size);
     return add(target, estimate?.cost ?? ZERO, ...args);
   }
 
   private conditional(
     [, yes, no]: readonly [Expr, Expr, Expr],
-    e: Expr,
+    expr: Expr,
     costs: readonly [CostRange, CostRange, CostRange],
   ): CostRange {
-    this.joinEntries(e, yes, no);
-    this.sizes.set(e, union(this.sizeOf(yes) ?? UNKNOWN, this.sizeOf(no) ?? UNKNOWN));
+    this.joinEntries(expr, yes, no);
+    this.sizes.set(expr, union(this.sizeOf(yes) ?? UNKNOWN, this.sizeOf(no) ?? UNKNOWN));
     return add(costs[0], union(costs[1], costs[2]));
   }
 
-  private argument(e: Expr): Argument {
-    const type = this.facts.typeOf(e);
-    const path = isAccumulator(this.pathOf(e)[0]) ? [] : this.pathOf(e);
-    const size = this.sizeOf(e);
+  private argument(expr: Expr): Argument {
+    const type = this.facts.typeOf(expr);
+    const path = isAccumulator(this.pathOf(expr)[0]) ? [] : this.pathOf(expr);
+    const size = this.sizeOf(expr);
     return {
       type,
       size: size ?? UNKNOWN,
       isComputed: size !== undefined,
       element: this.sizeAt(path.length > 0 ? [...path, "@items"] : path) ?? UNKNOWN,
-      literal: e.kind === "literal" ? e.value : undefined,
+      literal: expr.kind === "literal" ? expr.value : undefined,
     };
   }
 
-  private construct(e: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
+  private construct(expr: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
     const range = (parts: readonly Expr[]): CostRange =>
       parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
-    this.entries.set(e, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
+    this.entries.set(expr, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
     return cost;
   }
 
   /** Whether a loop is `cel.bind` or a similar macro: a loop over an empty list. */
-  private isBind(e: Comprehension): boolean {
+  private isBind(comprehension: Comprehension): boolean {
     return (
-      e.range.kind === "list" &&
-      e.range.elements.length === 0 &&
-      e.condition.kind === "literal" &&
-      e.condition.value === false &&
-      e.accu !== "__result__"
+      comprehension.range.kind === "list" &&
+      comprehension.range.elements.length === 0 &&
+      comprehension.condition.kind === "literal" &&
+      comprehension.condition.value === false &&
+      comprehension.accu !== "__result__"
     );
   }
 
-  private bind(e: Comprehension): CostRange {
-    const cost = add(this.cost(e.range), this.cost(e.init));
-    const result = this.withLocals([[e.accu, this.local(e.init)]], () => this.cost(e.result));
-    this.withLocals([[e.accu, this.local(e.init)]], () => this.copySizes(e, e.result));
+  private bind(comprehension: Comprehension): CostRange {
+    const cost = add(this.cost(comprehension.range), this.cost(comprehension.init));
+    const result = this.withLocals([[comprehension.accu, this.local(comprehension.init)]], () =>
+      this.cost(comprehension.result),
+    );
+    this.withLocals([[comprehension.accu, this.local(comprehension.init)]], () =>
+      this.copySizes(comprehension, comprehension.result),
+    );
     return add(cost, result);
   }
 
-  private loop(e: Comprehension): CostRange {
-    const [range, init] = [this.cost(e.range), this.cost(e.init)];
-    const accu: [string, Local] = [e.accu, this.local(e.init)];
-    const iteration = this.withLocals([accu, ...this.variables(e)], () =>
-      add(this.cost(e.condition), this.cost(e.step)),
+  private loop(comprehension: Comprehension): CostRange {
+    const [range, init] = [this.cost(comprehension.range), this.cost(comprehension.init)];
+    const accu: [string, Local] = [comprehension.accu, this.local(comprehension.init)];
+    const iteration = this.withLocals([accu, ...this.variables(comprehension)], () =>
+      add(this.cost(comprehension.condition), this.cost(comprehension.step)),
     );
-    const result = this.withLocals([accu], () => this.cost(e.result));
-    const count = this.sizeOf(e.range) ?? UNKNOWN;
-    if (e.init.kind === "literal") this.setSize(e, this.sizeOf(e.init));
-    else if (e.init.kind === "list" || e.init.kind === "map") {
-      this.sizes.set(e, count);
-      const entry = this.entryOf(e.step);
-      if (entry) this.entries.set(e, entry);
+    const result = this.withLocals([accu], () => this.cost(comprehension.result));
+    const count = this.sizeOf(comprehension.range) ?? UNKNOWN;
+    if (comprehension.init.kind === "literal") this.setSize(comprehension, this.sizeOf(comprehension.init));
+    else if (comprehension.init.kind === "list" || comprehension.init.kind === "map") {
+      this.sizes.set(comprehension, count);
+      const entry = this.entryOf(comprehension.step);
+      if (entry) this.entries.set(comprehension, entry);
     }
     return add(range, init, result, multiply(count, iteration));
   }
 
   /** Returns the variables of a loop: the paths of their values, and their sizes. */
-  private variables(e: Comprehension): [string, Local][] {
-    const entry = this.entryOf(e.range);
-    const isList = (entry?.container ?? this.facts.typeOf(e.range).kind) === "list";
+  private variables(comprehension: Comprehension): [string, Local][] {
+    const entry = this.entryOf(comprehension.range);
+    const isList = (entry?.container ?? this.facts.typeOf(comprehension.range).kind) === "list";
     const at = (segment: string, size: CostRange | undefined): Local => ({
-      path: [...this.pathOf(e.range), segment],
+      path: [...this.pathOf(comprehension.range), segment],
       size,
       entry: undefined,
     });
     const value = at(isList ? "@items" : "@values", entry?.value);
-    if (e.iter2 === undefined) return [[e.iter, isList ? value : at("@keys", entry?.key)]];
+    if (comprehension.iter2 === undefined) return [[comprehension.iter, isList ? value : at("@keys", entry?.key)]];
     return [
-      [e.iter, at(isList ? "@indices" : "@keys", entry?.key)],
-      [e.iter2, value],
+      [comprehension.iter, at(isList ? "@indices" : "@keys", entry?.key)],
+      [comprehension.iter2, value],
     ];
   }
 
-  private local(e: Expr): Local {
-    return { path: this.pathOf(e), size: this.sizeOf(e), entry: this.entryOf(e) };
+  private local(expr: Expr): Local {
+    return { path: this.pathOf(expr), size: this.sizeOf(expr), entry: this.entryOf(expr) };
   }
 
   private withLocals<T>(locals: readonly [string, Local][], run: () => T): T {
@@ -227,8 +231,8 @@ class Estimator {
     return result;
   }
 
-  private pathOf(e: Expr): readonly string[] {
-    return (e.kind === "ident" ? this.locals.get(e.name)?.path : undefined) ?? this.paths.get(e) ?? [];
+  private pathOf(expr: Expr): readonly string[] {
+    return (expr.kind === "ident" ? this.locals.get(expr.name)?.path : undefined) ?? this.paths.get(expr) ?? [];
   }
 
   private sizeAt(path: readonly string[]): CostRange | undefined {
@@ -236,25 +240,25 @@ class Estimator {
     return max === undefined ? undefined : { min: 0, max };
   }
 
-  private setSize(e: Expr, size: CostRange | undefined): void {
-    if (size) this.sizes.set(e, size);
+  private setSize(expr: Expr, size: CostRange | undefined): void {
+    if (size) this.sizes.set(expr, size);
   }
 
-  private sizeOf(e: Expr): CostRange | undefined {
-    const computed = this.sizes.get(e);
+  private sizeOf(expr: Expr): CostRange | undefined {
+    const computed = this.sizes.get(expr);
     if (computed) return computed;
-    const written = literalSize(e);
+    const written = literalSize(expr);
     if (written !== undefined) return fixed(written);
-    const declared = this.sizeAt(this.pathOf(e));
-    this.setSize(e, declared);
+    const declared = this.sizeAt(this.pathOf(expr));
+    this.setSize(expr, declared);
     return (
       declared ??
-      (isScalar(this.facts.typeOf(e)) ? ONE : e.kind === "ident" ? this.locals.get(e.name)?.size : undefined)
+      (isScalar(this.facts.typeOf(expr)) ? ONE : expr.kind === "ident" ? this.locals.get(expr.name)?.size : undefined)
     );
   }
 
-  private entryOf(e: Expr): EntrySizeEstimate | undefined {
-    return this.entries.get(e) ?? (e.kind === "ident" ? this.locals.get(e.name)?.entry : undefined);
+  private entryOf(expr: Expr): EntrySizeEstimate | undefined {
+    return this.entries.get(expr) ?? (expr.kind === "ident" ? this.locals.get(expr.name)?.entry : undefined);
   }
 
   private copySizes(to: Expr, from: Expr): void {
@@ -263,10 +267,10 @@ class Estimator {
     if (entry) this.entries.set(to, entry);
   }
 
-  private joinEntries(e: Expr, a: Expr, b: Expr): void {
+  private joinEntries(expr: Expr, a: Expr, b: Expr): void {
     const [x, y] = [this.entryOf(a), this.entryOf(b)];
     if (x && y)
-      this.entries.set(e, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
+      this.entries.set(expr, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
   }
 }
 

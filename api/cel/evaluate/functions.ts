@@ -86,7 +86,7 @@ function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
 
 function insertAll(map: CelMap, key: CelValue, value?: CelValue): CelMap {
   if (value !== undefined || !isMap(key)) return insert(map, key, value as CelValue);
-  for (const [k, v] of mapEntries(key)) insert(map, k, v);
+  for (const [k, value] of mapEntries(key)) insert(map, k, value);
   return map;
 }
 

@@ -1,17 +1,17 @@
 import type { Expr } from "../ast.js";
 import { type CelValue, Double, intOf, Uint } from "./values.js";
 
-export function literalValue(e: Expr & { kind: "literal" }): CelValue {
-  switch (e.type) {
+export function literalValue(expr: Expr & { kind: "literal" }): CelValue {
+  switch (expr.type) {
     case "int":
-      return intOf(e.value as bigint);
+      return intOf(expr.value as bigint);
     case "uint":
-      return new Uint(e.value as bigint);
+      return new Uint(expr.value as bigint);
     case "double":
-      return new Double(e.value as number);
+      return new Double(expr.value as number);
     case "bytes":
-      return Buffer.from(e.value as string, "latin1");
+      return Buffer.from(expr.value as string, "latin1");
     default:
-      return e.value;
+      return expr.value;
   }
 }

@@ -23,11 +23,11 @@ export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value
   const type = typeOfMessage(value);
   // Only values that the expression constructed can contain typed objects, so skip input data.
   if (!isMap(value) || (type === undefined && !(value instanceof CelMap))) return [];
-  const out =
+  const result =
     type === undefined || type === path
       ? []
       : [`unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`];
   for (const [key, item] of mapEntries(value))
-    out.push(...findMisplacedObjects(item, type === undefined ? path : `${path}.${String(key)}`));
-  return out;
+    result.push(...findMisplacedObjects(item, type === undefined ? path : `${path}.${String(key)}`));
+  return result;
 }

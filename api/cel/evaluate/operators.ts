@@ -34,11 +34,11 @@ const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
  * Whether cel-go omits the operator's name from the overload error for this left operand. It does so for strings,
  * timestamps and durations, and for `+` on lists and bytes. Source: traits of each type.
  */
-const omitsOperatorName = (name: string, a: CelValue): boolean =>
-  typeof a === "string" ||
-  a instanceof Timestamp ||
-  a instanceof CelDuration ||
-  (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
+const omitsOperatorName = (name: string, value: CelValue): boolean =>
+  typeof value === "string" ||
+  value instanceof Timestamp ||
+  value instanceof CelDuration ||
+  (name === "_+_" && (Array.isArray(value) || value instanceof Uint8Array));
 
 function arithmetic(name: string): BinaryOperator {
   const { integer, fraction } = ARITHMETIC[name];
@@ -79,13 +79,13 @@ function isIn(a: CelValue, b: CelValue): boolean {
 }
 
 /** Whether a value supports ordering. Errors for unordered values include the operator's name. */
-const isOrdered = (a: CelValue): boolean =>
-  typeof a === "object"
-    ? a instanceof Double ||
-      a instanceof Uint ||
-      a instanceof Timestamp ||
-      a instanceof CelDuration ||
-      a instanceof Uint8Array
+const isOrdered = (value: CelValue): boolean =>
+  typeof value === "object"
+    ? value instanceof Double ||
+      value instanceof Uint ||
+      value instanceof Timestamp ||
+      value instanceof CelDuration ||
+      value instanceof Uint8Array
     : true;
 
 const ordered =
@@ -108,7 +108,7 @@ export const BINARY: Readonly<Record<string, BinaryOperator>> = {
   "@in": isIn,
 };
 
-export const UNARY: Readonly<Record<string, (a: CelValue) => CelValue>> = {
+export const UNARY: Readonly<Record<string, (value: CelValue) => CelValue>> = {
   "!_": (a) => (typeof a === "boolean" ? !a : fail("no such overload")),
   "-_": (a) => {
     if (isInt(a)) return a === 0 ? 0 : intOf(-BigInt(a));

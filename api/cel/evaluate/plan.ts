@@ -78,47 +78,47 @@ export class Planner {
   }
 
   /** Compiles a node. The result is cached, because a macro can use the same node twice. */
-  plan(e: Expr, scope: CelScope): PlanNode {
-    let planned = this.cache.get(e);
+  plan(expr: Expr, scope: CelScope): PlanNode {
+    let planned = this.cache.get(expr);
     if (!planned) {
-      planned = this.planNode(e, scope);
-      this.cache.set(e, planned);
+      planned = this.planNode(expr, scope);
+      this.cache.set(expr, planned);
     }
     return planned;
   }
 
-  private planNode(e: Expr, scope: CelScope): PlanNode {
-    const name = this.facts.names.get(e);
-    if (name !== undefined) return this.name(e, name, scope);
-    switch (e.kind) {
+  private planNode(expr: Expr, scope: CelScope): PlanNode {
+    const name = this.facts.names.get(expr);
+    if (name !== undefined) return this.name(expr, name, scope);
+    switch (expr.kind) {
       case "literal":
-        return PlanNode.constant(literalValue(e));
+        return PlanNode.constant(literalValue(expr));
       case "select": {
-        const operand = this.plan(e.operand, scope);
+        const operand = this.plan(expr.operand, scope);
         return PlanNode.attribute((baseCost) =>
-          e.testOnly
-            ? testStep(operand.root(0), e.field)
-            : fieldStep(operand.root(baseCost), e.field, false, e.written),
+          expr.testOnly
+            ? testStep(operand.root(0), expr.field)
+            : fieldStep(operand.root(baseCost), expr.field, false, expr.written),
         );
       }
       case "call":
-        return this.call(e, scope);
+        return this.call(expr, scope);
       case "list":
-        return this.list(e, scope);
+        return this.list(expr, scope);
       case "map":
-        return this.map(e, scope);
+        return this.map(expr, scope);
       case "struct":
-        return this.struct(e, scope);
+        return this.struct(expr, scope);
       case "comprehension":
-        return this.loop(e, scope);
+        return this.loop(expr, scope);
       default:
         throw new ProgramError("unsupported expression");
     }
   }
 
-  private name(e: Expr, name: string, scope: CelScope): PlanNode {
+  private name(expr: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
-    const type = this.facts.typeOf(e);
+    const type = this.facts.typeOf(expr);
     if (!local && type.kind === "type" && !isDefined(name))
       throw new ProgramError(`reference to undefined type: ${name}`);
     if (!local && type.kind === "type")
@@ -137,10 +137,10 @@ export class Planner {
     });
   }
 
-  private call(e: CallExpr, scope: CelScope): PlanNode {
-    if (!OPERATORS.has(e.name)) return this.functionCall(e, scope);
-    const [first, second, third] = e.args.map((arg) => this.plan(arg, scope)) as [PlanNode, PlanNode, PlanNode];
-    switch (e.name) {
+  private call(expr: CallExpr, scope: CelScope): PlanNode {
+    if (!OPERATORS.has(expr.name)) return this.functionCall(expr, scope);
+    const [first, second, third] = expr.args.map((arg) => this.plan(arg, scope)) as [PlanNode, PlanNode, PlanNode];
+    switch (expr.name) {
       case "_&&_":
         return PlanNode.step(logicStep(false, first.run, second.run));
       case "_||_":
@@ -148,14 +148,14 @@ export class Planner {
       case "_?_:_":
         return conditional(first.run, second, third);
       default:
-        return access(first, second, e.name !== "_[_]");
+        return access(first, second, expr.name !== "_[_]");
     }
   }
 
-  private functionCall(e: CallExpr, scope: CelScope): PlanNode {
-    const callee = this.facts.calls.get(e);
-    if (!callee) throw new ProgramError(`no such overload: ${e.name}`);
-    const nodes = e.target && callee.member ? [e.target, ...e.args] : e.args;
+  private functionCall(expr: CallExpr, scope: CelScope): PlanNode {
+    const callee = this.facts.calls.get(expr);
+    if (!callee) throw new ProgramError(`no such overload: ${expr.name}`);
+    const nodes = expr.target && callee.member ? [expr.target, ...expr.args] : expr.args;
     const args = nodes.map((node) => this.plan(node, scope));
     const [first, second] = args as [PlanNode, PlanNode];
     const { name } = callee;
@@ -180,15 +180,15 @@ export class Planner {
     return PlanNode.constant(value);
   }
 
-  private list(e: Expr & { kind: "list" }, scope: CelScope): PlanNode {
-    const elements = e.elements.map((element) => this.plan(element, scope));
+  private list(expr: Expr & { kind: "list" }, scope: CelScope): PlanNode {
+    const elements = expr.elements.map((element) => this.plan(element, scope));
     const steps = elements.map((element) => element.run);
     const make = (frame: EvaluationFrame): CelResult => {
       const list: CelValue[] = [];
       for (let i = 0; i < steps.length; i++) {
         const value = steps[i](frame);
         if (isFailed(value)) return value;
-        if (!e.optional.has(i)) list.push(value);
+        if (!expr.optional.has(i)) list.push(value);
         else if (!isOptional(value))
           return new CelError(`cannot initialize optional list element from non-optional value ${goText(value)}`);
         else if (value.content !== undefined) list.push(value.content);
@@ -198,8 +198,8 @@ export class Planner {
     return planCollection(elements, make, LIST_COST);
   }
 
-  private map(e: Expr & { kind: "map" }, scope: CelScope): PlanNode {
-    const entries = e.entries.map(
+  private map(expr: Expr & { kind: "map" }, scope: CelScope): PlanNode {
+    const entries = expr.entries.map(
       (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
     );
     const steps = entries.map(([key, value, optional]) => [key.run, value.run, optional] as const);
@@ -224,8 +224,8 @@ export class Planner {
     return planCollection(parts, make, MAP_COST);
   }
 
-  private struct(e: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
-    const fields = e.fields.map((field) => [field, this.plan(field.value, scope).run] as const);
+  private struct(expr: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
+    const fields = expr.fields.map((field) => [field, this.plan(field.value, scope).run] as const);
     return PlanNode.step((frame) => {
       const message: [string, CelValue][] = [];
       frame.cost += STRUCT_COST;
@@ -237,51 +237,59 @@ export class Planner {
           return new CelError(`cannot initialize optional entry '${name}' from non-optional value ${goText(value)}`);
         else if (value.content !== undefined) message.push([name, value.content]);
       }
-      return setMessageType(Object.fromEntries(message), e.name);
+      return setMessageType(Object.fromEntries(message), expr.name);
     });
   }
 
-  private loop(e: Comprehension, scope: CelScope): PlanNode {
-    const range = this.plan(e.range, scope).run;
-    const init = this.plan(e.init, scope);
+  private loop(comprehension: Comprehension, scope: CelScope): PlanNode {
+    const range = this.plan(comprehension.range, scope).run;
+    const init = this.plan(comprehension.init, scope);
     const [accu, iter] = [this.slotCount++, this.slotCount++];
-    const iter2 = e.iter2 === undefined ? undefined : this.slotCount++;
-    const withAccu = new Map([...scope, [e.accu, { slot: accu, init: init.run }]]);
-    const inner = new Map([...withAccu, [e.iter, { slot: iter }]]);
-    if (e.iter2 !== undefined && iter2 !== undefined) inner.set(e.iter2, { slot: iter2 });
-    const condition = this.plan(e.condition, inner).run;
-    const step = this.append(e, accu, inner) ?? this.plan(e.step, inner).run;
-    const result = this.plan(e.result, withAccu).run;
+    const iter2 = comprehension.iter2 === undefined ? undefined : this.slotCount++;
+    const withAccu = new Map([...scope, [comprehension.accu, { slot: accu, init: init.run }]]);
+    const inner = new Map([...withAccu, [comprehension.iter, { slot: iter }]]);
+    if (comprehension.iter2 !== undefined && iter2 !== undefined) inner.set(comprehension.iter2, { slot: iter2 });
+    const condition = this.plan(comprehension.condition, inner).run;
+    const step = this.append(comprehension, accu, inner) ?? this.plan(comprehension.step, inner).run;
+    const result = this.plan(comprehension.result, withAccu).run;
     return PlanNode.step(
-      loopStep({ range, condition, step, result, accu, iter, iter2, start: init.constant }, this.quantifier(e, inner)),
+      loopStep(
+        { range, condition, step, result, accu, iter, iter2, start: init.constant },
+        this.quantifier(comprehension, inner),
+      ),
     );
   }
 
   /** Recognizes `all` and `exists` with one variable by their loop condition, and plans their predicate. */
-  private quantifier(e: Comprehension, scope: CelScope): CelQuantifier | undefined {
+  private quantifier(comprehension: Comprehension, scope: CelScope): CelQuantifier | undefined {
     if (
-      e.iter2 !== undefined ||
-      e.condition.kind !== "call" ||
-      e.condition.name !== "@not_strictly_false" ||
-      e.step.kind !== "call"
+      comprehension.iter2 !== undefined ||
+      comprehension.condition.kind !== "call" ||
+      comprehension.condition.name !== "@not_strictly_false" ||
+      comprehension.step.kind !== "call"
     )
       return undefined;
-    return { predicate: this.plan(e.step.args[1], scope).run, shortCircuitOn: e.step.name === "_||_" };
+    return {
+      predicate: this.plan(comprehension.step.args[1], scope).run,
+      shortCircuitOn: comprehension.step.name === "_||_",
+    };
   }
 
   /**
    * Compiles the step of a loop that appends to a list, with an optional filter. Applies only to macro accumulators,
    * whose names start with `@`.
    */
-  private append(e: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
-    if (!e.accu.startsWith("@")) return undefined;
+  private append(comprehension: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
+    if (!comprehension.accu.startsWith("@")) return undefined;
     const [sum, filter] =
-      e.step.kind === "call" && e.step.name === "_?_:_" ? [e.step.args[1], e.step.args[0]] : [e.step, undefined];
+      comprehension.step.kind === "call" && comprehension.step.name === "_?_:_"
+        ? [comprehension.step.args[1], comprehension.step.args[0]]
+        : [comprehension.step, undefined];
     if (sum?.kind !== "call" || sum.name !== "_+_") return undefined;
     const [accumulator, added] = sum.args;
     if (
       accumulator?.kind !== "ident" ||
-      accumulator.name !== e.accu ||
+      accumulator.name !== comprehension.accu ||
       added?.kind !== "list" ||
       added.elements.length !== 1
     )

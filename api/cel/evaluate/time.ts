@@ -24,9 +24,9 @@ const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 +
  * it.
  */
 export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
-  const m = TIMESTAMP.exec(text);
-  if (!m) return undefined;
-  const [year, month, day, hour, minute, second] = m.slice(1, 7).map(Number) as [
+  const match = TIMESTAMP.exec(text);
+  if (!match) return undefined;
+  const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as [
     number,
     number,
     number,
@@ -34,15 +34,15 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
     number,
     number,
   ];
-  const [offsetHour, offsetMinute] = [Number(m[9] ?? 0), Number(m[10] ?? 0)];
+  const [offsetHour, offsetMinute] = [Number(match[9] ?? 0), Number(match[10] ?? 0)];
   if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59)
     return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
-  const offset = (offsetHour * 3600 + offsetMinute * 60) * (m[8] === "-" ? -1 : 1);
+  const offset = (offsetHour * 3600 + offsetMinute * 60) * (match[8] === "-" ? -1 : 1);
   // Date.UTC reads the years 0 to 99 as 1900 to 1999.
   const millis =
     new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
-  return { ns: BigInt(millis) * 1_000_000n + BigInt((m[7] ?? "").slice(0, 9).padEnd(9, "0")), offset };
+  return { ns: BigInt(millis) * 1_000_000n + BigInt((match[7] ?? "").slice(0, 9).padEnd(9, "0")), offset };
 }
 
 /** Source: time.RFC3339Nano. */

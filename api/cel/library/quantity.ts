@@ -61,7 +61,8 @@ function sum(a: Quantity, b: Quantity): QuantityValue {
   return new QuantityValue(isBig ? { ...total, big: true } : total, true);
 }
 
-const negative = (q: Quantity): Quantity => (q.big ? { ...negateQuantity(q), big: true } : negateQuantity(q));
+const negative = (quantity: Quantity): Quantity =>
+  quantity.big ? { ...negateQuantity(quantity), big: true } : negateQuantity(quantity);
 
 const operand = (other: QuantityValue | Int64): Quantity =>
   other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };

@@ -23,17 +23,17 @@ const find = (text: string, pattern: string): string =>
  * regexp.Regexp.allMatches.
  */
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
-  const out: string[] = [];
+  const result: string[] = [];
   let previous = -1;
-  for (let at = 0; at <= text.length && (limit < 0 || out.length < limit); ) {
+  for (let at = 0; at <= text.length && (limit < 0 || result.length < limit); ) {
     const found = regex.find(text, at);
     if (!found) break;
     const [start, end] = found;
-    if (end > start || start !== previous) out.push(text.slice(start, end));
+    if (end > start || start !== previous) result.push(text.slice(start, end));
     previous = end;
     at = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
   }
-  return out;
+  return result;
 }
 
 export const REGEX: CelLibrary = {

@@ -38,18 +38,18 @@ function unescapeQuery(text: string): string | undefined {
 }
 
 function query({ parts }: URLValue): PlainMap {
-  const out = new Map<string, string[]>();
+  const result = new Map<string, string[]>();
   for (const pair of parts.query.split("&")) {
     if (pair === "" || pair.includes(";")) continue;
     const equal = pair.indexOf("=");
     const key = unescapeQuery(equal < 0 ? pair : pair.slice(0, equal));
     const value = unescapeQuery(equal < 0 ? "" : pair.slice(equal + 1));
     if (key === undefined || value === undefined) continue;
-    const known = out.get(key);
+    const known = result.get(key);
     if (known) known.push(value);
-    else out.set(key, [value]);
+    else result.set(key, [value]);
   }
-  return Object.fromEntries(out);
+  return Object.fromEntries(result);
 }
 
 const PORT = /:(\d*)$/;

@@ -39,24 +39,26 @@ function groupVersion(apiVersion: string): readonly [group: string, version: str
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
   if (!paramKind) return [];
   const { apiVersion = "", kind = "" } = paramKind;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const parsed = groupVersion(apiVersion);
-  if (apiVersion === "") out.push(required(`${path}.apiVersion`));
+  if (apiVersion === "") errors.push(required(`${path}.apiVersion`));
   else if (!parsed)
-    out.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
+    errors.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   else {
     const [group, version] = parsed;
     const groupErrors = group === "" ? [] : isDNS1123Subdomain(group);
-    if (groupErrors.length > 0) out.push(invalid(`${path}.apiVersion`, group, groupErrors.join(",")));
+    if (groupErrors.length > 0) errors.push(invalid(`${path}.apiVersion`, group, groupErrors.join(",")));
     const versionErrors = version === "" ? [] : isDNS1035Label(version);
-    if (version === "") out.push(invalid(`${path}.apiVersion`, apiVersion, "version must be specified"));
-    else if (versionErrors.length > 0) out.push(invalid(`${path}.apiVersion`, version, versionErrors.join(",")));
+    if (version === "") errors.push(invalid(`${path}.apiVersion`, apiVersion, "version must be specified"));
+    else if (versionErrors.length > 0) errors.push(invalid(`${path}.apiVersion`, version, versionErrors.join(",")));
   }
   const kindErrors = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
-  if (kind === "") out.push(required(`${path}.kind`));
+  if (kind === "") errors.push(required(`${path}.kind`));
   else if (kindErrors.length > 0)
-    out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`));
-  return out;
+    errors.push(
+      invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`),
+    );
+  return errors;
 }
 
 const RESERVED = new Set(
@@ -107,15 +109,16 @@ export class PolicyCompiler {
     return (variables ?? []).flatMap((variable, i) => {
       const itemPath = `${path}[${i}]`;
       const { name = "", expression = "" } = variable;
-      const out: FieldError[] = [];
-      if (name.trim() === "") out.push(required(`${itemPath}.name`, "name is not specified"));
-      else if (!isIdentifier(name)) out.push(invalid(`${itemPath}.name`, name, "must be a valid CEL identifier"));
-      if (expression.trim() === "") return [...out, required(`${itemPath}.expression`, "expression is not specified")];
+      const errors: FieldError[] = [];
+      if (name.trim() === "") errors.push(required(`${itemPath}.name`, "name is not specified"));
+      else if (!isIdentifier(name)) errors.push(invalid(`${itemPath}.name`, name, "must be a valid CEL identifier"));
+      if (expression.trim() === "")
+        return [...errors, required(`${itemPath}.expression`, "expression is not specified")];
       const environment = this.environment({});
       const result = environment.compile(expression);
-      out.push(...expressionErrors(environment, expression, [], `${itemPath}.expression`));
+      errors.push(...expressionErrors(environment, expression, [], `${itemPath}.expression`));
       this.variables?.set(name, "error" in result ? DYN : variableType(result.type));
-      return out;
+      return errors;
     });
   }
 }
@@ -128,22 +131,22 @@ export const conditionsChanged = (object: PolicyObject, old: PolicyObject): bool
 export function validateParamRef(ref: ParamRef | null | undefined, path: string): FieldError[] {
   if (!ref) return [];
   const { name = "", selector } = ref;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const exclusive = "name and selector are mutually exclusive";
   if (name !== "") {
-    out.push(...nameIsPathSegment(name, false).map((text) => invalid(`${path}.name`, name, text)));
-    if (selector) out.push(forbidden(`${path}.name`, exclusive));
+    errors.push(...nameIsPathSegment(name, false).map((text) => invalid(`${path}.name`, name, text)));
+    if (selector) errors.push(forbidden(`${path}.name`, exclusive));
   }
   if (selector) {
-    out.push(...validateLabelSelector(selector, {}, `${path}.selector`));
-    if (name !== "") out.push(forbidden(`${path}.selector`, exclusive));
+    errors.push(...validateLabelSelector(selector, {}, `${path}.selector`));
+    if (name !== "") errors.push(forbidden(`${path}.selector`, exclusive));
   }
-  if (name === "" && !selector) out.push(required(path, "one of name or selector must be specified"));
+  if (name === "" && !selector) errors.push(required(path, "one of name or selector must be specified"));
   const action = ref.parameterNotFoundAction ?? "";
-  if (action === "") out.push(required(`${path}.parameterNotFoundAction`));
+  if (action === "") errors.push(required(`${path}.parameterNotFoundAction`));
   else if (action !== "Deny" && action !== "Allow")
-    out.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
-  return out;
+    errors.push(notSupported(`${path}.parameterNotFoundAction`, action, ["Deny", "Allow"]));
+  return errors;
 }
 
 export const paramKindCell = (object: PolicyObject): string => {
@@ -157,8 +160,8 @@ function selectorText({ matchLabels = {}, matchExpressions = [] }: NonNullable<P
     .sort()
     .map((key) => `${key}: ${matchLabels[key]},`);
   const terms = matchExpressions.map(
-    (e) =>
-      `LabelSelectorRequirement{Key:${e.key ?? ""},Operator:${e.operator ?? ""},Values:[${(e.values ?? []).join(" ")}],},`,
+    (requirement) =>
+      `LabelSelectorRequirement{Key:${requirement.key ?? ""},Operator:${requirement.operator ?? ""},Values:[${(requirement.values ?? []).join(" ")}],},`,
   );
   return `&LabelSelector{MatchLabels:map[string]string{${labels.join("")}},MatchExpressions:[]LabelSelectorRequirement{${terms.join("")}},}`;
 }

@@ -10,7 +10,7 @@ export const webhookPrinter: Printer<WebhookConfiguration> = objectPrinter(
     column("Webhooks", "integer", "Webhooks indicates the number of webhooks registered in this configuration"),
     AGE_COLUMN,
   ],
-  (o) => [o.webhooks?.length ?? 0],
+  (configuration) => [configuration.webhooks?.length ?? 0],
 );
 
 const PARAM_KIND = column(
@@ -29,7 +29,7 @@ export const validatingPolicyPrinter: Printer<ValidatingAdmissionPolicy> = objec
     PARAM_KIND,
     AGE_COLUMN,
   ],
-  (o) => [o.spec?.validations?.length ?? 0, paramKindCell(o)],
+  (policy) => [policy.spec?.validations?.length ?? 0, paramKindCell(policy)],
 );
 
 export const mutatingPolicyPrinter: Printer<MutatingAdmissionPolicy> = objectPrinter(
@@ -38,7 +38,7 @@ export const mutatingPolicyPrinter: Printer<MutatingAdmissionPolicy> = objectPri
     PARAM_KIND,
     AGE_COLUMN,
   ],
-  (o) => [o.spec?.mutations?.length ?? 0, paramKindCell(o)],
+  (policy) => [policy.spec?.mutations?.length ?? 0, paramKindCell(policy)],
 );
 
 export const policyBindingPrinter: Printer<PolicyBindingObject> = objectPrinter(
@@ -47,5 +47,5 @@ export const policyBindingPrinter: Printer<PolicyBindingObject> = objectPrinter(
     column("ParamRef", "string", "ParamRef indicates the param resource which sets the configuration param"),
     AGE_COLUMN,
   ],
-  (o) => [o.spec?.policyName ?? "", paramRefCell(o)],
+  (binding) => [binding.spec?.policyName ?? "", paramRefCell(binding)],
 );

@@ -32,13 +32,13 @@ export function oneOf(
 }
 
 function validateResources(resources: readonly string[], path: string): FieldError[] {
-  const out = resources.length === 0 ? [required(path)] : [];
+  const errors = resources.length === 0 ? [required(path)] : [];
   const wholeResources = new Set<string>();
   const anyResource = new Set<string>();
   let plain = false;
   for (const [i, resource] of resources.entries()) {
     if (resource === "") {
-      out.push(required(`${path}[${i}]`));
+      errors.push(required(`${path}[${i}]`));
       continue;
     }
     const slash = resource.indexOf("/");
@@ -48,30 +48,31 @@ function validateResources(resources: readonly string[], path: string): FieldErr
     }
     const [name, sub] = [resource.slice(0, slash), resource.slice(slash + 1)];
     if (wholeResources.has(name))
-      out.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
+      errors.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
     if (anyResource.has(sub))
-      out.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
+      errors.push(invalid(`${path}[${i}]`, resource, `if '*/${sub}' is present, must not specify ${resource}`));
     if (sub === "*") wholeResources.add(name);
     if (name === "*") anyResource.add(sub);
   }
   if (resources.length > 1 && resources.includes("*/*"))
-    out.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
+    errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
   if (resources.includes("*") && plain)
-    out.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
-  return out;
+    errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
+  return errors;
 }
 
 function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
   const { apiGroups = [], apiVersions = [], resources = [], scope } = rule;
-  const out = apiGroups.length === 0 ? [required(`${path}.apiGroups`)] : [];
+  const errors = apiGroups.length === 0 ? [required(`${path}.apiGroups`)] : [];
   if (apiGroups.length > 1 && apiGroups.includes("*"))
-    out.push(invalid(`${path}.apiGroups`, apiGroups, "if '*' is present, must not specify other API groups"));
-  if (apiVersions.length === 0) out.push(required(`${path}.apiVersions`));
+    errors.push(invalid(`${path}.apiGroups`, apiGroups, "if '*' is present, must not specify other API groups"));
+  if (apiVersions.length === 0) errors.push(required(`${path}.apiVersions`));
   if (apiVersions.length > 1 && apiVersions.includes("*"))
-    out.push(invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions"));
-  for (const [i, version] of apiVersions.entries()) if (version === "") out.push(required(`${path}.apiVersions[${i}]`));
+    errors.push(invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions"));
+  for (const [i, version] of apiVersions.entries())
+    if (version === "") errors.push(required(`${path}.apiVersions[${i}]`));
   return [
-    ...out,
+    ...errors,
     ...validateResources(resources, `${path}.resources`),
     ...oneOf(scope, SCOPES, `${path}.scope`, false),
   ];
@@ -79,21 +80,21 @@ function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
 
 export function validateRuleWithOperations(rule: RuleWithOperations, path: string): FieldError[] {
   const { operations = [] } = rule;
-  const out = operations.length === 0 ? [required(`${path}.operations`)] : [];
+  const errors = operations.length === 0 ? [required(`${path}.operations`)] : [];
   if (operations.length > 1 && operations.includes("*"))
-    out.push(invalid(`${path}.operations`, operations, "if '*' is present, must not specify other operations"));
+    errors.push(invalid(`${path}.operations`, operations, "if '*' is present, must not specify other operations"));
   for (const [i, operation] of operations.entries())
-    if (!OPERATIONS.includes(operation)) out.push(notSupported(`${path}.operations[${i}]`, operation, OPERATIONS));
-  return [...out, ...validateRule(rule, path)];
+    if (!OPERATIONS.includes(operation)) errors.push(notSupported(`${path}.operations[${i}]`, operation, OPERATIONS));
+  return [...errors, ...validateRule(rule, path)];
 }
 
 function validateNamedRule(rule: NamedRuleWithOperations, path: string): FieldError[] {
   const seen = new Set<string>();
   const names = (rule.resourceNames ?? []).flatMap((name, i) => {
-    const out = nameIsPathSegment(name, false).map((text) => invalid(`${path}.resourceNames[${i}]`, name, text));
-    if (seen.has(name)) out.push(duplicate(`${path}.resourceNames[${i}]`, name));
+    const errors = nameIsPathSegment(name, false).map((text) => invalid(`${path}.resourceNames[${i}]`, name, text));
+    if (seen.has(name)) errors.push(duplicate(`${path}.resourceNames[${i}]`, name));
     seen.add(name);
-    return out;
+    return errors;
   });
   return [...names, ...validateRuleWithOperations(rule, path)];
 }
@@ -139,20 +140,20 @@ export function validateMatchConditions(
   if (list.length === 0) return [];
   const env = admissionEnvironment({ ...available, authorizer: true });
   const names = new Set<string>();
-  const out = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
+  const errors = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
   for (const [i, condition] of list.entries()) {
     const itemPath = `${path}[${i}]`;
     const expression = (condition.expression ?? "").trim();
-    if (expression === "") out.push(required(`${itemPath}.expression`));
-    else out.push(...expressionErrors(env, expression, ["bool"], `${itemPath}.expression`));
+    if (expression === "") errors.push(required(`${itemPath}.expression`));
+    else errors.push(...expressionErrors(env, expression, ["bool"], `${itemPath}.expression`));
     const name = condition.name ?? "";
     if (name === "") {
-      out.push(required(`${itemPath}.name`));
+      errors.push(required(`${itemPath}.name`));
       continue;
     }
-    out.push(...isQualifiedName(name).map((text) => invalid(`${itemPath}.name`, name, text)));
-    if (names.has(name)) out.push(duplicate(`${itemPath}.name`, name));
+    errors.push(...isQualifiedName(name).map((text) => invalid(`${itemPath}.name`, name, text)));
+    if (names.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
     names.add(name);
   }
-  return out;
+  return errors;
 }

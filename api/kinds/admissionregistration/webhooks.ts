@@ -50,32 +50,37 @@ function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration):
   return {
     conditions:
       webhooks.length !== oldWebhooks.length ||
-      oldWebhooks.some((w, i) => !semanticEqual(webhooks[i]?.matchConditions, w.matchConditions)),
-    noSideEffects: oldWebhooks.every((w) => NO_SIDE_EFFECTS.includes(w.sideEffects ?? "")),
+      oldWebhooks.some((webhook, i) => !semanticEqual(webhooks[i]?.matchConditions, webhook.matchConditions)),
+    noSideEffects: oldWebhooks.every((webhook) => NO_SIDE_EFFECTS.includes(webhook.sideEffects ?? "")),
     knownReviewVersion: oldWebhooks.every(
-      (w) => !w.admissionReviewVersions?.length || knownReviewVersion(w.admissionReviewVersions) !== undefined,
+      (webhook) =>
+        !webhook.admissionReviewVersions?.length || knownReviewVersion(webhook.admissionReviewVersions) !== undefined,
     ),
-    uniqueNames: new Set(oldWebhooks.map((w) => w.name)).size === oldWebhooks.length,
-    invalidSelectors: oldWebhooks.some((w) => isInvalid(w.namespaceSelector) || isInvalid(w.objectSelector)),
+    uniqueNames: new Set(oldWebhooks.map((webhook) => webhook.name)).size === oldWebhooks.length,
+    invalidSelectors: oldWebhooks.some(
+      (webhook) => isInvalid(webhook.namespaceSelector) || isInvalid(webhook.objectSelector),
+    ),
   };
 }
 
 function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStrictness, path: string): FieldError[] {
-  const out = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
+  const errors = isFullyQualifiedName(`${path}.name`, webhook.name ?? "");
   for (const [i, rule] of (webhook.rules ?? []).entries())
-    out.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
-  out.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
-  out.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
+    errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
+  errors.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
+  errors.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
   const sideEffects = strict.noSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
-    out.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
+    errors.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
   else if (!sideEffects.includes(webhook.sideEffects))
-    out.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
+    errors.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
   const { timeoutSeconds } = webhook;
   if (typeof timeoutSeconds === "number" && (timeoutSeconds > 30 || timeoutSeconds < 1))
-    out.push(invalid(`${path}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds"));
+    errors.push(
+      invalid(`${path}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds"),
+    );
   for (const name of ["namespaceSelector", "objectSelector"] as const)
-    out.push(
+    errors.push(
       ...validateLabelSelector(
         webhook[name],
         { allowInvalidLabelValueInSelector: strict.invalidSelectors },
@@ -83,17 +88,18 @@ function validateWebhook(webhook: Webhook, mutating: boolean, strict: WebhookStr
       ),
     );
   if (mutating)
-    out.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
-  out.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
-  if (strict.conditions) out.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
-  return out;
+    errors.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
+  errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));
+  if (strict.conditions)
+    errors.push(...validateMatchConditions(webhook.matchConditions, {}, `${path}.matchConditions`));
+  return errors;
 }
 
 function validateAll(object: WebhookConfiguration, mutating: boolean, strict: WebhookStrictness): FieldError[] {
   const names = new Set<string>();
   return webhooksOf(object).flatMap((webhook, i) => {
     const path = `webhooks[${i}]`;
-    const out = [
+    const errors = [
       ...validateWebhook(webhook, mutating, strict, path),
       ...validateReviewVersions(
         webhook.admissionReviewVersions ?? [],
@@ -103,9 +109,9 @@ function validateAll(object: WebhookConfiguration, mutating: boolean, strict: We
       ),
     ];
     if (strict.uniqueNames && webhook.name && names.has(webhook.name))
-      out.push(duplicate(`${path}.name`, webhook.name));
+      errors.push(duplicate(`${path}.name`, webhook.name));
     names.add(webhook.name);
-    return out;
+    return errors;
   });
 }
 

@@ -28,19 +28,19 @@ export function validateLocalSubjectAccessReview(
   { features }: Release,
 ): FieldError[] {
   const spec = review.spec ?? {};
-  const out = [...validateSpec(spec, true, features), ...emptyMetadata(review, "namespace")];
+  const errors = [...validateSpec(spec, true, features), ...emptyMetadata(review, "namespace")];
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
   if (spec.resourceAttributes && namespace !== (review.metadata.namespace ?? ""))
-    out.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
+    errors.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
   if (spec.nonResourceAttributes)
-    out.push(
+    errors.push(
       invalid(
         "spec.nonResourceAttributes",
         toInternal(spec.nonResourceAttributes),
         "disallowed on this kind of request",
       ),
     );
-  return out;
+  return errors;
 }
 
 /** Converts the attributes to Go's field names, which error messages use. */
@@ -51,42 +51,42 @@ function validateSpec(
   needsSubject: boolean,
   features: Features,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
   if (!resourceAttributes === !nonResourceAttributes) {
     const value = nonResourceAttributes && toInternal(nonResourceAttributes);
-    if (features.CorrectedValidationErrors) out.push(invalid("spec", value, exactlyOne));
+    if (features.CorrectedValidationErrors) errors.push(invalid("spec", value, exactlyOne));
     else if (value)
-      out.push(
+      errors.push(
         invalid("spec.nonResourceAttributes", value, "cannot be specified in combination with resourceAttributes"),
       );
-    else out.push(invalid("spec.resourceAttributes", null, exactlyOne));
+    else errors.push(invalid("spec.resourceAttributes", null, exactlyOne));
   }
   if (needsSubject && !user && !groups?.length)
-    out.push(invalid("spec.user", "", "at least one of user or group must be specified"));
-  return [...out, ...validateSelectors(resourceAttributes)];
+    errors.push(invalid("spec.user", "", "at least one of user or group must be specified"));
+  return [...errors, ...validateSelectors(resourceAttributes)];
 }
 
 function validateSelectors({ fieldSelector, labelSelector }: ResourceAttributes = {}): FieldError[] {
   const path = "spec.resourceAttributes";
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (fieldSelector) {
-    out.push(...oneOf(fieldSelector, `${path}.fieldSelector`));
-    for (const [i, r] of (fieldSelector.requirements ?? []).entries())
-      out.push(...validateFieldRequirement(r, `${path}.fieldSelector.requirements[${i}]`));
+    errors.push(...oneOf(fieldSelector, `${path}.fieldSelector`));
+    for (const [i, requirement] of (fieldSelector.requirements ?? []).entries())
+      errors.push(...validateFieldRequirement(requirement, `${path}.fieldSelector.requirements[${i}]`));
   }
   if (labelSelector) {
-    out.push(...oneOf(labelSelector, `${path}.labelSelector`));
-    for (const [i, r] of (labelSelector.requirements ?? []).entries())
-      out.push(
+    errors.push(...oneOf(labelSelector, `${path}.labelSelector`));
+    for (const [i, requirement] of (labelSelector.requirements ?? []).entries())
+      errors.push(
         ...validateLabelSelectorRequirement(
-          r,
+          requirement,
           { allowUnknownOperatorInRequirement: true },
           `${path}.labelSelector.requirements[${i}]`,
         ),
       );
   }
-  return out;
+  return errors;
 }
 
 function oneOf(
@@ -107,12 +107,12 @@ function validateFieldRequirement(
   { key, operator, values }: { key?: string; operator?: string; values?: readonly string[] },
   path: string,
 ): FieldError[] {
-  const out = key ? [] : [required(`${path}.key`, "must be specified")];
+  const errors = key ? [] : [required(`${path}.key`, "must be specified")];
   if ((operator === "In" || operator === "NotIn") && !values?.length)
-    out.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+    errors.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
   if ((operator === "Exists" || operator === "DoesNotExist") && values?.length)
-    out.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
-  return out;
+    errors.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+  return errors;
 }
 
 /** Checks that metadata is empty apart from `allowedField` and managedFields. The error still prints managedFields. */

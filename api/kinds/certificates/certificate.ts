@@ -116,16 +116,16 @@ interface DerExtension {
 }
 
 function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerExtension> {
-  const out = new Map<string, DerExtension>();
+  const result = new Map<string, DerExtension>();
   for (const { content } of field ? new DerReader(field.content).sequence("").reader.rest(TAG.sequence) : []) {
     const reader = new DerReader(content);
     const type = reader.oid();
-    if (out.has(type)) throw new DerError(`x509: certificate contains duplicate extension with OID "${type}"`);
+    if (result.has(type)) throw new DerError(`x509: certificate contains duplicate extension with OID "${type}"`);
     const critical = reader.optionalBoolean();
     const raw = reader.octets();
-    out.set(type, { critical, raw, value: new DerReader(raw) });
+    result.set(type, { critical, raw, value: new DerReader(raw) });
   }
-  return out;
+  return result;
 }
 
 /** Sources: parseBasicConstraintsExtension, parseKeyUsageExtension, CheckSignatureFrom. */

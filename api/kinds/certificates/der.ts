@@ -122,9 +122,9 @@ export class DerReader {
       offset = header.at + header.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
     }
-    const out: DerElement[] = [];
-    while (!this.atEnd) out.push(this.any());
-    return out;
+    const result: DerElement[] = [];
+    while (!this.atEnd) result.push(this.any());
+    return result;
   }
 
   /** Reads an element with a context-specific tag. */

@@ -55,19 +55,19 @@ export function readNames(attributes: readonly Buffer[]): AlternativeNames {
 
 /** Parses the value of a subjectAltName extension, if there is one. Throws DerError. */
 export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
-  const out = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
-  if (!value) return out;
+  const result = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
+  if (!value) return result;
   const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
   while (!names.atEnd) {
     const name = malformedAs("x509: invalid subject alternative name", () => names.any());
     if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
     if (name.class !== 2 || name.compound) continue;
-    if (name.tag === TAGS.email) out.email.push(ascii(name, "rfc822Name"));
-    if (name.tag === TAGS.dns) out.dns.push(ascii(name, "dNSName"));
-    if (name.tag === TAGS.uri) out.uri.push(parseUri(ascii(name, "uniformResourceIdentifier")));
-    if (name.tag === TAGS.ip) out.ip.push(parseAddress(name.content));
+    if (name.tag === TAGS.email) result.email.push(ascii(name, "rfc822Name"));
+    if (name.tag === TAGS.dns) result.dns.push(ascii(name, "dNSName"));
+    if (name.tag === TAGS.uri) result.uri.push(parseUri(ascii(name, "uniformResourceIdentifier")));
+    if (name.tag === TAGS.ip) result.ip.push(parseAddress(name.content));
   }
-  return out;
+  return result;
 }
 
 function malformedAs<T>(text: string, read: () => T): T {

@@ -31,11 +31,11 @@ export const pemBlocks = (data: string | undefined): PemBlock[] =>
 
 /** Like `pemBlocks`, for text. */
 export function parsePem(text: string): PemBlock[] {
-  const out: PemBlock[] = [];
+  const result: PemBlock[] = [];
   // `from` is the earliest offset at which the next block can begin.
   for (let from = 0, search = 0; ; ) {
     const end = text.indexOf(END, search);
-    if (end < 0) return out;
+    if (end < 0) return result;
     // Use the last BEGIN before the first END, because earlier ones are unterminated. Search only unscanned input,
     // because there may be many stray END lines.
     const at = text.slice(from, end).lastIndexOf(BEGIN);
@@ -47,7 +47,7 @@ export function parsePem(text: string): PemBlock[] {
     }
     const block = blockAt(text, begin + BEGIN.length, end);
     if (block) {
-      out.push(block.block);
+      result.push(block.block);
       search = block.next;
     }
     from = search;

@@ -9,7 +9,7 @@ import { formatTime } from "../time.js";
 /** Returns a FlowSchema's desired Dangling condition, reusing the current condition if it is unchanged. */
 export function danglingCondition(schema: FlowSchema, exists: boolean, now: number): FlowSchemaCondition {
   const name = schema.spec?.priorityLevelConfiguration?.name ?? "";
-  const current = schema.status?.conditions?.find((c) => c.type === "Dangling");
+  const current = schema.status?.conditions?.find((condition) => condition.type === "Dangling");
   const status = exists ? "False" : "True";
   const reason = exists ? "Found" : "NotFound";
   const what = exists ? "and it exists" : "but there is no such object";

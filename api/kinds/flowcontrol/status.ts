@@ -10,9 +10,9 @@ export function validateFlowConditions(object: FlowSchema | PriorityLevelConfigu
   const seen = new Set<string>();
   return (object.status?.conditions ?? []).flatMap(({ type = "" }, i) => {
     const path = `status.conditions[${i}].type`;
-    const out = seen.has(type) ? [duplicate(path, typed(type))] : [];
+    const errors = seen.has(type) ? [duplicate(path, typed(type))] : [];
     seen.add(type);
-    return type === "" ? [...out, required(path)] : out;
+    return type === "" ? [...errors, required(path)] : errors;
   });
 }
 

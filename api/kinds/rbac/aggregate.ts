@@ -5,21 +5,27 @@ import type { ClusterRole, PolicyRule } from "../schema/api/rbac.v1.js";
 type RoleSelector = Parameters<typeof labelSelectorAsSelector>[0];
 
 /** Returns the identity of a rule; missing and empty lists are equal. */
-const identity = (r: PolicyRule): string =>
-  JSON.stringify([r.verbs ?? [], r.apiGroups ?? [], r.resources ?? [], r.resourceNames ?? [], r.nonResourceURLs ?? []]);
+const identity = (rule: PolicyRule): string =>
+  JSON.stringify([
+    rule.verbs ?? [],
+    rule.apiGroups ?? [],
+    rule.resources ?? [],
+    rule.resourceNames ?? [],
+    rule.nonResourceURLs ?? [],
+  ]);
 
 /** Collects the distinct rules of the roles that `role` selects, in selector order. `roles` must be sorted by name. */
 export function aggregatedRules(role: ClusterRole, roles: readonly ClusterRole[]): PolicyRule[] {
-  const out = new Map<string, PolicyRule>();
+  const result = new Map<string, PolicyRule>();
   for (const text of (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[]) {
     const selector = labelSelectorAsSelector(text);
     for (const other of roles) {
       if (other.metadata.name === role.metadata.name || !selector.matches(other.metadata.labels ?? {})) continue;
       for (const rule of other.rules ?? []) {
         const key = identity(rule);
-        if (!out.has(key)) out.set(key, rule);
+        if (!result.has(key)) result.set(key, rule);
       }
     }
   }
-  return [...out.values()];
+  return [...result.values()];
 }

@@ -22,28 +22,28 @@ export function defaultBinding(object: RoleBinding): void {
 
 /** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
 export function validateBinding(object: RoleBinding, namespaced: boolean, roleKinds: readonly string[]): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { apiGroup = "", kind = "", name = "" }: Partial<RoleRef> = object.roleRef ?? {};
-  if (apiGroup !== RBAC_GROUP) out.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
-  if (!roleKinds.includes(kind)) out.push(notSupportedText("roleRef.kind", kind, roleKinds));
-  out.push(...validateRequired(name, nameIsRbacName, "roleRef.name"));
+  if (apiGroup !== RBAC_GROUP) errors.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
+  if (!roleKinds.includes(kind)) errors.push(notSupportedText("roleRef.kind", kind, roleKinds));
+  errors.push(...validateRequired(name, nameIsRbacName, "roleRef.name"));
   for (const [i, subject] of (object.subjects ?? []).entries())
-    out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
-  return out;
+    errors.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
+  return errors;
 }
 
 function validateSubject(subject: Subject, namespaced: boolean, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { kind = "", name = "", apiGroup = "", namespace = "" }: Partial<Subject> = subject;
-  if (name === "") out.push(required(`${path}.name`));
+  if (name === "") errors.push(required(`${path}.name`));
   if (kind === "ServiceAccount") {
-    if (name) out.push(...validateDNS1123Subdomain(name, `${path}.name`));
-    if (apiGroup) out.push(notSupportedText(`${path}.apiGroup`, apiGroup, [""]));
-    if (!namespaced && namespace === "") out.push(required(`${path}.namespace`));
+    if (name) errors.push(...validateDNS1123Subdomain(name, `${path}.name`));
+    if (apiGroup) errors.push(notSupportedText(`${path}.apiGroup`, apiGroup, [""]));
+    if (!namespaced && namespace === "") errors.push(required(`${path}.namespace`));
   } else if (kind === "User" || kind === "Group") {
-    if (apiGroup !== RBAC_GROUP) out.push(notSupportedText(`${path}.apiGroup`, apiGroup, [RBAC_GROUP]));
-  } else out.push(notSupportedText(`${path}.kind`, kind, ["ServiceAccount", "User", "Group"]));
-  return out;
+    if (apiGroup !== RBAC_GROUP) errors.push(notSupportedText(`${path}.apiGroup`, apiGroup, [RBAC_GROUP]));
+  } else errors.push(notSupportedText(`${path}.kind`, kind, ["ServiceAccount", "User", "Group"]));
+  return errors;
 }
 
 /** Rejects changes to `roleRef`. The error prints the value as upstream's internal type. */
@@ -70,18 +70,18 @@ export function bindingPrinter(kind: string, roleDescription: string): Printer<R
     AGE_COLUMN,
     ...["Users", "Groups", "ServiceAccounts"].map((what) => column(what, "string", `${what} in the ${kind}`, true)),
   ];
-  return objectPrinter(columns, (o) => {
-    const subjects: readonly Subject[] = o.subjects ?? [];
-    const names = (of: string, text: (s: Subject) => string): string =>
+  return objectPrinter(columns, (binding) => {
+    const subjects: readonly Subject[] = binding.subjects ?? [];
+    const names = (of: string, text: (subject: Subject) => string): string =>
       subjects
-        .filter((s) => s.kind === of)
+        .filter((subject) => subject.kind === of)
         .map(text)
         .join(", ");
     return [
-      `${o.roleRef?.kind ?? ""}/${o.roleRef?.name ?? ""}`,
-      names("User", (s) => s.name),
-      names("Group", (s) => s.name),
-      names("ServiceAccount", (s) => `${s.namespace ?? ""}/${s.name}`),
+      `${binding.roleRef?.kind ?? ""}/${binding.roleRef?.name ?? ""}`,
+      names("User", (subject) => subject.name),
+      names("Group", (subject) => subject.name),
+      names("ServiceAccount", (subject) => `${subject.namespace ?? ""}/${subject.name}`),
     ];
   });
 }

@@ -42,21 +42,24 @@ export const validateRules = (rules: readonly PolicyRule[] | null | undefined, n
   (rules ?? []).flatMap((rule, i) => validateRule(rule, namespaced, `rules[${i}]`));
 
 function validateRule(rule: PolicyRule, namespaced: boolean, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } = rule;
-  if (!verbs?.length) out.push(required(`${path}.verbs`, "verbs must contain at least one value"));
+  if (!verbs?.length) errors.push(required(`${path}.verbs`, "verbs must contain at least one value"));
   if (nonResourceURLs?.length) {
     const fieldPath = `${path}.nonResourceURLs`;
-    if (namespaced) out.push(invalid(fieldPath, nonResourceURLs, "namespaced rules cannot apply to non-resource URLs"));
+    if (namespaced)
+      errors.push(invalid(fieldPath, nonResourceURLs, "namespaced rules cannot apply to non-resource URLs"));
     if (apiGroups?.length || resources?.length || resourceNames?.length)
-      out.push(
+      errors.push(
         invalid(fieldPath, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"),
       );
-    return out;
+    return errors;
   }
-  if (!apiGroups?.length) out.push(required(`${path}.apiGroups`, "resource rules must supply at least one api group"));
-  if (!resources?.length) out.push(required(`${path}.resources`, "resource rules must supply at least one resource"));
-  return out;
+  if (!apiGroups?.length)
+    errors.push(required(`${path}.apiGroups`, "resource rules must supply at least one api group"));
+  if (!resources?.length)
+    errors.push(required(`${path}.resources`, "resource rules must supply at least one resource"));
+  return errors;
 }
 
 /** A role or a binding, namespaced or not. */

@@ -67,7 +67,7 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
   const paths = (path: string): RuleBits =>
     nameless & matchingRules(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
 
-  const out: PolicyRule[] = [];
+  const rules: PolicyRule[] = [];
   for (const rule of requested) {
     const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, by: names(name) }));
     const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, by: verbs(verb) }));
@@ -84,18 +84,19 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
       for (const { resource, by } of missingResources(inGroup))
         for (const { verb, by: verbRules } of missingVerbs(by & inGroup)) {
           const part: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
-          if (nameEntries.length === 0) out.push(part);
+          if (nameEntries.length === 0) rules.push(part);
           else
-            for (const { name } of missingNames(verbRules & by & inGroup)) out.push({ ...part, resourceNames: [name] });
-          if (out.length >= MAX_FIELD_ERRORS) return out.slice(0, MAX_FIELD_ERRORS);
+            for (const { name } of missingNames(verbRules & by & inGroup))
+              rules.push({ ...part, resourceNames: [name] });
+          if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
       const by = paths(url);
       for (const entry of verbEntries)
-        if ((entry.by & by) === 0n) out.push({ verbs: [entry.verb], nonResourceURLs: [url] });
-      if (out.length >= MAX_FIELD_ERRORS) return out.slice(0, MAX_FIELD_ERRORS);
+        if ((entry.by & by) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
+      if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
     }
   }
-  return out;
+  return rules;
 }

@@ -43,11 +43,11 @@ export function pathCovers(owner: string, path: string): boolean {
 
 /** Merges rules that differ only in their verbs. */
 function compact(parts: readonly PolicyRule[]): PolicyRule[] {
-  const out: PolicyRule[] = [];
+  const rules: PolicyRule[] = [];
   const simple = new Map<string, PolicyRule>();
   for (const part of parts) {
     if (part.nonResourceURLs?.length) {
-      out.push(part);
+      rules.push(part);
       continue;
     }
     const key = JSON.stringify([part.apiGroups, part.resources, part.resourceNames]);
@@ -55,7 +55,7 @@ function compact(parts: readonly PolicyRule[]): PolicyRule[] {
     if (known) known.verbs?.push(...(part.verbs ?? []));
     else simple.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
   }
-  return [...out, ...simple.values()];
+  return [...rules, ...simple.values()];
 }
 
 /** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */

@@ -47,7 +47,7 @@ export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
   new Map(
     (claim?.requests ?? []).map((request) => [
       request.name ?? "",
-      new Set((request.firstAvailable ?? []).map((a) => a.name ?? "")),
+      new Set((request.firstAvailable ?? []).map((request) => request.name ?? "")),
     ]),
   );
 
@@ -58,11 +58,11 @@ const NO_REQUEST =
 export function validateRequestReference(name: string, path: string, names: RequestNames): FieldError[] {
   const segments = name.split("/");
   if (segments.length > 2) return [invalid(path, name, NO_REQUEST)];
-  const out = segments.flatMap((segment) => validateLabelLike(segment, path));
+  const errors = segments.flatMap((segment) => validateLabelLike(segment, path));
   const [request = "", alternative] = segments;
   const known = names.get(request);
-  if (!known || (alternative !== undefined && !known.has(alternative))) out.push(invalid(path, name, NO_REQUEST));
-  return out;
+  if (!known || (alternative !== undefined && !known.has(alternative))) errors.push(invalid(path, name, NO_REQUEST));
+  return errors;
 }
 
 /** Validates the request names in a constraint, configuration or allocation. */
@@ -93,36 +93,38 @@ const validateExactRequest = (request: ExactDeviceRequest | DeviceSubRequest, pa
 const ONE_OF = "exactly one of `exactly` or `firstAvailable` is required";
 
 function validateRequest(request: DeviceRequest, path: string): FieldError[] {
-  const out = validateLabelLike(request.name, `${path}.name`);
+  const errors = validateLabelLike(request.name, `${path}.name`);
   const alternatives = request.firstAvailable ?? [];
   if (alternatives.length > 0 && request.exactly)
-    out.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
+    errors.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
   else if (alternatives.length > 0) {
     const rule = (alternative: DeviceSubRequest, at: string): FieldError[] => [
       ...validateLabelLike(alternative.name, `${at}.name`),
       ...validateExactRequest(alternative, at),
     ];
-    out.push(...validateSet(alternatives, MAX_ALTERNATIVES, rule, (a) => a.name ?? "", `${path}.firstAvailable`));
+    errors.push(
+      ...validateSet(alternatives, MAX_ALTERNATIVES, rule, (request) => request.name ?? "", `${path}.firstAvailable`),
+    );
   } else
-    out.push(
+    errors.push(
       ...(request.exactly ? validateExactRequest(request.exactly, `${path}.exactly`) : [required(path, ONE_OF)]),
     );
-  return out;
+  return errors;
 }
 
 function validateConstraint(constraint: DeviceConstraint, path: string, names: RequestNames): FieldError[] {
-  const out = validateRequestReferences(constraint.requests, `${path}.requests`, names);
+  const errors = validateRequestReferences(constraint.requests, `${path}.requests`, names);
   const { matchAttribute, distinctAttribute } = constraint;
   if (typeof matchAttribute === "string")
-    out.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
+    errors.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
   else if (typeof distinctAttribute === "string")
-    out.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
+    errors.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
   // The mistake in this message matches upstream.
   else
-    out.push(
+    errors.push(
       required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
     );
-  return out;
+  return errors;
 }
 
 const validateClaimConfiguration = (
@@ -149,13 +151,13 @@ export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: str
     ...validateSlice(
       claim.constraints,
       MAX_CONSTRAINTS,
-      (c, i) => validateConstraint(c, i, names),
+      (constraint, i) => validateConstraint(constraint, i, names),
       `${fieldPath}.constraints`,
     ),
     ...validateSlice(
       claim.config,
       MAX_CONFIGURATIONS,
-      (c, i) => validateClaimConfiguration(c, i, names),
+      (configuration, i) => validateClaimConfiguration(configuration, i, names),
       `${fieldPath}.config`,
     ),
   ];

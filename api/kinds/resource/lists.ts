@@ -28,15 +28,15 @@ export function validateSet<T>(
 ): FieldError[] {
   const items = list ?? [];
   if (max >= 0 && items.length > max) return [tooMany(path, items.length, max)];
-  const out = items.flatMap((item, i) => rule(item, `${path}[${i}]`));
+  const errors = items.flatMap((item, i) => rule(item, `${path}[${i}]`));
   const seen = new Set<string>();
   for (const [i, item] of items.entries()) {
     const badValue = key(item);
     const text = typeof badValue === "string" ? badValue : badValue.text;
-    if (seen.has(text)) out.push(duplicate(`${path}[${i}]`, badValue));
+    if (seen.has(text)) errors.push(duplicate(`${path}[${i}]`, badValue));
     seen.add(text);
   }
-  return out;
+  return errors;
 }
 
 export const identity = (item: string): string => item;

@@ -15,8 +15,8 @@ export const validateDriverName = validateCSIDriverName;
 /** Validates a pool name, which consists of DNS subdomains separated by slashes. */
 export function validatePoolName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const out = byteLength(name) > MAX_POOL ? [tooLong(path, MAX_POOL)] : [];
-  return [...out, ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path))];
+  const errors = byteLength(name) > MAX_POOL ? [tooLong(path, MAX_POOL)] : [];
+  return [...errors, ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path))];
 }
 
 /** Validates the name of a request, device, counter or counter set. */
@@ -33,8 +33,8 @@ export const validateLabelValue = (value: string, path: string): FieldError[] =>
   isValidLabelValue(value).map((text) => invalid(path, value, text));
 
 function validateIdentifier(id: string, path: string): FieldError[] {
-  const out = byteLength(id) > MAX_ID ? [tooLong(path, MAX_ID)] : [];
-  return [...out, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
+  const errors = byteLength(id) > MAX_ID ? [tooLong(path, MAX_ID)] : [];
+  return [...errors, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
 }
 
 /** Validates a `[domain/]identifier` name. Upstream deliberately accepts names with more than one slash. */
@@ -51,10 +51,10 @@ export function validateQualifiedName(name: string, path: string): FieldError[] 
 
 /** Like `validateQualifiedName`, but the domain is required. */
 export function validateFullyQualifiedName(name: string, path: string): FieldError[] {
-  const out = validateQualifiedName(name, path);
+  const errors = validateQualifiedName(name, path);
   if (!name.includes("/"))
-    out.push(invalid(path, typed(name), "a fully qualified name must be a domain and a name separated by a slash"));
-  return out;
+    errors.push(invalid(path, typed(name), "a fully qualified name must be a domain and a name separated by a slash"));
+  return errors;
 }
 
 /** Returns google/uuid's parse error, or "" if valid. Accepts UUIDs with or without hyphens, in braces, or as URNs. */

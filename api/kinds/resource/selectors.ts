@@ -64,21 +64,23 @@ export function validateConfiguration(
 
 export function validateToleration(toleration: DeviceToleration, path: string): FieldError[] {
   const { key, operator, value = "", effect } = toleration;
-  const out = key ? validateLabelName(key, `${path}.key`) : [];
+  const errors = key ? validateLabelName(key, `${path}.key`) : [];
   if (operator === "Exists") {
-    if (value) out.push(invalid(`${path}.value`, value, "must be empty for operator `Exists`"));
-  } else if (operator === "Equal") out.push(...validateLabelValue(value, `${path}.value`));
+    if (value) errors.push(invalid(`${path}.value`, value, "must be empty for operator `Exists`"));
+  } else if (operator === "Equal") errors.push(...validateLabelValue(value, `${path}.value`));
   else
-    out.push(operator ? notSupported(`${path}.operator`, operator, ["Equal", "Exists"]) : required(`${path}.operator`));
-  if (effect && !EFFECTS.includes(effect)) out.push(notSupported(`${path}.effect`, effect, EFFECTS));
-  return out;
+    errors.push(
+      operator ? notSupported(`${path}.operator`, operator, ["Equal", "Exists"]) : required(`${path}.operator`),
+    );
+  if (effect && !EFFECTS.includes(effect)) errors.push(notSupported(`${path}.effect`, effect, EFFECTS));
+  return errors;
 }
 
 export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
-  const out = validateLabelName(taint.key ?? "", `${path}.key`);
-  if (taint.value) out.push(...validateLabelValue(taint.value, `${path}.value`));
-  out.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
-  return out;
+  const errors = validateLabelName(taint.key ?? "", `${path}.key`);
+  if (taint.value) errors.push(...validateLabelValue(taint.value, `${path}.value`));
+  errors.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
+  return errors;
 }
 
 /** Validates binding conditions and binding failure conditions. Both lists must be set together, without duplicates. */
@@ -90,7 +92,7 @@ export function validateBindingConditions(
   path: string,
 ): FieldError[] {
   const [at, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
-  const out = [
+  const errors = [
     ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, at),
     ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
   ];
@@ -99,16 +101,18 @@ export function validateBindingConditions(
     repeats(failed ?? []),
     new Set(conditions),
   ];
-  for (const [i, name] of (conditions ?? []).entries()) if (isDuplicate[i]) out.push(duplicate(`${at}[${i}]`, name));
+  for (const [i, name] of (conditions ?? []).entries()) if (isDuplicate[i]) errors.push(duplicate(`${at}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
-    if (isDuplicateFailure[i]) out.push(duplicate(`${failedAt}[${i}]`, name));
+    if (isDuplicateFailure[i]) errors.push(duplicate(`${failedAt}[${i}]`, name));
     if (all.has(name))
-      out.push(invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"));
+      errors.push(
+        invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
+      );
   }
   const [conditionCount, failureCount] = [conditions?.length ?? 0, failed?.length ?? 0];
   if (conditionCount === 0 && failureCount > 0)
-    out.push(invalid(at, conditions, "bindingConditions are required to use bindingFailureConditions"));
+    errors.push(invalid(at, conditions, "bindingConditions are required to use bindingFailureConditions"));
   if (failureCount === 0 && conditionCount > 0)
-    out.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
-  return out;
+    errors.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
+  return errors;
 }

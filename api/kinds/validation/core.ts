@@ -46,14 +46,14 @@ export function validateEndpointIP(value: string, path: string): FieldError[] {
   if (!ip) return [invalid(path, value, "must be a valid IP address")];
   const b = ip.is4 ? ip.bytes.slice(12) : ip.bytes;
   const [first = 0, second = 0, third = 0] = b;
-  const out: FieldError[] = [];
-  if (b.every((byte) => byte === 0)) out.push(invalid(path, value, `may not be unspecified (${value})`));
+  const errors: FieldError[] = [];
+  if (b.every((byte) => byte === 0)) errors.push(invalid(path, value, `may not be unspecified (${value})`));
   const loopback = ip.is4 ? first === 127 : b.slice(0, 15).every((byte) => byte === 0) && b[15] === 1;
-  if (loopback) out.push(invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
+  if (loopback) errors.push(invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
   const linkLocal = ip.is4 ? first === 169 && second === 254 : first === 0xfe && (second & 0xc0) === 0x80;
-  if (linkLocal) out.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));
+  if (linkLocal) errors.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));
   const multicast = ip.is4 ? first === 224 && second === 0 && third === 0 : first === 0xff && (second & 0x0f) === 0x02;
   if (multicast)
-    out.push(invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
-  return out;
+    errors.push(invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
+  return errors;
 }

@@ -37,7 +37,8 @@ export function reflectEqual(a: unknown, b: unknown): boolean {
   );
 }
 
-const isNothing = (v: unknown): boolean => v === undefined || v === null || (Array.isArray(v) && v.length === 0);
+const isNothing = (value: unknown): boolean =>
+  value === undefined || value === null || (Array.isArray(value) && value.length === 0);
 
 /** Sorts a map's keys to match Go's output. A missing map yields undefined, which prints as null. */
 export const sortedMap = <T>(map: Readonly<Record<string, T>> | null | undefined): Record<string, T> | undefined =>

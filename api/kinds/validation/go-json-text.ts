@@ -12,9 +12,9 @@ class JsonSyntaxError extends Error {}
 const MAX_DEPTH = 1000;
 
 /** Go's scanner reads bytes, and prints the first byte of a character as if it were a code point. */
-function quoteChar(ch: string): string {
-  if (ch === "'") return "'\\''";
-  return ch === '"' ? `'"'` : `'${quote(String.fromCharCode(Buffer.from(ch)[0])).slice(1, -1)}'`;
+function quoteChar(char: string): string {
+  if (char === "'") return "'\\''";
+  return char === '"' ? `'"'` : `'${quote(String.fromCharCode(Buffer.from(char)[0])).slice(1, -1)}'`;
 }
 
 /**
@@ -28,9 +28,9 @@ export function goJSONError(
 ): string {
   let at = 0;
   const fail = (where: string): never => {
-    const [ch] = text.slice(at, at + 2);
+    const [char] = text.slice(at, at + 2);
     throw new JsonSyntaxError(
-      ch === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(ch)} ${where}`,
+      char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${where}`,
     );
   };
   const space = (): void => {
@@ -39,11 +39,11 @@ export function goJSONError(
   const string = (): void => {
     at++;
     for (;;) {
-      const ch = text[at];
-      if (ch === undefined || ch < " ") fail("in string literal");
+      const char = text[at];
+      if (char === undefined || char < " ") fail("in string literal");
       at++;
-      if (ch === '"') return;
-      if (ch !== "\\") continue;
+      if (char === '"') return;
+      if (char !== "\\") continue;
       const code = text[at];
       if (code === undefined || !'bfnrt\\/"u'.includes(code)) fail("in string escape code");
       at++;
@@ -78,9 +78,9 @@ export function goJSONError(
   };
   const value = (depth: number): string => {
     space();
-    const ch = text[at];
-    if (depth > MAX_DEPTH && (ch === "{" || ch === "[")) fail("exceeded max depth");
-    if (ch === "{") {
+    const char = text[at];
+    if (depth > MAX_DEPTH && (char === "{" || char === "[")) fail("exceeded max depth");
+    if (char === "{") {
       at++;
       space();
       for (let first = true; !(first && text[at] === "}"); first = false) {
@@ -99,7 +99,7 @@ export function goJSONError(
       at++;
       return "object";
     }
-    if (ch === "[") {
+    if (char === "[") {
       at++;
       space();
       for (let first = true; !(first && text[at] === "]"); first = false) {
@@ -112,17 +112,17 @@ export function goJSONError(
       at++;
       return "array";
     }
-    if (ch === '"') {
+    if (char === '"') {
       string();
       return "string";
     }
-    if (ch === "-" || /[0-9]/.test(ch ?? "")) {
+    if (char === "-" || /[0-9]/.test(char ?? "")) {
       number();
       return "number";
     }
-    if (ch === "t" || ch === "f" || ch === "n") {
-      literal(ch === "t" ? "true" : ch === "f" ? "false" : "null");
-      return ch === "n" ? "null" : "bool";
+    if (char === "t" || char === "f" || char === "n") {
+      literal(char === "t" ? "true" : char === "f" ? "false" : "null");
+      return char === "n" ? "null" : "bool";
     }
     return fail("looking for beginning of value");
   };
@@ -147,7 +147,7 @@ type GoFields = Readonly<Record<string, readonly [name: string, type: string]>>;
 export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[] | string {
   const error = goJSONError(text, "array", `[]${go}`);
   if (error) return error;
-  const out: T[] = [];
+  const result: T[] = [];
   for (const item of (JSON.parse(text) ?? []) as unknown[]) {
     if (item !== null && !isObject(item)) return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${go}`;
     const read: Record<string, unknown> = {};
@@ -161,7 +161,7 @@ export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[
       }
       read[json] = value;
     }
-    out.push(read as T);
+    result.push(read as T);
   }
-  return out;
+  return result;
 }

@@ -50,25 +50,25 @@ function sortedKeys(map: Readonly<Record<string, string>>): string[] {
 }
 
 export function validateLabels(labels: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (const key of sortedKeys(labels)) {
     const value = labels[key];
-    out.push(...validateQualifiedName(key, path));
-    for (const text of isValidLabelValue(value)) out.push(invalid(path, value, text));
+    errors.push(...validateQualifiedName(key, path));
+    for (const text of isValidLabelValue(value)) errors.push(invalid(path, value, text));
   }
-  return out;
+  return errors;
 }
 
 /** Validates annotations. Keys follow the label key rules, ignoring case, and the total size is limited to 256 KiB. */
 export function validateAnnotations(annotations: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let size = 0;
   for (const key of sortedKeys(annotations)) {
-    for (const text of isQualifiedName(key.toLowerCase())) out.push(invalid(path, key, text));
+    for (const text of isQualifiedName(key.toLowerCase())) errors.push(invalid(path, key, text));
     size += byteLength(key) + byteLength(annotations[key]);
   }
-  if (size > TOTAL_ANNOTATION_BYTES) out.push(tooLong(path, TOTAL_ANNOTATION_BYTES));
-  return out;
+  if (size > TOTAL_ANNOTATION_BYTES) errors.push(tooLong(path, TOTAL_ANNOTATION_BYTES));
+  return errors;
 }
 
 /** metav1.OwnerReference in Go's key order, for errors. */
@@ -94,7 +94,7 @@ function splitOwner(ref: OwnerReference): { group: string; version: string; kind
 }
 
 function validateOwnerReference(ref: OwnerReference, path: string, index: number): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const itemPath = `${path}[${index}]`;
   const reject = (field: keyof OwnerReference, detail: string): FieldError =>
     revisedBy("CorrectedValidationErrors", invalid(`${path}.${field}`, ref[field] ?? "", detail), () =>
@@ -103,26 +103,27 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
         : required(`${itemPath}.${field}`, "must not be empty"),
     );
   const gvk = splitOwner(ref);
-  if (gvk.version === "") out.push(reject("apiVersion", "version must not be empty"));
-  for (const field of ["kind", "name", "uid"] as const) if (!ref[field]) out.push(reject(field, "must not be empty"));
+  if (gvk.version === "") errors.push(reject("apiVersion", "version must not be empty"));
+  for (const field of ["kind", "name", "uid"] as const)
+    if (!ref[field]) errors.push(reject(field, "must not be empty"));
   if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
     const banned = (field: string): FieldError =>
       invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
-    out.push(revisedBy("CorrectedValidationErrors", banned(path), () => banned(itemPath)));
+    errors.push(revisedBy("CorrectedValidationErrors", banned(path), () => banned(itemPath)));
   }
-  return out;
+  return errors;
 }
 
 function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let controller = "";
   for (const [index, ref] of (refs ?? []).entries()) {
-    out.push(...validateOwnerReference(ref, path, index));
+    errors.push(...validateOwnerReference(ref, path, index));
     if (ref.controller !== true) continue;
     const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
     if (controller === "") controller = name;
     else
-      out.push(
+      errors.push(
         invalid(
           path,
           (refs ?? []).map(printReference),
@@ -130,7 +131,7 @@ function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, pa
         ),
       );
   }
-  return out;
+  return errors;
 }
 
 export function validateFinalizerName(name: string, path: string): FieldError[] {
@@ -138,40 +139,40 @@ export function validateFinalizerName(name: string, path: string): FieldError[] 
 }
 
 function validateFinalizers(finalizers: readonly string[] | undefined, path: string): FieldError[] {
-  const out = (finalizers ?? []).flatMap((name) => validateFinalizerName(name, path));
+  const errors = (finalizers ?? []).flatMap((name) => validateFinalizerName(name, path));
   if (finalizers?.includes("orphan") && finalizers.includes("foregroundDeletion"))
-    out.push(invalid(path, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
-  return out;
+    errors.push(invalid(path, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
+  return errors;
 }
 
 /** Checks that a field manager's name is printable and not too long. */
 export function validateFieldManager(manager: string, path: string): FieldError[] {
-  const out = byteLength(manager) > 128 ? [tooLong(path, 128)] : [];
+  const errors = byteLength(manager) > 128 ? [tooLong(path, 128)] : [];
   // a fast path for ordinary names: every write validates the names of all managers
-  if (/^[ -~]*$/.test(manager)) return out;
+  if (/^[ -~]*$/.test(manager)) return errors;
   let position = 0;
-  for (const ch of manager) {
-    const code = ch.codePointAt(0) as number;
+  for (const char of manager) {
+    const code = char.codePointAt(0) as number;
     // Source: Go's unicode.IsPrint: letters, marks, numbers, punctuation, symbols and the ASCII space.
-    if (ch !== " " && !/[\p{L}\p{M}\p{N}\p{P}\p{S}]/u.test(ch))
-      out.push(
+    if (char !== " " && !/[\p{L}\p{M}\p{N}\p{P}\p{S}]/u.test(char))
+      errors.push(
         invalid(
           path,
           manager,
           `invalid character U+${code.toString(16).toUpperCase().padStart(4, "0")} (at position ${position})`,
         ),
       );
-    position += byteLength(ch);
+    position += byteLength(char);
   }
-  return out;
+  return errors;
 }
 
 export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
   return (entries ?? []).flatMap((entry, i) => {
     const itemPath = `${path}[${i}]`;
-    const out: FieldError[] = [];
+    const errors: FieldError[] = [];
     if (entry.operation !== "Apply" && entry.operation !== "Update")
-      out.push(
+      errors.push(
         revisedBy(
           "CorrectedValidationErrors",
           invalid(`${itemPath}.operation`, typed(entry.operation), "must be `Apply` or `Update`"),
@@ -182,21 +183,21 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | u
         ),
       );
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
-      out.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
-    out.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
-    if (byteLength(entry.subresource ?? "") > 256) out.push(tooLong(`${itemPath}.subresource`, 256));
-    return out;
+      errors.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
+    errors.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
+    if (byteLength(entry.subresource ?? "") > 256) errors.push(tooLong(`${itemPath}.subresource`, 256));
+    return errors;
   });
 }
 
 function validateNames(meta: ObjectMeta, nameRule: NameRule, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (meta.generateName)
     for (const text of nameRule(meta.generateName, true))
-      out.push(invalid(`${path}.generateName`, meta.generateName, text));
-  if (!meta.name) out.push(required(`${path}.name`, "name or generateName is required"));
-  else for (const text of nameRule(meta.name, false)) out.push(invalid(`${path}.name`, meta.name, text));
-  return out;
+      errors.push(invalid(`${path}.generateName`, meta.generateName, text));
+  if (!meta.name) errors.push(required(`${path}.name`, "name or generateName is required"));
+  else for (const text of nameRule(meta.name, false)) errors.push(invalid(`${path}.name`, meta.name, text));
+  return errors;
 }
 
 /**
@@ -217,12 +218,12 @@ export function validateObjectMeta(
   nameRule: NameRule,
   path = "metadata",
 ): FieldError[] {
-  const out = validateNames(meta, nameRule, path);
+  const errors = validateNames(meta, nameRule, path);
   if (namespaced) {
-    out.push(...validateRequired(meta.namespace, isDNS1123Label, `${path}.namespace`));
-  } else if (meta.namespace) out.push(forbidden(`${path}.namespace`, "not allowed on this type"));
+    errors.push(...validateRequired(meta.namespace, isDNS1123Label, `${path}.namespace`));
+  } else if (meta.namespace) errors.push(forbidden(`${path}.namespace`, "not allowed on this type"));
   return [
-    ...out,
+    ...errors,
     ...validateNonnegative(meta.generation ?? 0, `${path}.generation`),
     ...validateLabels(meta.labels, `${path}.labels`),
     ...validateAnnotations(meta.annotations, `${path}.annotations`),
@@ -237,13 +238,13 @@ export function validateObjectMeta(
  * ValidateObjectMetaAccessorUpdate.
  */
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (old.deletionTimestamp) {
     const before = new Set(old.finalizers);
     const extra = [...new Set(meta.finalizers ?? [])].filter((name) => !before.has(name)).sort();
     if (extra.length > 0) {
       const printed = `[]string{${extra.map(quote).join(", ")}}`;
-      out.push(
+      errors.push(
         forbidden(
           `${path}.finalizers`,
           `no new finalizers can be added if the object is being deleted, found new finalizers ${printed}`,
@@ -251,11 +252,11 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
       );
     }
   }
-  if (!meta.resourceVersion) out.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
+  if (!meta.resourceVersion) errors.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
   if ((meta.generation ?? 0) < (old.generation ?? 0))
-    out.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
+    errors.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
   return [
-    ...out,
+    ...errors,
     ...validateImmutableField(meta.name ?? "", old.name ?? "", `${path}.name`),
     ...validateImmutableField(meta.namespace ?? "", old.namespace ?? "", `${path}.namespace`),
     ...validateImmutableField(meta.uid ?? "", old.uid ?? "", `${path}.uid`),
@@ -319,7 +320,7 @@ export function validateCommonFields(meta: ObjectMeta, old: ObjectMeta, namespac
  * pkg/apis/core/validation ValidateTemplateObjectMeta.
  */
 export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
-  const out = [
+  const errors = [
     ...validateAnnotations(meta?.annotations, `${path}.annotations`),
     ...validateLabels(meta?.labels, `${path}.labels`),
   ];
@@ -328,9 +329,9 @@ export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: s
     const value = meta?.[field as keyof ObjectMeta] ?? "";
     // A pointer to zero counts as set, unlike a plain zero.
     if (value !== "" && (value !== 0 || field === "deletionGracePeriodSeconds"))
-      out.push(forbidden(`${path}.${field === "uid" ? "uID" : field}`, "cannot be set"));
+      errors.push(forbidden(`${path}.${field === "uid" ? "uID" : field}`, "cannot be set"));
   }
-  return out;
+  return errors;
 }
 
 /** Reports `field is immutable`, with the new value, unless both values are semantically equal. */
@@ -367,7 +368,9 @@ export function validateLabelSelector(
   const expressions = selector.matchExpressions ?? [];
   return [
     ...validateLabels(selector.matchLabels, `${path}.matchLabels`),
-    ...expressions.flatMap((r, i) => validateLabelSelectorRequirement(r, options, `${path}.matchExpressions[${i}]`)),
+    ...expressions.flatMap((requirement, i) =>
+      validateLabelSelectorRequirement(requirement, options, `${path}.matchExpressions[${i}]`),
+    ),
   ];
 }
 
@@ -377,33 +380,35 @@ export function validateLabelSelectorRequirement(
   options: LabelSelectorOptions,
   at: string,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const values = requirement.values ?? [];
   switch (requirement.operator) {
     case "In":
     case "NotIn":
       if (values.length === 0)
-        out.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+        errors.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case "Exists":
     case "DoesNotExist":
       if (values.length > 0)
-        out.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+        errors.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
       break;
     default:
       if (!options.allowUnknownOperatorInRequirement)
-        out.push(invalid(`${at}.operator`, typed(requirement.operator), "not a valid selector operator"));
+        errors.push(invalid(`${at}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
-  out.push(...validateLabelName(requirement.key ?? "", `${at}.key`));
-  if (options.allowInvalidLabelValueInSelector) return out;
+  errors.push(...validateLabelName(requirement.key ?? "", `${at}.key`));
+  if (options.allowInvalidLabelValueInSelector) return errors;
   for (const [j, value] of values.entries())
-    for (const text of isValidLabelValue(value)) out.push(invalid(`${at}.values[${j}]`, value, text));
-  return out;
+    for (const text of isValidLabelValue(value)) errors.push(invalid(`${at}.values[${j}]`, value, text));
+  return errors;
 }
 
 /** Whether a stored selector already has invalid label values: then updates may keep them. */
 export function selectorHasInvalidLabelValue(selector: LabelSelector | null | undefined): boolean {
-  return (selector?.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0));
+  return (selector?.matchExpressions ?? []).some((requirement) =>
+    (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
+  );
 }
 
 const CONDITION_REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
@@ -411,46 +416,52 @@ const CONDITION_REASON_RE = new RegExp(`^${CONDITION_REASON}$`);
 
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
   const seen = new Set<string>();
-  return (conditions ?? []).flatMap((c, i) => {
+  return (conditions ?? []).flatMap((condition, i) => {
     const itemPath = `${path}[${i}]`;
-    const out: FieldError[] = [];
-    const type = c.type ?? "";
+    const errors: FieldError[] = [];
+    const type = condition.type ?? "";
     if (seen.has(type))
-      out.push(
+      errors.push(
         revisedBy("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () => duplicate(itemPath, type)),
       );
     seen.add(type);
     for (const [n, error] of validateLabelName(type, `${itemPath}.type`).entries())
-      out.push(
+      errors.push(
         type
           ? error
           : revisedBy("CorrectedValidationErrors", error, () => (n === 0 ? required(error.field, "is required") : [])),
       );
-    if (!["True", "False", "Unknown"].includes(c.status ?? "")) {
-      const error = notSupported(`${itemPath}.status`, c.status ?? "", ["False", "True", "Unknown"]);
-      out.push(c.status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field)));
-    }
-    if ((c.observedGeneration ?? 0) < 0)
-      out.push(
-        invalid(`${itemPath}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"),
+    if (!["True", "False", "Unknown"].includes(condition.status ?? "")) {
+      const error = notSupported(`${itemPath}.status`, condition.status ?? "", ["False", "True", "Unknown"]);
+      errors.push(
+        condition.status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field)),
       );
-    if (!c.lastTransitionTime) out.push(required(`${itemPath}.lastTransitionTime`));
-    const reason = c.reason ?? "";
-    if (reason === "") out.push(required(`${itemPath}.reason`));
+    }
+    if ((condition.observedGeneration ?? 0) < 0)
+      errors.push(
+        invalid(
+          `${itemPath}.observedGeneration`,
+          condition.observedGeneration,
+          "must be greater than or equal to zero",
+        ),
+      );
+    if (!condition.lastTransitionTime) errors.push(required(`${itemPath}.lastTransitionTime`));
+    const reason = condition.reason ?? "";
+    if (reason === "") errors.push(required(`${itemPath}.reason`));
     else {
       const text =
         "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
       if (!CONDITION_REASON_RE.test(reason))
-        out.push(
+        errors.push(
           invalid(
             `${itemPath}.reason`,
             reason,
             regexError(text, CONDITION_REASON, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"),
           ),
         );
-      if (byteLength(reason) > 1024) out.push(tooLong(`${itemPath}.reason`, 1024));
+      if (byteLength(reason) > 1024) errors.push(tooLong(`${itemPath}.reason`, 1024));
     }
-    if (byteLength(c.message ?? "") > 32768) out.push(tooLong(`${itemPath}.message`, 32768));
-    return out;
+    if (byteLength(condition.message ?? "") > 32768) errors.push(tooLong(`${itemPath}.message`, 32768));
+    return errors;
   });
 }

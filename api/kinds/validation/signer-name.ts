@@ -27,13 +27,13 @@ export function validateSignerName(name: string | undefined, path: string): Fiel
   if (rest === undefined || more.length)
     return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
   const labels = domain.split(".");
-  const out = Buffer.byteLength(domain) > MAX_DOMAIN ? [tooLong(path, MAX_DOMAIN)] : [];
-  out.push(...validateParts(labels, domain, isDNS1123Label, path));
+  const errors = Buffer.byteLength(domain) > MAX_DOMAIN ? [tooLong(path, MAX_DOMAIN)] : [];
+  errors.push(...validateParts(labels, domain, isDNS1123Label, path));
   if (labels.length < 2)
-    out.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
-  out.push(...validateParts(rest.split("."), rest, isDNS1123Subdomain, path));
+    errors.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
+  errors.push(...validateParts(rest.split("."), rest, isDNS1123Subdomain, path));
   const max = MAX_DOMAIN + MAX_PATH + 1;
-  return Buffer.byteLength(name) > max ? [...out, tooLong(path, max)] : out;
+  return Buffer.byteLength(name) > max ? [...errors, tooLong(path, max)] : errors;
 }
 
 /** Returns the prefix of the names of a signer's ClusterTrustBundles, such as `example.com:signer-name:`. */

@@ -11,26 +11,26 @@ const FORM = "; desired format: https://host[/path]";
 function validateWebhookURL(path: string, text: string, forceHttps: boolean): FieldError[] {
   const url = parseURL(text);
   if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORM}`)];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (forceHttps && url.scheme !== "https")
-    out.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
-  if (url.host === "") out.push(invalid(path, url.host, `host must be specified${FORM}`));
-  if (url.user !== undefined) out.push(invalid(path, url.user, "user information is not permitted in the URL"));
-  if (url.fragment !== "") out.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
-  if (url.query !== "") out.push(invalid(path, url.query, "query parameters are not permitted in the URL"));
-  return out;
+    errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
+  if (url.host === "") errors.push(invalid(path, url.host, `host must be specified${FORM}`));
+  if (url.user !== undefined) errors.push(invalid(path, url.user, "user information is not permitted in the URL"));
+  if (url.fragment !== "") errors.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
+  if (url.query !== "") errors.push(invalid(path, url.query, "query parameters are not permitted in the URL"));
+  return errors;
 }
 
 function validateServicePath(path: string, urlPath: string): FieldError[] {
   if (urlPath === "/" || urlPath === "") return [];
   if (urlPath === "//") return [invalid(path, urlPath, "segment[0] may not be empty")];
-  const out = urlPath.startsWith("/") ? [] : [invalid(path, urlPath, "must start with a '/'")];
+  const errors = urlPath.startsWith("/") ? [] : [invalid(path, urlPath, "must start with a '/'")];
   const steps = urlPath.slice(1).replace(/\/$/, "").split("/");
   for (const [i, step] of steps.entries()) {
-    if (step === "") out.push(invalid(path, urlPath, `segment[${i}] may not be empty`));
-    else for (const text of isDNS1123Subdomain(step)) out.push(invalid(path, urlPath, `segment[${i}]: ${text}`));
+    if (step === "") errors.push(invalid(path, urlPath, `segment[${i}] may not be empty`));
+    else for (const text of isDNS1123Subdomain(step)) errors.push(invalid(path, urlPath, `segment[${i}]: ${text}`));
   }
-  return out;
+  return errors;
 }
 
 function validateWebhookService(
@@ -40,12 +40,12 @@ function validateWebhookService(
   path: string | null | undefined,
   port: number,
 ): FieldError[] {
-  const out: FieldError[] = [];
-  if (name === "") out.push(required(`${at}.name`));
-  if (namespace === "") out.push(required(`${at}.namespace`));
+  const errors: FieldError[] = [];
+  if (name === "") errors.push(required(`${at}.name`));
+  if (namespace === "") errors.push(required(`${at}.namespace`));
   const messages = isValidPortNum(port);
-  if (messages.length > 0) out.push(invalid(`${at}.port`, port, `port is not valid: ${messages.join(", ")}`));
-  return path === undefined || path === null ? out : [...out, ...validateServicePath(`${at}.path`, path)];
+  if (messages.length > 0) errors.push(invalid(`${at}.port`, port, `port is not valid: ${messages.join(", ")}`));
+  return path === undefined || path === null ? errors : [...errors, ...validateServicePath(`${at}.path`, path)];
 }
 
 /**
@@ -60,14 +60,14 @@ export function validateReviewVersions(
 ): FieldError[] {
   if (versions.length === 0) return [required(path, missing)];
   const isDuplicate = repeats(versions);
-  const out = versions.flatMap((version, i) =>
+  const errors = versions.flatMap((version, i) =>
     isDuplicate[i]
       ? [invalid(`${path}[${i}]`, version, "duplicate version")]
       : isDNS1035Label(version).map((text) => invalid(`${path}[${i}]`, version, text)),
   );
   if (known && !knownReviewVersion(versions))
-    out.push(invalid(path, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
-  return out;
+    errors.push(invalid(path, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
+  return errors;
 }
 
 /** Validates a webhook's URL or Service reference. */

@@ -10,7 +10,7 @@ import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../ru
 
 /** Keys and list indexes from the top of the file. */
 export type ConfigPath = readonly string[];
-type ReportConfigProblem = (at: ConfigPath, message: string) => void;
+type ReportConfigProblem = (path: ConfigPath, message: string) => void;
 
 /** The keys for what the library and kind call by another name. */
 const KEY_SUGGESTIONS = new Map<string, FlagKey>([
@@ -69,11 +69,11 @@ function assertType(schema: ValueSchema, value: unknown): void {
 
 function decodeValue(key: FlagKey, value: unknown, folder: string, report: ReportConfigProblem): unknown {
   const { schema, parse } = FLAGS[key].type;
-  const attempt = (at: ConfigPath, decode: () => unknown): unknown => {
+  const attempt = (path: ConfigPath, decode: () => unknown): unknown => {
     try {
       return decode();
     } catch (error) {
-      return report(at, `${key}: ${(error as Error).message}`);
+      return report(path, `${key}: ${(error as Error).message}`);
     }
   };
   const itemSchema = schema.items ?? schema.additionalProperties;

@@ -51,8 +51,8 @@ export async function readConfigFile(name: string): Promise<FlagValues> {
     throw prefixError(`${file}: invalid YAML`, error as Error);
   }
   const problems: string[] = [];
-  const values = decodeConfig(content, path.dirname(path.resolve(file)), (at, message) => {
-    if (problems.length < MAX_PROBLEMS) problems.push(`${locate(findOffset(document.contents, at))}: ${message}`);
+  const values = decodeConfig(content, path.dirname(path.resolve(file)), (path, message) => {
+    if (problems.length < MAX_PROBLEMS) problems.push(`${locate(findOffset(document.contents, path))}: ${message}`);
   });
   if (second)
     problems.push(`${file}, line ${second.line}: a second document begins here, but this file may contain only one`);

@@ -96,16 +96,16 @@ export class SampleObjectStore {
     };
   }
 
-  create(at: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
+  create(path: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
     const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
     if (name === "")
       throw statusError(
-        { ...at, name },
+        { ...path, name },
         422,
         "Invalid",
         "is invalid: metadata.name: Required value: name or generateName is required",
       );
-    const apiPath = { ...at, name };
+    const apiPath = { ...path, name };
     if (this.all.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
     const generatedFields = {
       uid: randomUUID(),

@@ -143,11 +143,11 @@ class ArithmeticParser {
     this.from = this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
     const token = this.isDash ? DASH_TOKEN : TOKEN;
     token.lastIndex = this.position;
-    const found = token.exec(this.text);
-    if (!found && this.text.slice(this.position).trim() !== "")
+    const match = token.exec(this.text);
+    if (!match && this.text.slice(this.position).trim() !== "")
       throw new ArithmeticError(["expecting EOF", SYNTAX, "syntax error: invalid arithmetic operator"], this.from);
-    this.token = found?.[1] ?? found?.[2] ?? found?.[3];
-    if (found) this.position = token.lastIndex;
+    this.token = match?.[1] ?? match?.[2] ?? match?.[3];
+    if (match) this.position = token.lastIndex;
   }
 
   private accept(token: string): boolean {

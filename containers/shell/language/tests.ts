@@ -132,10 +132,10 @@ function* matchesRegex(shell: Shell, text: string, word: ShellWord): Steps<boole
     source += isQuoted ? value.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&") : value;
   }
   try {
-    const found = (shell.extras.has("nocasematch") ? caseless : regular)(source).find(fromBytes(encode(text)));
-    const groups = Array.from(found?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
+    const match = (shell.extras.has("nocasematch") ? caseless : regular)(source).find(fromBytes(encode(text)));
+    const groups = Array.from(match?.groups ?? [], (group, i) => [String(i), decode(toBytes(group ?? ""))] as const);
     shell.variables.setItems("BASH_REMATCH", new Map(groups));
-    return found !== undefined;
+    return match !== undefined;
   } catch (error) {
     if (!(error instanceof RegexError)) throw error;
     throw new ShellError(`invalid regular expression '${source}'`);

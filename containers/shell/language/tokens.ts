@@ -128,12 +128,12 @@ export abstract class ShellLexer extends ShellScanner {
     const { isBash, isDash } = this;
     const redirection = isBash ? BASH_REDIRECTION : isDash ? REDIRECTION : ASH_REDIRECTION;
     redirection.lastIndex = from;
-    const found = redirection.exec(this.text);
-    const isStream = !isDash && found?.[0].length === 1 && this.text[from + 1] === "(";
-    if (found && !isStream) {
-      this.position += found[0].length;
-      const [, number] = found;
-      const [variable, operator] = isBash ? [found[2], found[3] ?? found[4]] : [undefined, found[2]];
+    const match = redirection.exec(this.text);
+    const isStream = !isDash && match?.[0].length === 1 && this.text[from + 1] === "(";
+    if (match && !isStream) {
+      this.position += match[0].length;
+      const [, number] = match;
+      const [variable, operator] = isBash ? [match[2], match[3] ?? match[4]] : [undefined, match[2]];
       return {
         kind: "redirection",
         operator,

@@ -173,15 +173,15 @@ export class LineEditor {
   private renderChars(chars: readonly string[], from: CursorPosition): string {
     const text = chars.join("");
     if (/^[ -~]*$/.test(text)) return text;
-    let at = from;
+    let position = from;
     return chars
       .map((char) => {
-        const { row, column } = at;
-        at = this.positionAfter([char], at);
+        const { row, column } = position;
+        position = this.positionAfter([char], position);
         const isFull = column >= this.width;
         if (char === "\n") return isFull ? char : `\x1b[K${char}`;
         // a wide character leaves the last column empty
-        const gap = at.row > row && !isFull && char !== "\t" ? " " : "";
+        const gap = position.row > row && !isFull && char !== "\t" ? " " : "";
         return gap + renderChar(char, column % this.width);
       })
       .join("");
@@ -190,13 +190,13 @@ export class LineEditor {
   private renderLine(): { readonly text: string; readonly after: string } {
     const start = this.positionAfter(this.promptChars, START);
     const last = this.positionAfter(this.chars, start);
-    const [end, at] = [this.positionAt(this.chars.length), this.positionAt(this.cursor)];
+    const [end, position] = [this.positionAt(this.chars.length), this.positionAt(this.cursor)];
     this.end = end;
-    this.row = at.row;
+    this.row = position.row;
     const text = this.renderChars(this.chars, start) + (last.column >= this.width ? "\n" : "");
     if (this.isAtEnd) return { text, after: "" };
-    const up = end.row - at.row;
-    return { text, after: `${up > 0 ? `\x1b[${up}A` : ""}\r${at.column > 0 ? `\x1b[${at.column}C` : ""}` };
+    const up = end.row - position.row;
+    return { text, after: `${up > 0 ? `\x1b[${up}A` : ""}\r${position.column > 0 ? `\x1b[${position.column}C` : ""}` };
   }
 
   private updateAndRedraw(run: () => void): string {

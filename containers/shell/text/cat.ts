@@ -23,7 +23,7 @@ async function printFormatted(
   paths: readonly string[],
   has: (letter: string) => boolean,
 ): Promise<number> {
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   const [ends, tabs] = [has("e") || has("E") || has("A"), has("t") || has("T") || has("A")];
   const isVisible = has("v") || has("e") || has("t") || has("A");
   let number = 0;
@@ -35,11 +35,11 @@ async function printFormatted(
         isEmpty = line === "";
         const prefix = has("b") ? line !== "" : has("n");
         const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
-        await out.add(
+        await output.add(
           `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${endsWithNewline ? `${ends ? "$" : ""}\n` : ""}`,
         );
       }
-      await out.flush();
+      await output.flush();
     }
   });
   return code;

@@ -12,10 +12,10 @@ export const comm: Program = async (process) => {
   if (rightPath === undefined) throw new UsageError("missing operand");
   const [first, second] = [leftPath, rightPath].map((path) => eachLine(process, requireInput(process, path)));
   const hidden = ["1", "2", "3"].map(options.has);
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   const print = async (column: number, line: string): Promise<void> => {
     if (!hidden[column])
-      await out.add(`${"\t".repeat(hidden.slice(0, column).filter((isHidden) => !isHidden).length)}${line}\n`);
+      await output.add(`${"\t".repeat(hidden.slice(0, column).filter((isHidden) => !isHidden).length)}${line}\n`);
   };
   let [a, b]: (string | undefined)[] = [(await first.next()).value, (await second.next()).value];
   while (a !== undefined || b !== undefined) {
@@ -24,6 +24,6 @@ export const comm: Program = async (process) => {
     if (column !== 1) a = (await first.next()).value;
     if (column !== 0) b = (await second.next()).value;
   }
-  await out.flush();
+  await output.flush();
   return 0;
 };

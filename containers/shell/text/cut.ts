@@ -48,15 +48,15 @@ export const cut: Program = async (process) => {
       .map((i) => parts[i])
       .join(outputDelimiter);
   };
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
     for await (const { lines } of lineBatches(process, input)) {
       for (const line of lines) {
         const text = cutLine(line);
-        const wait = text === undefined ? undefined : out.add(`${text}\n`);
+        const wait = text === undefined ? undefined : output.add(`${text}\n`);
         if (wait) await wait;
       }
-      await out.flush();
+      await output.flush();
     }
   });
 };

@@ -7,18 +7,18 @@ import { expandNumericOption, parseCount } from "./numbers.js";
 export const fmt: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args, "w"), "w,width:");
   const width = parseCount(options.value("w") ?? "75");
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
     let [line, indent] = ["", ""];
     const end = async (): Promise<void> => {
-      if (line !== "") await out.add(`${line}\n`);
+      if (line !== "") await output.add(`${line}\n`);
       line = "";
     };
     for await (const text of eachLine(process, input)) {
       const lineIndent = /^[ \t]*/.exec(text)?.[0] ?? "";
       const words = text.match(/[^ \t]+/g) ?? [];
       if (words.length === 0 || lineIndent !== indent) await end();
-      if (words.length === 0) await out.add("\n");
+      if (words.length === 0) await output.add("\n");
       indent = lineIndent;
       for (const word of words) {
         if (line !== "" && line.length + 1 + word.length > width) await end();
@@ -26,6 +26,6 @@ export const fmt: Program = async (process) => {
       }
     }
     await end();
-    await out.flush();
+    await output.flush();
   });
 };

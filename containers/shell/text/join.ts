@@ -44,14 +44,14 @@ export const join: Program = async (process) => {
   const unpaired = [...options.values("a"), ...options.values("v")];
   const list = options.value("o")?.split(/[ ,]+/);
   const empty = toBinaryString(options.value("e") ?? "");
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
     const others = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
     const chosen = list?.map((name) =>
       name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty),
     );
-    await out.add(`${(chosen ?? [key, ...others]).join(separator ?? " ")}\n`);
+    await output.add(`${(chosen ?? [key, ...others]).join(separator ?? " ")}\n`);
   };
   let [a, b]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
   while (a || b) {
@@ -64,6 +64,6 @@ export const join: Program = async (process) => {
     if (!isSecond) a = (await first.next()).value;
     if (!isFirst) b = (await second.next()).value;
   }
-  await out.flush();
+  await output.flush();
   return 0;
 };

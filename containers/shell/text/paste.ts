@@ -10,17 +10,17 @@ export const paste: Program = async (process) => {
     decodeSedEscapes(toBinaryString(options.value("d") ?? "\t").replaceAll("\\0", "\0")).match(/[\s\S]/g) ?? [""]
   ).map((mark) => mark.replace("\0", ""));
   const paths = options.rest.length > 0 ? options.rest : ["-"];
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   if (options.has("s")) {
     for (const path of paths) {
       let i = 0;
       for await (const line of eachLine(process, requireInput(process, path))) {
-        await out.add((i > 0 ? marks[(i - 1) % marks.length] : "") + line);
+        await output.add((i > 0 ? marks[(i - 1) % marks.length] : "") + line);
         i++;
       }
-      await out.add("\n");
+      await output.add("\n");
     }
-    await out.flush();
+    await output.flush();
     return 0;
   }
   // when `-` appears several times, its lines are divided among them
@@ -30,8 +30,10 @@ export const paste: Program = async (process) => {
     const lines: (string | undefined)[] = [];
     for (const input of inputs) lines.push((await input.next()).value);
     if (lines.every((line) => line === undefined)) break;
-    await out.add(`${lines.map((line, i) => (i > 0 ? marks[(i - 1) % marks.length] : "") + (line ?? "")).join("")}\n`);
+    await output.add(
+      `${lines.map((line, i) => (i > 0 ? marks[(i - 1) % marks.length] : "") + (line ?? "")).join("")}\n`,
+    );
   }
-  await out.flush();
+  await output.flush();
   return 0;
 };

@@ -86,8 +86,8 @@ export class Regex {
       return { start: found[0], end: found[1], groups };
     }
     this.expression.lastIndex = from;
-    const found = this.expression.exec(text);
-    return found ? { start: found.index, end: found.index + found[0].length, groups: found } : undefined;
+    const match = this.expression.exec(text);
+    return match ? { start: match.index, end: match.index + match[0].length, groups: match } : undefined;
   }
 
   private isSlow(text: string): boolean {

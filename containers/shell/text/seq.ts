@@ -25,18 +25,18 @@ export const seq: Program = async (process) => {
   const width = options.has("w") ? Math.max(text(from).length, text(last).length) : 0;
   const padded = (number: number): string =>
     number < 0 ? `-${text(-number).padStart(width - 1, "0")}` : text(number).padStart(width, "0");
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   const format = options.value("f");
   const between = options.value("s") ?? "\n";
   // the epsilon allows for floating-point error
   const count = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= count; i++) {
-    await out.add(
+    await output.add(
       (i > 0 ? between : "") + (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
     );
     if (i % 4096 === 0) await process.turn();
   }
-  if (count >= 0) await out.add("\n");
-  await out.flush();
+  if (count >= 0) await output.add("\n");
+  await output.flush();
   return 0;
 };

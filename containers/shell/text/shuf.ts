@@ -34,15 +34,15 @@ export const shuf: Program = async (process) => {
       ? Number.POSITIVE_INFINITY
       : lines.length;
   const file = openOutputFile(process, options.value("o") ?? "-");
-  const out = new BufferedOutput(file);
+  const output = new BufferedOutput(file);
   for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
     const at = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
     const line = lines[at];
     if (!options.has("r")) [lines[at], lines[i]] = [lines[i], line];
-    await out.add(line + end);
+    await output.add(line + end);
     if (i % 4096 === 0) await process.turn();
   }
-  await out.flush();
+  await output.flush();
   file.close();
   return 0;
 };

@@ -11,7 +11,7 @@ export const strings: Program = (process) => {
   const min = checkedWidth(parseCount(options.value("n") ?? "4")) || 1;
   const base = options.has("o") ? 8 : BASES[options.value("t") ?? "d"];
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input, path) => {
     let [text, at, start] = ["", 0, 0];
     let isShown = false;
@@ -26,18 +26,18 @@ export const strings: Program = (process) => {
           text += String.fromCharCode(byte);
           if (text.length < min && !isShown) continue;
           // Write the string as it grows, so that a long one is not buffered.
-          await out.add((isShown ? "" : begin()) + text);
+          await output.add((isShown ? "" : begin()) + text);
           isShown = true;
           text = "";
         } else {
-          if (isShown) await out.add("\n");
+          if (isShown) await output.add("\n");
           isShown = false;
           text = "";
         }
       }
-      await out.flush();
+      await output.flush();
     }
-    if (isShown) await out.add("\n");
-    await out.flush();
+    if (isShown) await output.add("\n");
+    await output.flush();
   });
 };

@@ -4,12 +4,13 @@ import { readOptions } from "../options.js";
 import { BufferedOutput, eachFile, readLines } from "./bytes.js";
 
 export const tac: Program = (process) => {
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   return eachFile(process, readOptions(process.args, "").rest, async (input) => {
     const memory = new Allocation(process);
     const { lines, endsWithNewline } = await readLines(process, input, "\n", memory);
-    for (const [i, line] of lines.reverse().entries()) await out.add(i === 0 && !endsWithNewline ? line : `${line}\n`);
-    await out.flush();
+    for (const [i, line] of lines.reverse().entries())
+      await output.add(i === 0 && !endsWithNewline ? line : `${line}\n`);
+    await output.flush();
     memory.free();
   });
 };

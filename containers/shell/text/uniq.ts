@@ -21,11 +21,11 @@ export const uniq: Program = async (process) => {
     return options.has("i") ? key.toLowerCase() : key;
   };
   const file = openOutputFile(process, target);
-  const out = new BufferedOutput(file);
+  const output = new BufferedOutput(file);
   let [first, key, lines]: [string, string | undefined, number] = ["", undefined, 0];
   const print = (): Promise<void> | undefined => {
     if (lines === 0 || (lines > 1 ? options.has("u") : options.has("d"))) return undefined;
-    return out.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);
+    return output.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);
   };
   const isPlain = fields === 0 && chars === 0 && width === undefined && !options.has("i");
   for await (const group of lineBatches(process, requireInput(process, source), end))
@@ -41,7 +41,7 @@ export const uniq: Program = async (process) => {
       lines++;
     }
   await print();
-  await out.flush();
+  await output.flush();
   file.close();
   return 0;
 };

@@ -18,27 +18,27 @@ export type SlicePort = discoveryV1.EndpointPort;
 // The functions below format Go structs as k8s.io/utils/dump ForHash does.
 const pointer = (type: string, value: string | number | null | undefined): string => `(*${type})${value ?? "<nil>"}`;
 
-export const dumpSlicePort = (p: SlicePort): string =>
-  `(v1.EndpointPort){Name:${pointer("string", p.name)} Protocol:${pointer("v1.Protocol", p.protocol)} Port:${pointer("int32", p.port)} AppProtocol:${pointer("string", p.appProtocol)}}`;
+export const dumpSlicePort = (port: SlicePort): string =>
+  `(v1.EndpointPort){Name:${pointer("string", port.name)} Protocol:${pointer("v1.Protocol", port.protocol)} Port:${pointer("int32", port.port)} AppProtocol:${pointer("string", port.appProtocol)}}`;
 
-const subsetPortFields = (p: EndpointPort): string =>
-  `{Name:(string)${p.name ?? ""} Port:(int32)${p.port} Protocol:(v1.Protocol)${p.protocol ?? ""} AppProtocol:${pointer("string", p.appProtocol)}}`;
-export const dumpSubsetPort = (p: EndpointPort): string => `(v1.EndpointPort)${subsetPortFields(p)}`;
+const subsetPortFields = (port: EndpointPort): string =>
+  `{Name:(string)${port.name ?? ""} Port:(int32)${port.port} Protocol:(v1.Protocol)${port.protocol ?? ""} AppProtocol:${pointer("string", port.appProtocol)}}`;
+export const dumpSubsetPort = (port: EndpointPort): string => `(v1.EndpointPort)${subsetPortFields(port)}`;
 
-function addressFields(a: EndpointAddress): string {
-  const r = a.targetRef;
-  const target = r
-    ? `{Kind:(string)${r.kind ?? ""} Namespace:(string)${r.namespace ?? ""} Name:(string)${r.name ?? ""} UID:(types.UID)${r.uid ?? ""} APIVersion:(string)${r.apiVersion ?? ""} ResourceVersion:(string)${r.resourceVersion ?? ""} FieldPath:(string)${r.fieldPath ?? ""}}`
+function addressFields(address: EndpointAddress): string {
+  const reference = address.targetRef;
+  const target = reference
+    ? `{Kind:(string)${reference.kind ?? ""} Namespace:(string)${reference.namespace ?? ""} Name:(string)${reference.name ?? ""} UID:(types.UID)${reference.uid ?? ""} APIVersion:(string)${reference.apiVersion ?? ""} ResourceVersion:(string)${reference.resourceVersion ?? ""} FieldPath:(string)${reference.fieldPath ?? ""}}`
     : "<nil>";
-  return `{IP:(string)${a.ip} Hostname:(string)${a.hostname ?? ""} NodeName:${pointer("string", a.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
+  return `{IP:(string)${address.ip} Hostname:(string)${address.hostname ?? ""} NodeName:${pointer("string", address.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
 }
 
 const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string =>
   `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`}`;
 
 /** Formats a subset for hashing. Empty lists print as nil, as in the structs that RepackSubsets sorts. */
-export const dumpSubset = (s: EndpointSubset): string =>
-  `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", s.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", s.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", s.ports, subsetPortFields)}}`;
+export const dumpSubset = (subset: EndpointSubset): string =>
+  `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", subset.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", subset.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", subset.ports, subsetPortFields)}}`;
 
 /** Sorts by the hash of each item's dump. */
 export function sortByHash<T>(items: readonly T[], dump: (item: T) => string): T[] {

@@ -21,10 +21,10 @@ export const LAST_CHANGE_TRIGGER_TIME = "endpoints.kubernetes.io/last-change-tri
 
 const isTerminal = (pod: Pod): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
 const readyCondition = (pod: Pod): PodCondition | undefined =>
-  (pod.status?.conditions ?? []).find((c) => c.type === "Ready");
+  (pod.status?.conditions ?? []).find((condition) => condition.type === "Ready");
 
 export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "True";
-export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((p) => p.ip);
+export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((podIp) => podIp.ip);
 
 /** Source: ShouldPodBeInEndpoints. */
 export const shouldPodBeInEndpoints = (pod: Pod, includeTerminating: boolean): boolean =>
@@ -46,10 +46,10 @@ export function findPort(pod: Pod, port: ServicePort): number | undefined {
   if (typeof target === "number") return target;
   const containers = [
     ...(pod.spec?.containers ?? []),
-    ...(pod.spec?.initContainers ?? []).filter((c) => c.restartPolicy === "Always"),
+    ...(pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always"),
   ];
-  for (const c of containers) {
-    const found = c.ports?.find((p) => p.name === target && (p.protocol ?? "TCP") === (port.protocol ?? "TCP"));
+  for (const container of containers) {
+    const found = container.ports?.find((p) => p.name === target && (p.protocol ?? "TCP") === (port.protocol ?? "TCP"));
     if (found) return found.containerPort;
   }
   return undefined;

@@ -29,10 +29,10 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     }
     if (entry.addresses.get(canonical) !== false) entry.addresses.set(canonical, ready);
   };
-  for (const s of subsets) {
-    for (const port of s.ports?.length ? s.ports : [undefined]) {
-      for (const a of s.addresses ?? []) addAddress(a, port, true);
-      for (const a of s.notReadyAddresses ?? []) addAddress(a, port, false);
+  for (const subset of subsets) {
+    for (const port of subset.ports?.length ? subset.ports : [undefined]) {
+      for (const address of subset.addresses ?? []) addAddress(address, port, true);
+      for (const address of subset.notReadyAddresses ?? []) addAddress(address, port, false);
     }
   }
   const groups = new Map<string, SubsetGroup>();
@@ -46,8 +46,8 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     groups.set(key, group);
   }
   const packed = [...groups.values()].map(({ ports: list, addresses }): EndpointSubset => {
-    const ready = [...addresses].filter(([, r]) => r).map(([a]) => a);
-    const notReady = [...addresses].filter(([, r]) => !r).map(([a]) => a);
+    const ready = [...addresses].filter(([, r]) => r).map(([address]) => address);
+    const notReady = [...addresses].filter(([, r]) => !r).map(([address]) => address);
     return {
       ...(ready.length > 0 ? { addresses: ready.sort(byAddress) } : {}),
       ...(notReady.length > 0 ? { notReadyAddresses: notReady.sort(byAddress) } : {}),

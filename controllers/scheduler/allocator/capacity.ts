@@ -50,13 +50,13 @@ export function consumedCapacity(
   const { capacity = {} } = device;
   const requests = wanted?.requests ?? {};
   if (Object.keys(requests).some((name) => capacity[name] === undefined)) return undefined;
-  const out: Record<string, string> = {};
+  const result: Record<string, string> = {};
   for (const [name, size] of Object.entries(capacity)) {
     const amount = consumed(requests[name], size);
     if (size.requestPolicy && violates(amount, size.requestPolicy)) return undefined;
     const total = shares.reduce((sum, share) => addQuantity(sum, share?.usedOf(name) ?? "0"), addQuantity(amount, "0"));
     if (compareQuantity(total, size.value) > 0) return undefined;
-    out[name] = amount;
+    result[name] = amount;
   }
-  return out;
+  return result;
 }

@@ -40,10 +40,10 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
   );
   const byClass = new Map<RequestOption["deviceClass"], string[]>();
   for (const { deviceClass, name } of options) byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
-  const out: DeviceAllocationConfiguration[] = [];
+  const result: DeviceAllocationConfiguration[] = [];
   for (const [{ spec }, names] of byClass)
     for (const { opaque } of spec.config ?? [])
-      out.push({ source: "FromClass", requests: names, ...(opaque ? { opaque } : {}) });
+      result.push({ source: "FromClass", requests: names, ...(opaque ? { opaque } : {}) });
   for (const { requests: names = [], opaque } of claim.spec.devices?.config ?? []) {
     const entry: DeviceAllocationConfiguration = {
       source: "FromClaim",
@@ -55,9 +55,9 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
       names.length === 0
         ? 1
         : options.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
-    for (let i = 0; i < times; i++) out.push(entry);
+    for (let i = 0; i < times; i++) result.push(entry);
   }
-  return out;
+  return result;
 }
 
 const isSame = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>

@@ -29,7 +29,7 @@ export const attachmentName = ({ driver, handle }: AttachableVolume, node: strin
 export function needsVolumes(pod: Pod): boolean {
   if (!pod.spec.nodeName || isPodTerminal(pod)) return false;
   if (!isTerminating(pod)) return true;
-  return (pod.status?.containerStatuses ?? []).some((c) => !c.state?.terminated && !c.state?.waiting);
+  return (pod.status?.containerStatuses ?? []).some((status) => !status.state?.terminated && !status.state?.waiting);
 }
 
 /** Whether several nodes may use the volume at once. */
@@ -119,13 +119,18 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     if (wait === 0) detach.push(attachment);
     else if (wait !== undefined) again = Math.min(again ?? wait, wait);
   }
-  const attachmentByNode = new Map(attachments.map((a) => [a.spec.nodeName, a]));
+  const attachmentByNode = new Map(attachments.map((attachment) => [attachment.spec.nodeName, attachment]));
   const missing = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
   const plan = { detach, blocked: [], ...(again === undefined ? {} : { again }) };
   if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
   if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.
-  if (attachments.some((a) => a.metadata.deletionTimestamp || !a.status?.attached || detach.includes(a)))
+  if (
+    attachments.some(
+      (attachment) =>
+        attachment.metadata.deletionTimestamp || !attachment.status?.attached || detach.includes(attachment),
+    )
+  )
     return { ...plan, attach: [] };
   const blocked = missing.map((node) => ({
     node,
@@ -160,7 +165,7 @@ export function volumesAttached(
 ): AttachedVolume[] | undefined {
   const before = listed ?? [];
   const kept = before.filter(({ name }) => attached.includes(name));
-  const added = attached.filter((name) => !before.some((v) => v.name === name));
+  const added = attached.filter((name) => !before.some((volume) => volume.name === name));
   if (kept.length === before.length && added.length === 0) return undefined;
   return [...kept, ...added.map((name) => ({ name, devicePath: "" }))];
 }

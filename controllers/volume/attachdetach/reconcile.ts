@@ -104,7 +104,7 @@ export class AttachDetach {
     const aliases = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [named];
     const managed = aliases
       .flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias)))
-      .filter((a) => isManaged(a, csiVolume));
+      .filter((attachment) => isManaged(attachment, csiVolume));
     const users = new Map(
       attachable && aliases.flatMap((alias) => this.usersOf(alias).map((pod) => [pod, alias] as const)),
     );
@@ -117,12 +117,13 @@ export class AttachDetach {
       [...users].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? named;
     // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
     const volume =
-      [...users].find(([pod]) => !managed.some((a) => a.spec.nodeName === pod.spec.nodeName))?.[1] ?? named;
-    for (const a of managed) {
-      if (pods.some((pod) => pod.spec.nodeName === a.spec.nodeName)) this.unneeded.delete(nameOf(a));
-      else if (!this.unneeded.has(nameOf(a))) this.unneeded.set(nameOf(a), now);
+      [...users].find(([pod]) => !managed.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName))?.[1] ??
+      named;
+    for (const attachment of managed) {
+      if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName)) this.unneeded.delete(nameOf(attachment));
+      else if (!this.unneeded.has(nameOf(attachment))) this.unneeded.set(nameOf(attachment), now);
     }
-    const unneededSince = (a: VolumeAttachment): number => this.unneeded.get(nameOf(a)) ?? now;
+    const unneededSince = (attachment: VolumeAttachment): number => this.unneeded.get(nameOf(attachment)) ?? now;
     const plan = planAttachments({
       features: this.ctx.release.features,
       volume,
@@ -149,7 +150,9 @@ export class AttachDetach {
     for (const attachment of managed) reportedNodes.delete(attachment.spec.nodeName);
     if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
     else this.multiAttachReported.delete(csiVolume.uniqueName);
-    const waits = managed.map((a) => this.reportAttachFailures(a, volumeOn(a.spec.nodeName), csiVolume, pods));
+    const waits = managed.map((attachment) =>
+      this.reportAttachFailures(attachment, volumeOn(attachment.spec.nodeName), csiVolume, pods),
+    );
     const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
     return Number.isFinite(delayMs)
       ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
@@ -237,7 +240,7 @@ export class AttachDetach {
         node,
         (now) => {
           const listed = now.status?.volumesAttached;
-          const next = volumesAttached(listed, change((listed ?? []).map((v) => v.name)));
+          const next = volumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
           if (!next) return undefined;
           const { volumesAttached: _, ...status } = now.status ?? {};
           return { ...now, status: next.length ? { ...status, volumesAttached: next } : status };
@@ -251,24 +254,24 @@ export class AttachDetach {
   async syncNode(name: string): Promise<void> {
     const node = this.informers.nodes.get("", name);
     const attached = new Map<string, PersistentVolume>();
-    for (const a of this.informers.attachments.byIndex(BY_NODE, name)) {
-      const volume = this.informers.volumes.get("", a.spec.source.persistentVolumeName ?? "");
+    for (const attachment of this.informers.attachments.byIndex(BY_NODE, name)) {
+      const volume = this.informers.volumes.get("", attachment.spec.source.persistentVolumeName ?? "");
       const attachable = volume && translateToCsi(volume);
       if (
         !volume ||
         !attachable ||
-        !isManaged(a, attachable) ||
-        !a.status?.attached ||
-        a.metadata.deletionTimestamp ||
-        this.detaching.has(nameOf(a))
+        !isManaged(attachment, attachable) ||
+        !attachment.status?.attached ||
+        attachment.metadata.deletionTimestamp ||
+        this.detaching.has(nameOf(attachment))
       )
         continue;
       attached.set(attachable.uniqueName, volume);
     }
     if (!node || !volumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
     for (const [uniqueName, volume] of attached) {
-      if (node.status?.volumesAttached?.some((v) => v.name === uniqueName)) continue;
-      for (const pod of this.usersOf(volume).filter((p) => p.spec.nodeName === name))
+      if (node.status?.volumesAttached?.some((volume) => volume.name === uniqueName)) continue;
+      for (const pod of this.usersOf(volume).filter((pod) => pod.spec.nodeName === name))
         this.recordEvent(
           pod,
           "Normal",

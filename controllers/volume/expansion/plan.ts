@@ -68,7 +68,9 @@ export function planResize(
 }
 
 const isFileSystemPending = (claim: PersistentVolumeClaim): boolean =>
-  claim.status?.conditions?.some((c) => c.type === "FileSystemResizePending" && c.status === "True") ?? false;
+  claim.status?.conditions?.some(
+    (condition) => condition.type === "FileSystemResizePending" && condition.status === "True",
+  ) ?? false;
 
 function withoutAnnotation<T extends PersistentVolumeClaim | PersistentVolume>(object: T, name: string): T {
   if (!hasAnnotation(object, name)) return object;

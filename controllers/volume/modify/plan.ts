@@ -51,9 +51,9 @@ export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetry
   return { do: "begin", target: wanted };
 }
 
-const isModifying = (c: PersistentVolumeClaimCondition): boolean => c.type === "ModifyingVolume";
-const isModifyCondition = (c: PersistentVolumeClaimCondition): boolean =>
-  isModifying(c) || c.type === "ModifyVolumeError";
+const isModifying = (condition: PersistentVolumeClaimCondition): boolean => condition.type === "ModifyingVolume";
+const isModifyCondition = (condition: PersistentVolumeClaimCondition): boolean =>
+  isModifying(condition) || condition.type === "ModifyVolumeError";
 
 /**
  * Replaces conditions of the same type; their transition time is the last change of status or reason. Source:
@@ -64,19 +64,21 @@ function mergeConditions(
   updates: readonly PersistentVolumeClaimCondition[],
 ): PersistentVolumeClaimCondition[] {
   const withTransitionTime = (
-    c: PersistentVolumeClaimCondition,
+    condition: PersistentVolumeClaimCondition,
     before?: PersistentVolumeClaimCondition,
   ): PersistentVolumeClaimCondition => {
-    const same = before && (before.reason ?? "") === (c.reason ?? "") && before.status === c.status;
-    return { ...c, lastTransitionTime: same ? before.lastTransitionTime : c.lastProbeTime };
+    const same = before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
+    return { ...condition, lastTransitionTime: same ? before.lastTransitionTime : condition.lastProbeTime };
   };
   const kept = old.map((before) => {
-    const c = updates.find((candidate) => candidate.type === before.type);
-    return c ? withTransitionTime(c, before) : before;
+    const condition = updates.find((candidate) => candidate.type === before.type);
+    return condition ? withTransitionTime(condition, before) : before;
   });
   return [
     ...kept,
-    ...updates.filter((c) => !old.some((before) => before.type === c.type)).map((c) => withTransitionTime(c)),
+    ...updates
+      .filter((condition) => !old.some((before) => before.type === condition.type))
+      .map((condition) => withTransitionTime(condition)),
   ];
 }
 
@@ -124,7 +126,7 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, t
 
 /** The claim after a successful modification. */
 export function modifyDone(claim: PersistentVolumeClaim, target: string): PersistentVolumeClaim {
-  const conditions = (claim.status?.conditions ?? []).filter((c) => !isModifyCondition(c));
+  const conditions = (claim.status?.conditions ?? []).filter((condition) => !isModifyCondition(condition));
   const done = withClaimStatus(claim, { currentVolumeAttributesClassName: target, conditions });
   const { modifyVolumeStatus: _, ...status } = done.status ?? {};
   return { ...done, status };
@@ -132,4 +134,4 @@ export function modifyDone(claim: PersistentVolumeClaim, target: string): Persis
 
 /** Clears the claim's modification status, keeping the last error in its conditions. */
 export const clearModifyStatus = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
-  withClaimStatus(claim, { conditions: claim.status?.conditions?.filter((c) => !isModifying(c)) });
+  withClaimStatus(claim, { conditions: claim.status?.conditions?.filter((condition) => !isModifying(condition)) });

@@ -50,8 +50,8 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
 }
 
 /** Sets up the `cache [TTL] [ZONES...] { … }` directive. Source: CoreDNS plugin/cache/setup.go. */
-export const setup: PluginSetup = (directive, context, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, context, directives) => {
+  requireOnce(directives);
   const options = cacheOptions(directive, context.block.zones);
   return cache(options, () => context.clock.now(), createCounters(context, options.zones));
 };

@@ -45,8 +45,8 @@ const scheduleFlush: ScheduleFlush = (run, ms) => {
 /**
  * `errors [stdout] { stacktrace; consolidate … }`; `stacktrace` has no effect. Source: CoreDNS plugin/errors/setup.go.
  */
-export const setup: PluginSetup = (directive, { print }, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, { print }, directives) => {
+  requireOnce(directives);
   const [file = "stdout"] = expectArgs(directive, 0, 1);
   if (file !== "stdout") throw new CorefileError(directive.line, `invalid log file: ${file}`);
   const consolidations = blockProperties(directive).flatMap((line) => {

@@ -70,9 +70,9 @@ function createForwardContext(options: ForwardOptions, context: SetupContext): F
  * Sets up `forward FROM TO... { … }`, which may occur several times in a block. Throws CorefileError. Source: CoreDNS
  * plugin/forward/setup.go.
  */
-export const setup: PluginSetup = (_directive, context, all) =>
+export const setup: PluginSetup = (_directive, context, directives) =>
   forward(
-    all.map((directive) => {
+    directives.map((directive) => {
       const options = forwardOptions(directive, context.folder);
       return { options, servers: createForwardContext(options, context) };
     }),

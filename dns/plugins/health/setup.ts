@@ -21,9 +21,9 @@ function checkLameduck(property: CorefileDirective): void {
 }
 
 /** Sets up `health [ADDRESS] { lameduck DURATION }`, which serves /health. Source: CoreDNS plugin/health. */
-export const setup: PluginSetup = (_directive, { cluster }, all) => {
-  let address = webAddress(ADDRESS, all[0].line);
-  for (const directive of all) {
+export const setup: PluginSetup = (_directive, { cluster }, directives) => {
+  let address = webAddress(ADDRESS, directives[0].line);
+  for (const directive of directives) {
     const [text] = expectArgs(directive, 0, 1);
     if (text !== undefined) address = webAddress(text, directive.line);
     for (const line of blockProperties(directive)) checkLameduck(line);

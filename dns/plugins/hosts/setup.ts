@@ -101,8 +101,8 @@ function checkHostsFile({ args, line }: CorefileDirective, file: string, log: Se
   }
 }
 
-export const setup: PluginSetup = (directive, { block, cluster, folder, log }, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, { block, cluster, folder, log }, directives) => {
+  requireOnce(directives);
   const options = hostsOptions(directive, block.zones, folder);
   checkHostsFile(directive, options.file, log);
   return hosts(options, {

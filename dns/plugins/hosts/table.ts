@@ -52,7 +52,8 @@ const wildcardOf = (name: string): string | undefined =>
 
 /** Finds a name's addresses in one IP family: exact match first, then wildcard. */
 export function findAddresses({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {
-  const lookUp = (key: string): readonly DnsAddress[] => (addresses.get(key) ?? []).filter((a) => a.family === family);
+  const lookUp = (key: string): readonly DnsAddress[] =>
+    (addresses.get(key) ?? []).filter((address) => address.family === family);
   const exact = lookUp(name);
   const wildcard = wildcardOf(name);
   return exact.length > 0 || wildcard === undefined ? exact : lookUp(wildcard);

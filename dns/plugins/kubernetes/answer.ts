@@ -118,11 +118,13 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
     return leadingLabels.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
   const targets: NameTarget[] = [];
   if (found.kind === "Headless" || host !== "") {
-    for (const e of zone.endpoints(namespace, service, host)) {
-      for (const p of e.ports) {
+    for (const endpoint of zone.endpoints(namespace, service, host)) {
+      for (const p of endpoint.ports) {
         if (matchesPort(p, port, protocol))
           targets.push(
-            e.address ? { address: e.address, host: `${e.host}.${serviceName}`, port: p.port } : { alias: e.alias },
+            endpoint.address
+              ? { address: endpoint.address, host: `${endpoint.host}.${serviceName}`, port: p.port }
+              : { alias: endpoint.alias },
           );
       }
     }
@@ -225,7 +227,7 @@ function addressRecords(
  * even duplicates (CoreDNS plugin/backend_lookup.go SRV).
  */
 function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const targets = resolve(query, zone, options)?.filter((t) => t.address !== undefined);
+  const targets = resolve(query, zone, options)?.filter((target) => target.address !== undefined);
   if (!targets) return undefined;
   const weight = Math.floor((100 / (100 * targets.length)) * 100) || 1;
   const answers: ResourceRecord[] = [];
@@ -257,7 +259,7 @@ function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
   const [service] = zone.servicesAt(address);
   const names = service
     ? [`${service.name}.${service.namespace}`]
-    : zone.endpointsAt(address).map((e) => `${e.host}.${e.service}.${e.namespace}`);
+    : zone.endpointsAt(address).map((endpoint) => `${endpoint.host}.${endpoint.service}.${endpoint.namespace}`);
   if (names.length === 0) return undefined;
   return {
     answers: Array.from(new Set(names), (name) => {

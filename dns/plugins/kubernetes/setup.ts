@@ -122,8 +122,8 @@ export function kubernetesOptions(directive: CorefileDirective, zones: readonly 
   return options;
 }
 
-export const setup: PluginSetup = (directive, context, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, context, directives) => {
+  requireOnce(directives);
   const options = kubernetesOptions(directive, context.block.zones);
   const pods = context.pods ?? options.pods;
   if (pods === "verified") context.followPods();

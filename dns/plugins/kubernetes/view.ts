@@ -55,17 +55,19 @@ class FilteredZoneView implements ZoneView {
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[] {
     if (this.options.noEndpoints) return [];
     const endpoints = this.#filterByLabels(this.zone.endpoints(namespace, service, host, this.#hostField));
-    return this.options.podNames ? endpoints.map((e) => ({ ...e, host: e.podHost })) : endpoints;
+    return this.options.podNames ? endpoints.map((endpoint) => ({ ...endpoint, host: endpoint.podHost })) : endpoints;
   }
 
   servicesAt(address: string): readonly ZoneService[] {
-    return this.#filterByLabels(this.zone.servicesAt(address)).filter((s) => this.#exposesNamespace(s.namespace));
+    return this.#filterByLabels(this.zone.servicesAt(address)).filter((service) =>
+      this.#exposesNamespace(service.namespace),
+    );
   }
 
   endpointsAt(address: string): readonly PlacedEndpoint[] {
     if (this.options.noEndpoints) return [];
-    return this.#filterByLabels(this.zone.endpointsAt(address, this.#hostField)).filter((e) =>
-      this.#exposesNamespace(e.namespace),
+    return this.#filterByLabels(this.zone.endpointsAt(address, this.#hostField)).filter((endpoint) =>
+      this.#exposesNamespace(endpoint.namespace),
     );
   }
 

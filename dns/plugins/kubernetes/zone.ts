@@ -88,7 +88,7 @@ const ENDED = new Set(["Succeeded", "Failed", "Unknown"]);
 
 const sameLabels = (a: ZoneLabels, b: ZoneLabels): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
-const keyOf = (o: ApiObject): string => `${o.metadata.namespace}/${o.metadata.name}`;
+const keyOf = (object: ApiObject): string => `${object.metadata.namespace}/${object.metadata.name}`;
 
 interface PortObject {
   readonly name?: string;
@@ -98,10 +98,10 @@ interface PortObject {
 
 function toZonePorts(list: readonly PortObject[] | null | undefined): readonly ZonePort[] {
   if (!list?.length) return NO_PORT;
-  return list.map((p) => ({
-    name: (p.name ?? "").toLowerCase(),
-    protocol: (p.protocol ?? "").toLowerCase(),
-    port: p.port ?? -1,
+  return list.map((port) => ({
+    name: (port.name ?? "").toLowerCase(),
+    protocol: (port.protocol ?? "").toLowerCase(),
+    port: port.port ?? -1,
   }));
 }
 
@@ -122,7 +122,7 @@ function toZoneService(object: Service): ZoneService {
     name: object.metadata.name ?? "",
     kind: type === "ExternalName" ? "ExternalName" : addresses[0] === "None" ? "Headless" : "ClusterIP",
     externalName: externalName ?? "",
-    addresses: addresses.map(parseAddress).filter((a) => a !== undefined),
+    addresses: addresses.map(parseAddress).filter((address) => address !== undefined),
     ports: toZonePorts(ports),
     labels: object.metadata.labels ?? {},
   };
@@ -153,7 +153,10 @@ function toSlice(object: EndpointSlice): Slice {
     service: labels[SERVICE_NAME] ?? "",
     labels,
     endpoints,
-    fingerprint: JSON.stringify([ports, endpoints.map((e) => [e.alias ?? e.address.text, e.host, e.podHost])]),
+    fingerprint: JSON.stringify([
+      ports,
+      endpoints.map((endpoint) => [endpoint.alias ?? endpoint.address.text, endpoint.host, endpoint.podHost]),
+    ]),
   };
 }
 
@@ -371,8 +374,8 @@ export class ClusterZone implements ZoneView {
     for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
       // a slice without a service has no name
       if (service === "") continue;
-      for (const e of endpoints)
-        if (e.address?.text === address) placed.push({ namespace, service, host: e[by], labels });
+      for (const endpoint of endpoints)
+        if (endpoint.address?.text === address) placed.push({ namespace, service, host: endpoint[by], labels });
     }
     return placed;
   }

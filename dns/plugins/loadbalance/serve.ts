@@ -23,9 +23,9 @@ export function shuffled(records: readonly ResourceRecord[], random: () => numbe
   if (records.length < 2) return records;
   const addresses = records.filter(isAddress);
   if (addresses.length === records.length) return shuffle(addresses, random);
-  const aliases = records.filter((r) => r.data.type === TYPE.CNAME);
+  const aliases = records.filter((record) => record.data.type === TYPE.CNAME);
   const mail = records.filter(isMail);
-  const rest = records.filter((r) => !isAddress(r) && r.data.type !== TYPE.CNAME && !isMail(r));
+  const rest = records.filter((record) => !isAddress(record) && record.data.type !== TYPE.CNAME && !isMail(record));
   return [...aliases, ...rest, ...shuffle(addresses, random), ...shuffle(mail, random)];
 }
 

@@ -4,8 +4,8 @@ import type { PluginSetup } from "../../plugin.js";
 import { loadbalance } from "./serve.js";
 
 /** Sets up the `loadbalance [round_robin]` directive. Source: CoreDNS plugin/loadbalance/setup.go. */
-export const setup: PluginSetup = (directive, _context, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, _context, directives) => {
+  requireOnce(directives);
   const [policy = "round_robin", ...more] = directive.args;
   if (policy === "weighted")
     throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");

@@ -31,5 +31,5 @@ function parseRules(directive: CorefileDirective): DnsLogRule[] {
   }));
 }
 
-export const setup: PluginSetup = (_directive, { print }, all) =>
-  log(all.flatMap(parseRules), print, () => performance.now());
+export const setup: PluginSetup = (_directive, { print }, directives) =>
+  log(directives.flatMap(parseRules), print, () => performance.now());

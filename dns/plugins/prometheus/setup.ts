@@ -16,8 +16,8 @@ function check(property: CorefileDirective): void {
  * Sets up `prometheus [ADDRESS]`, which serves /metrics. The API server exposes these metrics too. Source: CoreDNS
  * plugin/metrics.
  */
-export const setup: PluginSetup = (directive, { cluster, metrics }, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, { cluster, metrics }, directives) => {
+  requireOnce(directives);
   const [text = ADDRESS] = expectArgs(directive, 0, 1);
   for (const line of blockProperties(directive)) check(line);
   const page = {

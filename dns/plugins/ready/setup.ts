@@ -17,8 +17,8 @@ function checkMonitor(property: CorefileDirective): void {
  * Sets up `ready [ADDRESS] { monitor until-ready|continuously }`. /ready responds with OK, or names the plugin that is
  * not ready. Source: CoreDNS plugin/ready.
  */
-export const setup: PluginSetup = (directive, { cluster, block }, all) => {
-  requireOnce(all);
+export const setup: PluginSetup = (directive, { cluster, block }, directives) => {
+  requireOnce(directives);
   const [text = ADDRESS] = expectArgs(directive, 0, 1);
   for (const line of blockProperties(directive)) checkMonitor(line);
   const waitsFor = block.directives.some(({ name }) => name === "kubernetes");

@@ -103,4 +103,4 @@ function parseRule(directive: CorefileDirective): RewriteRule {
   );
 }
 
-export const setup: PluginSetup = (_directive, _context, all) => rewrite(all.map(parseRule));
+export const setup: PluginSetup = (_directive, _context, directives) => rewrite(directives.map(parseRule));

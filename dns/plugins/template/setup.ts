@@ -77,9 +77,9 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
   return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, written: ".*" }] };
 }
 
-export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, all) =>
+export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, directives) =>
   template(
-    all.map((directive) => parseTemplateDirective(directive, block.zones)),
+    directives.map((directive) => parseTemplateDirective(directive, block.zones)),
     resolve,
     (data) => {
       const labels = { server, zone: data.Zone, view: "", class: data.Class, type: data.Type };

@@ -27,7 +27,7 @@ function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: n
   const all = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
   // pod-level requests beyond those of the containers are shared equally
   const podLevelShare =
-    Math.max(0, memoryRequest(spec) - all.reduce((sum, c) => sum + memoryRequest(c), 0)) / all.length;
+    Math.max(0, memoryRequest(spec) - all.reduce((sum, container) => sum + memoryRequest(container), 0)) / all.length;
   const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / capacity);
   const containerScore = score(memoryRequest(container));
   const adjusted =

@@ -12,7 +12,8 @@ const limitOf = ({ resources }: Pick<Container, "resources">): number =>
 function podMemoryLimit({ spec }: Pod): number | undefined {
   const podLimit = limitOf(spec);
   if (podLimit > 0) return podLimit;
-  if ([...(spec.initContainers ?? []), ...spec.containers].some((c) => limitOf(c) === 0)) return undefined;
+  if ([...(spec.initContainers ?? []), ...spec.containers].some((container) => limitOf(container) === 0))
+    return undefined;
   return quantityValue(aggregateContainers(spec, "limits").memory);
 }
 

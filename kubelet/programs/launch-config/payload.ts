@@ -77,7 +77,9 @@ function downwardApiFile(
  */
 function tokenOwner({ spec }: Pod): number | undefined {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
-  const users = new Set(containers.map((c) => c.securityContext?.runAsUser ?? spec.securityContext?.runAsUser));
+  const users = new Set(
+    containers.map((container) => container.securityContext?.runAsUser ?? spec.securityContext?.runAsUser),
+  );
   return users.size === 1 ? [...users][0] : undefined;
 }
 

@@ -60,7 +60,7 @@ function* listConfigSources(container: Container, spec: PodSpec): Generator<Conf
 
 const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
   env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||
-  volumeMounts.some((m) => m.subPath || m.subPathExpr);
+  volumeMounts.some((mount) => mount.subPath || mount.subPathExpr);
 
 function readFileValues(
   { env = [] }: Container,

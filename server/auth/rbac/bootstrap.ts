@@ -28,7 +28,7 @@ export async function ensurePolicy(
   extraRoles: readonly RbacObject[] = [],
 ): Promise<void> {
   const policy = bootstrapPolicy(services.kinds.release);
-  const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
+  const roles = [...policy.filter((object) => object.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );
   const work: Promise<unknown>[] = [];
@@ -46,18 +46,18 @@ export async function ensurePolicy(
 
 /** Sorts aggregated roles in dependency order: view, edit, admin. */
 function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
-  const out: RbacObject[] = [];
+  const objects: RbacObject[] = [];
   const visit = (role: RbacObject): void => {
-    if (!role.aggregationRule || out.includes(role)) return;
+    if (!role.aggregationRule || objects.includes(role)) return;
     for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
       matchLabels: Record<string, string>;
     }[])
       for (const [label, value] of Object.entries(matchLabels))
         for (const part of roles) if (part.metadata.labels?.[label] === value) visit(part);
-    out.push(role);
+    objects.push(role);
   };
   for (const role of roles) visit(role);
-  return out;
+  return objects;
 }
 
 function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {

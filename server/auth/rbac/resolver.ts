@@ -33,16 +33,16 @@ export const namespaceRules = (store: StoreView, user: UserInfo, namespace: stri
   resolveBindings(store, roleBinding, user, namespace);
 
 function resolveBindings(store: StoreView, kind: Kind<RoleBinding>, user: UserInfo, namespace: string): ResolvedRule[] {
-  const out: ResolvedRule[] = [];
+  const result: ResolvedRule[] = [];
   for (const entry of store.list(storagePrefix(kind) + (namespace ? `${namespace}/` : "")).entries) {
     const binding = decodeEntry(entry, kind);
-    const subject = (binding.subjects ?? []).find((s) => appliesTo(s, user, namespace));
+    const subject = (binding.subjects ?? []).find((subject) => appliesTo(subject, user, namespace));
     if (!subject) continue;
     const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
-    if (Array.isArray(rules)) for (const rule of rules) out.push({ rule, binding, subject });
-    else out.push(rules as MissingRole);
+    if (Array.isArray(rules)) for (const rule of rules) result.push({ rule, binding, subject });
+    else result.push(rules as MissingRole);
   }
-  return out;
+  return result;
 }
 
 function appliesTo(subject: Subject, user: UserInfo, namespace: string): boolean {

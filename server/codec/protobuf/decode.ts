@@ -157,7 +157,7 @@ function zeroValue(type: TypeRef): unknown {
   return type.name === "string" || type.name === "bytes" ? "" : type.name === "bool" ? false : 0;
 }
 
-function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: DecodedFields): void {
+function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: DecodedFields): void {
   const { byNumber } = message;
   while (reader.pos < reader.end) {
     const start = reader.pos;
@@ -172,7 +172,7 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: Deco
       ({ no, wire } = tag);
     }
     const field = byNumber[no];
-    if (field) readField(reader, field, wire, out);
+    if (field) readField(reader, field, wire, decoded);
     else skipField(reader, start);
   }
 }
@@ -180,22 +180,22 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, out: Deco
 const wrongWireTypeError = (wire: number, field: string): DecodeError =>
   new DecodeError(`proto: wrong wireType = ${wire} for field ${field}`);
 
-function readField(reader: ProtobufCursor, field: MessageField, wire: number, out: DecodedFields): void {
+function readField(reader: ProtobufCursor, field: MessageField, wire: number, decoded: DecodedFields): void {
   if ("message" in field) {
     if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
-    reader.readNested(() => readMessage(reader, field.message, out));
+    reader.readNested(() => readMessage(reader, field.message, decoded));
     return;
   }
   const { type, json } = field;
   if (type.k === "map") {
     if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
-    out[json] ??= {};
-    reader.readNested(() => readEntry(reader, type.of, out[json] as DecodedFields));
+    decoded[json] ??= {};
+    reader.readNested(() => readEntry(reader, type.of, decoded[json] as DecodedFields));
     return;
   }
   if (type.k === "list" && !type.message) {
-    out[json] ??= [];
-    const items = out[json] as unknown[];
+    decoded[json] ??= [];
+    const items = decoded[json] as unknown[];
     const expected = getWireType(type.of);
     if (wire === expected) items.push(readValue(reader, type.of, undefined));
     else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
@@ -206,7 +206,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, ou
     return;
   }
   if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.go);
-  out[json] = readValue(reader, type, out[json]);
+  decoded[json] = readValue(reader, type, decoded[json]);
 }
 
 function readStruct(reader: ProtobufCursor, struct: string, into: DecodedFields): void {
@@ -232,9 +232,9 @@ export function withGoErrors<T>(read: () => T): T {
  * missing or present. Throws DecodeError.
  */
 export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
-  const out: DecodedFields = {};
-  withGoErrors(() => readStruct(new ProtobufCursor(bytes), struct, out));
-  return out;
+  const decoded: DecodedFields = {};
+  withGoErrors(() => readStruct(new ProtobufCursor(bytes), struct, decoded));
+  return decoded;
 }
 
 /** Reads the fields of a message that is not in the generated schema. */

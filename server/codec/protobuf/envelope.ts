@@ -20,12 +20,12 @@ export interface RuntimeUnknown {
 /** Puts a message into an envelope. The content type and the encoding are empty for protobuf, but are written. */
 export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buffer {
   const head = envelopeHeader(apiVersion, kind);
-  const out = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
-  out.set(head);
-  const start = writeTag(out, head.length, 2, message.length);
-  out.set(message, start);
-  writeTag(out, writeTag(out, start + message.length, 3, 0), 4, 0);
-  return out;
+  const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
+  result.set(head);
+  const start = writeTag(result, head.length, 2, message.length);
+  result.set(message, start);
+  writeTag(result, writeTag(result, start + message.length, 3, 0), 4, 0);
+  return result;
 }
 
 /** Caches the most recent envelope prefix for each built-in kind. */
@@ -94,21 +94,21 @@ function varintLength(value: number): number {
 
 /** Encodes a list item, which is field 2 in every list message. */
 export function listItem(message: Uint8Array): Buffer {
-  const out = Buffer.allocUnsafe(1 + varintLength(message.length) + message.length);
-  out.set(message, writeTag(out, 0, 2, message.length));
-  return out;
+  const result = Buffer.allocUnsafe(1 + varintLength(message.length) + message.length);
+  result.set(message, writeTag(result, 0, 2, message.length));
+  return result;
 }
 
 /** Returns the length of `listItem` for a message of this length. */
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
 /** Writes the tag and the length of a field; returns the offset of its content. */
-function writeTag(out: Buffer, start: number, no: number, length: number): number {
+function writeTag(result: Buffer, start: number, no: number, length: number): number {
   let offset = start;
-  out[offset++] = (no << 3) | WireType.LengthDelimited;
+  result[offset++] = (no << 3) | WireType.LengthDelimited;
   let rest = length;
-  for (; rest > 0x7f; rest = Math.floor(rest / 128)) out[offset++] = (rest & 0x7f) | 0x80;
-  out[offset++] = rest;
+  for (; rest > 0x7f; rest = Math.floor(rest / 128)) result[offset++] = (rest & 0x7f) | 0x80;
+  result[offset++] = rest;
   return offset;
 }
 

@@ -64,7 +64,9 @@ function buildDescriptor(name: string, facts: readonly FieldFact[], depth: numbe
     const go =
       inner
         .map(
-          (f) => f.inlineGo?.[depth] ?? (f.inlineProto?.length === depth + 1 ? bareName(f.inlineOf ?? "") : undefined),
+          (field) =>
+            field.inlineGo?.[depth] ??
+            (field.inlineProto?.length === depth + 1 ? bareName(field.inlineOf ?? "") : undefined),
         )
         .find((n) => n) ?? "";
     fields.push({ no, go, message: buildDescriptor(go, inner, depth + 1) });

@@ -33,9 +33,9 @@ export class ProtobufSink {
 
   /** A copy of the written bytes. */
   finish(): Buffer {
-    const out = Buffer.allocUnsafeSlow(this.#pos);
-    this.#data.copy(out, 0, 0, this.#pos);
-    return out;
+    const result = Buffer.allocUnsafeSlow(this.#pos);
+    this.#data.copy(result, 0, 0, this.#pos);
+    return result;
   }
 
   #reserve(bytes: number): void {

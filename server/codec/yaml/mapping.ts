@@ -73,8 +73,8 @@ export class Mapping {
 
   inOrder(): YamlFields {
     if (this.sorted) return this.fields;
-    const out: YamlFields = {};
-    for (const key of Object.keys(this.fields).sort()) setOwnProperty(out, key, this.fields[key]);
-    return out;
+    const result: YamlFields = {};
+    for (const key of Object.keys(this.fields).sort()) setOwnProperty(result, key, this.fields[key]);
+    return result;
   }
 }

@@ -28,7 +28,7 @@ interface CustomOperation
  * pkg/controller/openapi/builder generateBuilder.
  */
 export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
-  const out: OpenApiOperation[] = [];
+  const result: OpenApiOperation[] = [];
   const own: Payload = { ref: kind.schema.name };
   const list: Payload = { ref: listName(kind) };
   const status: Payload = { ref: `${META}.Status` };
@@ -46,7 +46,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   };
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
   const add = ({ params, response, codes, ...operation }: CustomOperation): void => {
-    out.push({
+    result.push({
       ...operation,
       params: [prettyParam(text), ...params],
       consumes: operation.method === "patch" ? PATCH_TYPES : TYPES,
@@ -149,7 +149,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   if (kind.status) item("status", own, write);
   const scale: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
   if (kind.scale) item("scale", scale, { payload: scale, required: true });
-  return out;
+  return result;
 }
 
 /** Adds the definitions of a custom kind and its list to `schemas`. */
@@ -241,49 +241,49 @@ const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"
  * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
  */
 function toPublishedSchema(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
-  const out: OpenApiDocument = {};
+  const result: OpenApiDocument = {};
   const publishAll = (map: unknown): OpenApiDocument =>
     Object.fromEntries(
-      Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [
+      Object.entries(map as Record<string, OpenApiDocument>).map(([k, document]) => [
         k,
-        toPublishedSchema(v, version, native),
+        toPublishedSchema(document, version, native),
       ]),
     );
   for (const [key, value] of Object.entries(schema)) {
     if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
-    if (key === "properties") out[key] = publishAll(value);
+    if (key === "properties") result[key] = publishAll(value);
     else if ((key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null)
-      out[key] = toPublishedSchema(value as OpenApiDocument, version, native);
-    else out[key] = value;
+      result[key] = toPublishedSchema(value as OpenApiDocument, version, native);
+    else result[key] = value;
   }
   if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
-    out.anyOf = [{ type: "integer" }, { type: "string" }];
-  if (version === 2) restrictForV2(schema, out);
+    result.anyOf = [{ type: "integer" }, { type: "string" }];
+  if (version === 2) restrictForV2(schema, result);
   if (schema[EMBEDDED] === true && !(version === 2 && schema[PRESERVE] === true)) {
-    out.properties = sortKeys({ ...(out.properties as OpenApiDocument | undefined), ...native() });
-    out.required = [...new Set([...((out.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
+    result.properties = sortKeys({ ...(result.properties as OpenApiDocument | undefined), ...native() });
+    result.required = [...new Set([...((result.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
   }
-  return inOrder(out);
+  return inOrder(result);
 }
 
-function restrictForV2(schema: OpenApiDocument, out: OpenApiDocument): void {
+function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
   if (schema.nullable === true || schema[PRESERVE] === true) {
-    delete out.items;
-    delete out.properties;
+    delete result.items;
+    delete result.properties;
   }
   // kubectl reads neither arrays without items nor objects that may hold anything
   if (
     schema.nullable === true ||
-    (out.items === undefined && schema.type === "array") ||
+    (result.items === undefined && schema.type === "array") ||
     (schema[PRESERVE] === true && schema.type === "object")
   )
-    delete out.type;
+    delete result.type;
   const nullable = Object.entries((schema.properties as Record<string, OpenApiDocument> | undefined) ?? {}).filter(
-    ([, s]) => s.nullable === true,
+    ([, document]) => document.nullable === true,
   );
   const required = ((schema.required as string[] | undefined) ?? []).filter(
     (name) => !nullable.some(([n]) => n === name),
   );
-  if (required.length) out.required = required;
-  else delete out.required;
+  if (required.length) result.required = required;
+  else delete result.required;
 }

@@ -47,7 +47,7 @@ export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete"
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const byNameAndLocation = (a: Param, b: Param): number => byText(a.name, b.name) || byText(a.in, b.in);
-const keyOf = (p: Param): string => `${p.in} ${p.name}`;
+const keyOf = (param: Param): string => `${param.in} ${param.name}`;
 
 /**
  * Groups routes into sorted path items, hoisting shared parameters to the path. `operation` receives each route's
@@ -64,15 +64,18 @@ export function buildPaths(
     .sort(([a], [b]) => byText(a, b))
     .map(([path, of]): [string, OpenApiDocument] => {
       const found = new Map<string, { param: Param; count: number }>();
-      for (const param of of.flatMap((r) => r.params))
+      for (const param of of.flatMap((operation) => operation.params))
         found.set(keyOf(param), { param, count: (found.get(keyOf(param))?.count ?? 0) + 1 });
       const common = [...found.values()].filter((f) => f.count === of.length).map((f) => f.param);
       const isCommon = new Set(common.map(keyOf));
       const item: OpenApiDocument = {};
       for (const method of METHODS) {
-        const route = of.find((r) => r.method === method);
+        const route = of.find((operation) => operation.method === method);
         if (route)
-          item[method] = operation(route, route.params.filter((p) => !isCommon.has(keyOf(p))).sort(byNameAndLocation));
+          item[method] = operation(
+            route,
+            route.params.filter((param) => !isCommon.has(keyOf(param))).sort(byNameAndLocation),
+          );
       }
       if (common.length) item.parameters = common.sort(byNameAndLocation).map(parameter);
       return [path, item];
@@ -85,16 +88,16 @@ export function buildPaths(
  * pkg/endpoints/openapi ToValidOperationID.
  */
 function identifier(text: string, capitalise: boolean): string {
-  let out = "";
+  let result = "";
   let upper = capitalise;
   for (const [i, c] of [...text].entries()) {
     if (!/[\p{L}_]/u.test(c) && !(i > 0 && /[0-9]/.test(c))) upper = true;
     else {
-      out += upper ? c.toUpperCase() : c;
+      result += upper ? c.toUpperCase() : c;
       upper = false;
     }
   }
-  return out;
+  return result;
 }
 
 /**

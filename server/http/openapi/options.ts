@@ -30,11 +30,11 @@ export function metaParams(
   text: ParamText,
   except: readonly string[] = [],
 ): Param[] {
-  const out: Param[] = [];
+  const params: Param[] = [];
   for (const type of ["string", "integer", "boolean"] as const)
     for (const name of META_OPTIONS[options][type])
-      if (!except.includes(name)) out.push({ name, in: "query", type, description: text(options, name) });
-  return out;
+      if (!except.includes(name)) params.push({ name, in: "query", type, description: text(options, name) });
+  return params;
 }
 
 /**
@@ -43,15 +43,15 @@ export function metaParams(
  * and times too, because they have no type there.
  */
 export function objectParams(schema: string, text: ParamText): Param[] {
-  const out: Param[] = [];
+  const params: Param[] = [];
   for (const [name, field] of fieldsOf(schema)) {
     if (field.inlineOf) continue;
     const type = field.type.k === "list" ? field.type.of : field.type;
     if (type.k !== "scalar") continue;
     const json = type.name === "string" ? "string" : type.name === "bool" ? "boolean" : "integer";
-    out.push({ name, in: "query", type: json, description: text(schema.slice(schema.lastIndexOf(".") + 1), name) });
+    params.push({ name, in: "query", type: json, description: text(schema.slice(schema.lastIndexOf(".") + 1), name) });
   }
-  return out;
+  return params;
 }
 
 /** The parameter `pretty` of every route that returns an object. */

@@ -256,7 +256,10 @@ function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath
     sub,
     scope,
   });
-  for (const name of [...(kind.status ? ["status"] : []), ...(kind.views ?? []).map((v) => v.name)]) {
+  for (const name of [
+    ...(kind.status ? ["status"] : []),
+    ...(kind.views ?? []).map((subresource) => subresource.name),
+  ]) {
     const view = getSubresourceView(kind, name);
     if (view) itemRoutes(ctx, target(name, own), view.verbs, { ref: definitions.object });
   }
@@ -266,12 +269,12 @@ function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath
   }
   for (const sub of kind.connect ?? []) {
     const gvk = { group: sub.group ?? kind.group, version: sub.version ?? kind.version, kind: sub.kind };
-    const at = target(sub.name, gvk);
-    if (sub.name === "log") logRoute(ctx, at);
-    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) connectRoutes(ctx, at);
+    const path = target(sub.name, gvk);
+    if (sub.name === "log") logRoute(ctx, path);
+    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) connectRoutes(ctx, path);
     else {
       const schema = gvkType(gvk.group, gvk.version, gvk.kind);
-      if (schema) createRoute(ctx, at, { ref: schema });
+      if (schema) createRoute(ctx, path, { ref: schema });
     }
   }
 }
@@ -299,12 +302,12 @@ function connectRoutes(ctx: RouteContext, target: RoutePath): void {
     suffix: "WithPath",
     params: [...target.params, pathParam("path", text("request", "path"))],
   };
-  for (const at of sub === "proxy" ? [target, rest] : [target])
+  for (const path of sub === "proxy" ? [target, rest] : [target])
     for (const method of CONNECT_METHODS[sub] ?? [])
-      add(ctx, at, "connect", {
+      add(ctx, path, "connect", {
         method,
         verb: "connect",
-        noun: `${capitalize(method)}${at.scope}${kind.kind}${capitalize(sub)}${at.suffix ?? ""}`,
+        noun: `${capitalize(method)}${path.scope}${kind.kind}${capitalize(sub)}${path.suffix ?? ""}`,
         description: `connect ${method.toUpperCase()} requests to ${sub} of ${kind.kind}`,
         params: options,
         produces: ["*/*"],

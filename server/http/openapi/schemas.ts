@@ -130,11 +130,11 @@ export class Schemas {
     if (description) doc.description = description;
     doc.type = "object";
     const fields = struct.fields.filter((field) => !this.release.unknownFields[name]?.includes(field.name));
-    const required = fields.filter((f) => f.required).map((f) => f.name);
+    const required = fields.filter((field) => field.required).map((field) => field.name);
     if (required.length) doc.required = required;
     if (fields.length)
       doc.properties = Object.fromEntries(
-        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((f) => [f.name, this.property(name, f)]),
+        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((field) => [field.name, this.property(name, field)]),
       );
     const gvk = this.groupVersionKinds(name, struct);
     if (gvk) doc["x-kubernetes-group-version-kind"] = gvk;

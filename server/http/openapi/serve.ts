@@ -11,7 +11,11 @@ interface OpenApiFormat {
   bytes(document: RenderedDocument): Buffer;
 }
 
-const JSON_FORMAT: OpenApiFormat = { subtypes: ["json"], contentType: "application/json", bytes: (d) => d.json };
+const JSON_FORMAT: OpenApiFormat = {
+  subtypes: ["json"],
+  contentType: "application/json",
+  bytes: (document) => document.json,
+};
 const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
   // the second spelling is no valid media type; old clients ask for it all the same
   subtypes: [
@@ -19,7 +23,7 @@ const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
     `com.github.proto-openapi.spec.${version}@v1.0+protobuf`,
   ],
   contentType: `application/com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
-  bytes: (d) => d.protobuf(),
+  bytes: (document) => document.protobuf(),
 });
 const V2_FORMATS = [JSON_FORMAT, protobufFormat("v2")];
 const V3_FORMATS = [JSON_FORMAT, protobufFormat("v3")];

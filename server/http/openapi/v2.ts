@@ -78,7 +78,7 @@ function operation(
   const parameters = own.map(parameter);
   // sorted by name: the body comes before all names after "b"
   if (route.body) {
-    const at = own.findIndex((p) => p.name > "body");
+    const at = own.findIndex((param) => param.name > "body");
     parameters.splice(at < 0 ? parameters.length : at, 0, bodyParameter(route.body, schemas));
   }
   return {
@@ -88,7 +88,7 @@ function operation(
     schemes: ["https"],
     tags: [tag],
     operationId: id,
-    ...(parameters.length ? { parameters: parameters.map((p) => shared.use(p)) } : {}),
+    ...(parameters.length ? { parameters: parameters.map((document) => shared.use(document)) } : {}),
     responses,
     ...(route.action ? { "x-kubernetes-action": route.action } : {}),
     ...(route.gvk ? { "x-kubernetes-group-version-kind": gvkOf(route.gvk) } : {}),

@@ -20,7 +20,7 @@ const TOP = new Set(["(root)", "(program)", "(idle)"]);
 
 /** Converts a V8 CPU profile to the uncompressed pprof format. Source: github.com/google/pprof proto/profile.proto. */
 export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTime }: CpuProfile): Buffer {
-  const out = new OpenApiWriter();
+  const result = new OpenApiWriter();
   const strings = new Map([["", 0]]);
   const internString = (text: string): number => {
     const index = strings.get(text) ?? strings.size;
@@ -33,8 +33,8 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     writer.int(2, internString(unit));
     return writer;
   };
-  out.message(1, valueType("samples", "count"));
-  out.message(1, valueType("cpu", "nanoseconds"));
+  result.message(1, valueType("samples", "count"));
+  result.message(1, valueType("cpu", "nanoseconds"));
 
   const parents = new Map(nodes.flatMap(({ id, children = [] }) => children.map((child) => [child, id] as const)));
   const names = new Map(nodes.map(({ id, callFrame }) => [id, callFrame.functionName]));
@@ -55,7 +55,7 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
       sample.int(1, node);
     sample.int(2, count);
     sample.int(2, time * 1000);
-    out.message(2, sample);
+    result.message(2, sample);
   }
   for (const { id, callFrame } of nodes) {
     const line = new OpenApiWriter();
@@ -64,17 +64,17 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     const location = new OpenApiWriter();
     location.int(1, id);
     location.message(4, line);
-    out.message(4, location);
+    result.message(4, location);
     const fn = new OpenApiWriter();
     fn.int(1, id);
     fn.int(2, internString(callFrame.functionName || "(anonymous)"));
     fn.int(4, internString(callFrame.url));
-    out.message(5, fn);
+    result.message(5, fn);
   }
   const period = valueType("cpu", "nanoseconds");
-  for (const text of strings.keys()) out.string(6, text);
-  out.int(10, (endTime - startTime) * 1000);
-  out.message(11, period);
-  out.int(12, PERIOD * 1000);
-  return out.finish();
+  for (const text of strings.keys()) result.string(6, text);
+  result.int(10, (endTime - startTime) * 1000);
+  result.message(11, period);
+  result.int(12, PERIOD * 1000);
+  return result.finish();
 }

@@ -35,11 +35,11 @@ export function isAuthorizedForSigner(
 export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",
   operations: ["UPDATE"],
-  validate(a, ctx, services) {
-    if (!isWriteOf(a, SIGNING_REQUESTS, "approval") || !a.old) return;
-    const signer = a.old.spec?.signerName ?? "";
+  validate(attributes, ctx, services) {
+    if (!isWriteOf(attributes, SIGNING_REQUESTS, "approval") || !attributes.old) return;
+    const signer = attributes.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("approve", signer, ctx, services))
-      throw admissionForbidden(a, `user not permitted to approve requests with signerName ${quote(signer)}`);
+      throw admissionForbidden(attributes, `user not permitted to approve requests with signerName ${quote(signer)}`);
   },
 };
 
@@ -50,17 +50,17 @@ export const certificateApproval: AdmissionPlugin = {
 export const certificateSigning: AdmissionPlugin = {
   name: "CertificateSigning",
   operations: ["UPDATE"],
-  validate(a, ctx, services) {
-    if (!isWriteOf(a, SIGNING_REQUESTS, "status") || !a.old) return;
-    const [oldStatus, newStatus] = [a.old.status, a.object.status];
+  validate(attributes, ctx, services) {
+    if (!isWriteOf(attributes, SIGNING_REQUESTS, "status") || !attributes.old) return;
+    const [oldStatus, newStatus] = [attributes.old.status, attributes.object.status];
     if (
       (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "") &&
       semanticEqual(oldStatus?.conditions, newStatus?.conditions)
     )
       return;
-    const signer = a.old.spec?.signerName ?? "";
+    const signer = attributes.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
-      throw admissionForbidden(a, `user not permitted to sign requests with signerName ${quote(signer)}`);
+      throw admissionForbidden(attributes, `user not permitted to sign requests with signerName ${quote(signer)}`);
   },
 };
 
@@ -68,12 +68,12 @@ export const certificateSigning: AdmissionPlugin = {
 export const clusterTrustBundleAttest: AdmissionPlugin = {
   name: "ClusterTrustBundleAttest",
   operations: ["CREATE", "UPDATE"],
-  validate(a, ctx, services) {
-    if (!isWriteOf(a, CLUSTER_TRUST_BUNDLES)) return;
-    const signer = a.object.spec?.signerName;
-    if (!signer || (a.old && isOnlyMutatingGCFields(a.object, a.old))) return;
+  validate(attributes, ctx, services) {
+    if (!isWriteOf(attributes, CLUSTER_TRUST_BUNDLES)) return;
+    const signer = attributes.object.spec?.signerName;
+    if (!signer || (attributes.old && isOnlyMutatingGCFields(attributes.object, attributes.old))) return;
     if (!isAuthorizedForSigner("attest", signer, ctx, services))
-      throw admissionForbidden(a, `user not permitted to attest for signerName ${quote(signer)}`);
+      throw admissionForbidden(attributes, `user not permitted to attest for signerName ${quote(signer)}`);
   },
 };
 
@@ -87,18 +87,18 @@ const MASTERS = "system:masters";
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",
   operations: ["CREATE"],
-  validate(a) {
-    if (!isWriteOf(a, SIGNING_REQUESTS) || a.object.spec?.signerName !== CLIENT_SIGNER) return;
-    if (organizations(a).includes(MASTERS))
-      throw admissionForbidden(a, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
+  validate(attributes) {
+    if (!isWriteOf(attributes, SIGNING_REQUESTS) || attributes.object.spec?.signerName !== CLIENT_SIGNER) return;
+    if (organizations(attributes).includes(MASTERS))
+      throw admissionForbidden(attributes, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
   },
 };
 
-function organizations(a: AdmissionAttributes<CertificateSigningRequest>): readonly string[] {
+function organizations(attributes: AdmissionAttributes<CertificateSigningRequest>): readonly string[] {
   try {
-    return parseCertificateRequest(a.object?.spec?.request).subject.organization;
+    return parseCertificateRequest(attributes.object?.spec?.request).subject.organization;
   } catch (error) {
-    if (error instanceof RequestError) throw admissionForbidden(a, `failed to parse CSR: ${error.message}`);
+    if (error instanceof RequestError) throw admissionForbidden(attributes, `failed to parse CSR: ${error.message}`);
     throw error;
   }
 }

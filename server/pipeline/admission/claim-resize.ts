@@ -10,19 +10,19 @@ import type { AdmissionPlugin } from "./types.js";
 export const claimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
   operations: ["UPDATE"],
-  validate(a, _ctx, services) {
-    if (!isWriteOf(a, CLAIMS) || !a.old) return;
-    const { object, old } = a;
+  validate(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, CLAIMS) || !attributes.old) return;
+    const { object, old } = attributes;
     const newSize = object.spec?.resources?.requests?.storage;
     const oldSize = old.spec?.resources?.requests?.storage;
     if (newSize === undefined || oldSize === undefined || compareQuantity(newSize, oldSize) <= 0) return;
     if (old.status?.phase !== "Bound")
-      throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
+      throw admissionForbidden(attributes, "Only bound persistent volume claims can be expanded");
     const className = storageClassOf(object);
     const storageClass = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
     if (!storageClass?.allowVolumeExpansion)
       throw admissionForbidden(
-        a,
+        attributes,
         "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize",
       );
   },

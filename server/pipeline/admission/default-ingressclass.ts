@@ -9,9 +9,9 @@ import type { AdmissionPlugin } from "./types.js";
 export const defaultIngressClass: AdmissionPlugin = {
   name: "DefaultIngressClass",
   operations: ["CREATE"],
-  admit(a, _ctx, services) {
-    if (!isWriteOf(a, INGRESSES)) return;
-    const { object } = a;
+  admit(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, INGRESSES)) return;
+    const { object } = attributes;
     if ((object.spec?.ingressClassName ?? undefined) !== undefined) return;
     if (object.metadata.annotations?.["kubernetes.io/ingress.class"] !== undefined) return;
     const found = newestClass(lookupObjects(services, INGRESS_CLASSES).filter(isDefaultIngressClass));

@@ -8,9 +8,9 @@ import type { AdmissionPlugin } from "./types.js";
 export const defaultStorageClass: AdmissionPlugin = {
   name: "DefaultStorageClass",
   operations: ["CREATE"],
-  admit(a, _ctx, services) {
-    if (!isWriteOf(a, CLAIMS)) return;
-    const { object } = a;
+  admit(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, CLAIMS)) return;
+    const { object } = attributes;
     if (object.spec.storageClassName !== undefined && object.spec.storageClassName !== null) return;
     if (object.metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] !== undefined) return;
     const found = defaultClass(lookupObjects(services, STORAGE_CLASSES));

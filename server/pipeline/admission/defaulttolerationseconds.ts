@@ -11,12 +11,15 @@ const TOLERATION_SECONDS = 300;
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: "DefaultTolerationSeconds",
   operations: ["CREATE", "UPDATE"],
-  admit(a) {
-    if (!isWriteOf(a, PODS)) return;
-    const { object } = a;
+  admit(attributes) {
+    if (!isWriteOf(attributes, PODS)) return;
+    const { object } = attributes;
     const tolerations: Toleration[] = object.spec.tolerations ?? [];
     const has = (key: string) =>
-      tolerations.some((t) => (t.key === key || !t.key) && (t.effect === "NoExecute" || !t.effect));
+      tolerations.some(
+        (toleration) =>
+          (toleration.key === key || !toleration.key) && (toleration.effect === "NoExecute" || !toleration.effect),
+      );
     const missing = [NOT_READY, UNREACHABLE].filter((key) => !has(key));
     if (missing.length === 0) return;
     object.spec.tolerations = [

@@ -30,24 +30,24 @@ const MAX_MILLI = Number((1n << 63n) / 1000n);
 export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
   operations: ["CREATE", "UPDATE"],
-  admit(a, _ctx, services) {
-    if (!applies(a) || !isWriteOf(a, PODS, a.subresource)) return;
-    for (const range of listLimitRanges(a, services)) setDefaults(a.object, itemsOf(range));
+  admit(attributes, _ctx, services) {
+    if (!applies(attributes) || !isWriteOf(attributes, PODS, attributes.subresource)) return;
+    for (const range of listLimitRanges(attributes, services)) setDefaults(attributes.object, itemsOf(range));
   },
-  validate(a, _ctx, services) {
-    if (!a.object || !applies(a)) return;
-    for (const range of listLimitRanges(a, services)) {
-      const errors = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, a)))];
+  validate(attributes, _ctx, services) {
+    if (!attributes.object || !applies(attributes)) return;
+    for (const range of listLimitRanges(attributes, services)) {
+      const errors = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, attributes)))];
       if (errors.length === 0) continue;
       const text = errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`;
-      throw admissionForbidden(a, text);
+      throw admissionForbidden(attributes, text);
     }
   },
 };
 
-function validateLimits(item: LimitRangeItem, a: AdmissionAttributes): string[] {
-  if (isWriteOf(a, PODS, a.subresource)) return validatePodLimits(item, a.object);
-  return isWriteOf(a, CLAIMS) ? validateClaimLimits(item, a.object) : [];
+function validateLimits(item: LimitRangeItem, attributes: AdmissionAttributes): string[] {
+  if (isWriteOf(attributes, PODS, attributes.subresource)) return validatePodLimits(item, attributes.object);
+  return isWriteOf(attributes, CLAIMS) ? validateClaimLimits(item, attributes.object) : [];
 }
 
 /** Limits apply to every write of a claim and to the creation and resize of a pod, unless the object is terminating. */
@@ -57,8 +57,8 @@ function applies({ kind, operation, subresource, old }: AdmissionAttributes): bo
   return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
 }
 
-const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): LimitRange[] =>
-  lookupObjects(services, LIMIT_RANGES, a.namespace);
+const listLimitRanges = (attributes: AdmissionAttributes, services: DecisionServices): LimitRange[] =>
+  lookupObjects(services, LIMIT_RANGES, attributes.namespace);
 const itemsOf = (range: LimitRange): LimitRangeItem[] => range.spec?.limits ?? [];
 
 /** Sets missing requests and limits to their defaults, and records this in an annotation. */
@@ -94,8 +94,8 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
 function validatePodLimits(item: LimitRangeItem, pod: Pod): string[] {
   const spec: PodSpec = pod.spec;
   if (item.type === "Container")
-    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((c) =>
-      checkLimits(item, c.resources?.requests, c.resources?.limits),
+    return [...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap((container) =>
+      checkLimits(item, container.resources?.requests, container.resources?.limits),
     );
   if (item.type !== "Pod") return [];
   return checkLimits(item, sumPodResources(spec, "requests"), sumPodResources(spec, "limits"));

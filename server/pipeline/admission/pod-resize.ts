@@ -26,16 +26,18 @@ const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: P
 
 /** Returns the resources of the init containers that are not sidecars. */
 const initContainerResources = ({ spec }: Pod): unknown[] =>
-  (spec.initContainers ?? []).flatMap((c) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
+  (spec.initContainers ?? []).flatMap((container) =>
+    container.restartPolicy === "Always" ? [] : [container.resources ?? {}],
+  );
 
 /** Returns the node of a pod whose spec changes. */
 function getNodeOfChangedPod(object: Pod, old: Pod): string | undefined {
   return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
 }
 
-function getNode(a: AdmissionAttributes, services: DecisionServices, name: string): Node {
+function getNode(attributes: AdmissionAttributes, services: DecisionServices, name: string): Node {
   const node = lookupObject(services, NODES, name);
-  if (!node) throw admissionForbidden(a, `node "${name}" not found`);
+  if (!node) throw admissionForbidden(attributes, `node "${name}" not found`);
   return node;
 }
 
@@ -46,18 +48,18 @@ function getNode(a: AdmissionAttributes, services: DecisionServices, name: strin
 export const nodeDeclaredFeatures: AdmissionPlugin = {
   name: "NodeDeclaredFeatureValidator",
   operations: ["UPDATE"],
-  validate(a, _ctx, services) {
-    if (!(isWriteOf(a, PODS) || isWriteOf(a, PODS, "resize")) || !a.old) return;
-    const { object, old } = a;
+  validate(attributes, _ctx, services) {
+    if (!(isWriteOf(attributes, PODS) || isWriteOf(attributes, PODS, "resize")) || !attributes.old) return;
+    const { object, old } = attributes;
     const name = getNodeOfChangedPod(object, old);
     if (name === undefined) return;
     const needed = FEATURES.filter(([, isNeeded]) => isNeeded(object, old)).map(([feature]) => feature);
     if (needed.length === 0) return;
-    const declared: readonly string[] = getNode(a, services, name).status?.declaredFeatures ?? [];
+    const declared: readonly string[] = getNode(attributes, services, name).status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
     if (missing.length > 0)
       throw admissionForbidden(
-        a,
+        attributes,
         `pod update requires features ${missing.join(", ")} which are not available on node "${name}"`,
       );
   },
@@ -72,17 +74,19 @@ const AMOUNTS = [
 export const podResize: AdmissionPlugin = {
   name: "PodResizeValidator",
   operations: ["UPDATE"],
-  validate(a, _ctx, services) {
-    if (!isWriteOf(a, PODS, "resize") || !a.old) return;
-    const name = getNodeOfChangedPod(a.object, a.old);
+  validate(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, PODS, "resize") || !attributes.old) return;
+    const name = getNodeOfChangedPod(attributes.object, attributes.old);
     if (name === undefined) return;
-    const node = getNode(a, services, name);
+    const node = getNode(attributes, services, name);
     const system = node.metadata.labels?.["kubernetes.io/os"] ?? "linux";
     if (system !== "linux")
-      throw admissionForbidden(a, `pod resize is only supported on linux nodes, node "${name}" is "${system}"`, [
-        { reason: "UnsupportedPlatform" },
-      ]);
-    const requests = podRequirements(a.object, "requests");
+      throw admissionForbidden(
+        attributes,
+        `pod resize is only supported on linux nodes, node "${name}" is "${system}"`,
+        [{ reason: "UnsupportedPlatform" }],
+      );
+    const requests = podRequirements(attributes.object, "requests");
     const exceeded = AMOUNTS.flatMap(([resource, amountOf]) => {
       const [requested, allocatable] = [requests[resource] ?? "0", node.status?.allocatable?.[resource] ?? "0"];
       return compareQuantity(requested, allocatable) > 0
@@ -90,7 +94,7 @@ export const podResize: AdmissionPlugin = {
         : [];
     });
     if (exceeded.length > 0)
-      throw admissionForbidden(a, `node didn't have enough allocatable resources: ${exceeded.join("; ")}`, [
+      throw admissionForbidden(attributes, `node didn't have enough allocatable resources: ${exceeded.join("; ")}`, [
         { reason: "NodeCapacity" },
       ]);
   },

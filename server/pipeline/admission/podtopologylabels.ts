@@ -23,9 +23,9 @@ function topologyLabels(services: DecisionServices, node: string): Record<string
 export const podTopologyLabels: AdmissionPlugin = {
   name: "PodTopologyLabels",
   operations: ["CREATE"],
-  admit(a, _ctx, services) {
-    const { object } = a;
-    const node = assignedNode(a);
+  admit(attributes, _ctx, services) {
+    const { object } = attributes;
+    const node = assignedNode(attributes);
     if (!object || !node) return;
     const labels = topologyLabels(services, node);
     if (Object.keys(labels).length) object.metadata.labels = { ...object.metadata.labels, ...labels };
@@ -34,7 +34,9 @@ export const podTopologyLabels: AdmissionPlugin = {
 
 const POD_BINDINGS = typedResource<Binding>("", "pods");
 
-function assignedNode(a: AdmissionAttributes): string | undefined {
-  if (isWriteOf(a, PODS)) return a.object.spec?.nodeName;
-  return isWriteOf(a, POD_BINDINGS, "binding") && a.object.target?.kind === "Node" ? a.object.target.name : undefined;
+function assignedNode(attributes: AdmissionAttributes): string | undefined {
+  if (isWriteOf(attributes, PODS)) return attributes.object.spec?.nodeName;
+  return isWriteOf(attributes, POD_BINDINGS, "binding") && attributes.object.target?.kind === "Node"
+    ? attributes.object.target.name
+    : undefined;
 }

@@ -9,22 +9,25 @@ import type { AdmissionPlugin } from "./types.js";
 /** Returns the global default class. If there are several, the lowest priority wins. */
 const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
-    .filter((c) => c.globalDefault)
+    .filter((priorityClass) => priorityClass.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
 
 /** Source: plugin/pkg/admission/priority. */
 export const priority: AdmissionPlugin = {
   name: "Priority",
-  validate(a, _ctx, services) {
-    if (!isWriteOf(a, PRIORITY_CLASSES) || !a.object.globalDefault) return;
-    const { operation, object } = a;
+  validate(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, PRIORITY_CLASSES) || !attributes.object.globalDefault) return;
+    const { operation, object } = attributes;
     const other = defaultClass(services)?.metadata.name;
     if (other !== undefined && (operation === "CREATE" || other !== object.metadata.name))
-      throw admissionForbidden(a, `PriorityClass ${other} is already marked as default. Only one default can exist`);
+      throw admissionForbidden(
+        attributes,
+        `PriorityClass ${other} is already marked as default. Only one default can exist`,
+      );
   },
-  admit(a, _ctx, services) {
-    if (!isWriteOf(a, PODS)) return;
-    const { operation, object, old } = a;
+  admit(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, PODS)) return;
+    const { operation, object, old } = attributes;
     const spec = object.spec;
     if (operation === "UPDATE") {
       // an update keeps the values that were set at creation
@@ -36,7 +39,8 @@ export const priority: AdmissionPlugin = {
     let policy = "PreemptLowerPriority";
     if (spec.priorityClassName) {
       const priorityClass = lookupObject(services, PRIORITY_CLASSES, spec.priorityClassName);
-      if (!priorityClass) throw admissionForbidden(a, `no PriorityClass with name ${spec.priorityClassName} was found`);
+      if (!priorityClass)
+        throw admissionForbidden(attributes, `no PriorityClass with name ${spec.priorityClassName} was found`);
       value = priorityClass.value ?? 0;
       policy = priorityClass.preemptionPolicy ?? policy;
     } else {
@@ -49,13 +53,13 @@ export const priority: AdmissionPlugin = {
     }
     if (spec.priority !== undefined && spec.priority !== null && spec.priority !== value)
       throw admissionForbidden(
-        a,
+        attributes,
         `the integer value of priority (${spec.priority}) must not be provided in pod spec; priority admission controller computed ${value} from the given PriorityClass name`,
       );
     spec.priority = value;
     if ((spec.preemptionPolicy ?? policy) !== policy)
       throw admissionForbidden(
-        a,
+        attributes,
         `the string value of PreemptionPolicy (${spec.preemptionPolicy}) must not be provided in pod spec; priority admission controller computed ${policy} from the given PriorityClass name`,
       );
     spec.preemptionPolicy = policy;

@@ -4,8 +4,11 @@ import type { AdmissionAttributes } from "./types.js";
 
 /** Whether a request writes an object of this resource, through `subresource` if given. */
 export const isWriteOf = <T extends ApiObject>(
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   { group, resource }: TypedResource<T>,
   subresource = "",
-): a is AdmissionAttributes<T> & { readonly object: T } =>
-  a.object !== undefined && a.kind.resource === resource && a.kind.group === group && a.subresource === subresource;
+): attributes is AdmissionAttributes<T> & { readonly object: T } =>
+  attributes.object !== undefined &&
+  attributes.kind.resource === resource &&
+  attributes.kind.group === group &&
+  attributes.subresource === subresource;

@@ -31,10 +31,10 @@ const SERVER_CONTEXT: RequestContext = {
 export const resourceQuota: AdmissionPlugin = {
   name: "ResourceQuota",
   operations: ["CREATE", "UPDATE"],
-  validate(a, ctx, services) {
-    const { kind, operation, object, old, subresource } = a;
+  validate(attributes, ctx, services) {
+    const { kind, operation, object, old, subresource } = attributes;
     if (!object || !kind.namespaced) return;
-    const quotas = lookupObjects(services, RESOURCE_QUOTAS, a.namespace);
+    const quotas = lookupObjects(services, RESOURCE_QUOTAS, attributes.namespace);
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // custom objects are only counted
@@ -47,7 +47,7 @@ export const resourceQuota: AdmissionPlugin = {
       old: old && stored(old),
     };
     const charges = chargeQuotas(evaluator, quotas, request, createEvaluationContext(services));
-    if ("refused" in charges) throw admissionForbidden(a, charges.refused);
+    if ("refused" in charges) throw admissionForbidden(attributes, charges.refused);
     if (ctx.dryRun) return;
     for (const { quota, used } of charges) {
       if (equalLists(quota.status?.used, used)) continue;

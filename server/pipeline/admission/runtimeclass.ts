@@ -17,14 +17,14 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 export const runtimeClass: AdmissionPlugin = {
   name: "RuntimeClass",
   operations: ["CREATE"],
-  admit(a, _ctx, services) {
-    if (!isWriteOf(a, PODS)) return;
-    const { spec } = a.object;
+  admit(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, PODS)) return;
+    const { spec } = attributes.object;
     if (typeof spec?.runtimeClassName !== "string") return;
-    const { overhead, scheduling } = getRuntimeClass(a, services, spec.runtimeClassName);
+    const { overhead, scheduling } = getRuntimeClass(attributes, services, spec.runtimeClassName);
     if (overhead) {
       if (Object.keys(spec.overhead ?? {}).length && !equalLists(spec.overhead, overhead.podFixed))
-        throw admissionForbidden(a, MISMATCH);
+        throw admissionForbidden(attributes, MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
     if (!scheduling) return;
@@ -32,7 +32,7 @@ export const runtimeClass: AdmissionPlugin = {
       const podValue = spec.nodeSelector?.[key];
       if (podValue !== undefined && podValue !== value)
         throw admissionForbidden(
-          a,
+          attributes,
           `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${podValue}`,
         );
       spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
@@ -40,27 +40,32 @@ export const runtimeClass: AdmissionPlugin = {
     const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
     if (tolerations.length) spec.tolerations = tolerations;
   },
-  validate(a, _ctx, services) {
-    if (!isWriteOf(a, PODS)) return;
-    const { spec } = a.object;
+  validate(attributes, _ctx, services) {
+    if (!isWriteOf(attributes, PODS)) return;
+    const { spec } = attributes.object;
     const overhead =
       typeof spec.runtimeClassName === "string"
-        ? getRuntimeClass(a, services, spec.runtimeClassName).overhead
+        ? getRuntimeClass(attributes, services, spec.runtimeClassName).overhead
         : undefined;
-    if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(a, MISMATCH);
+    if (overhead && !equalLists(spec.overhead, overhead.podFixed)) throw admissionForbidden(attributes, MISMATCH);
     // an empty map is an overhead, too
-    if (!overhead && (a.decoded?.spec ?? spec).overhead)
-      throw admissionForbidden(a, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead");
+    if (!overhead && (attributes.decoded?.spec ?? spec).overhead)
+      throw admissionForbidden(
+        attributes,
+        "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead",
+      );
   },
 };
 
 const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead";
 
-function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, name: string): RuntimeClass {
+function getRuntimeClass(attributes: AdmissionAttributes, services: DecisionServices, name: string): RuntimeClass {
   const found = lookupObject(services, RUNTIME_CLASSES, name);
   if (found) return found;
   const reason = lookupNameError(name);
-  throw reason ? bareError(reason) : admissionForbidden(a, `pod rejected: RuntimeClass ${quote(name)} not found`);
+  throw reason
+    ? bareError(reason)
+    : admissionForbidden(attributes, `pod rejected: RuntimeClass ${quote(name)} not found`);
 }
 
 /**
@@ -70,16 +75,16 @@ function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, nam
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const all = [...first, ...second];
   const merged: Toleration[] = [];
-  for (const [i, t] of all.entries()) {
-    if (merged.some((m) => isSuperset(m, t))) continue;
-    if (all.slice(i + 1).some((later) => !semanticEqual(t, later) && isSuperset(later, t))) continue;
-    merged.push(t);
+  for (const [i, toleration] of all.entries()) {
+    if (merged.some((m) => isSuperset(m, toleration))) continue;
+    if (all.slice(i + 1).some((later) => !semanticEqual(toleration, later) && isSuperset(later, toleration))) continue;
+    merged.push(toleration);
   }
   return merged;
 }
 
-function isSuperset(ss: Toleration, t: Toleration): boolean {
-  if (semanticEqual(t, ss)) return true;
+function isSuperset(ss: Toleration, toleration: Toleration): boolean {
+  if (semanticEqual(toleration, ss)) return true;
   const normalize = (x: Toleration) => ({
     key: x.key ?? "",
     operator: x.operator ?? "",
@@ -87,7 +92,7 @@ function isSuperset(ss: Toleration, t: Toleration): boolean {
     effect: x.effect ?? "",
     seconds: x.tolerationSeconds,
   });
-  const [wide, narrow] = [normalize(ss), normalize(t)];
+  const [wide, narrow] = [normalize(ss), normalize(toleration)];
   // an empty key with Exists matches all keys
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;

@@ -18,31 +18,38 @@ const MIRROR = "kubernetes.io/config.mirror";
 export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
   operations: ["CREATE", "UPDATE"],
-  admit(a, _ctx, services) {
-    if (a.operation !== "CREATE" || !isWriteOf(a, PODS)) return;
-    const { object } = a;
+  admit(attributes, _ctx, services) {
+    if (attributes.operation !== "CREATE" || !isWriteOf(attributes, PODS)) return;
+    const { object } = attributes;
     const spec = object.spec;
-    if (object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
+    if (object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(attributes, spec);
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
-    const account = getServiceAccount(a, services, spec.serviceAccountName);
+    const account = getServiceAccount(attributes, services, spec.serviceAccountName);
     if (spec.automountServiceAccountToken ?? account.automountServiceAccountToken ?? true) mountToken(spec, services);
     if (!spec.imagePullSecrets?.length && account.imagePullSecrets?.length)
-      spec.imagePullSecrets = account.imagePullSecrets.map((s) => ({ name: s.name }));
+      spec.imagePullSecrets = account.imagePullSecrets.map((reference) => ({ name: reference.name }));
   },
-  validate(a, _ctx, services) {
-    const isEphemeralUpdate = a.subresource === "ephemeralcontainers";
-    if (!isWriteOf(a, PODS, isEphemeralUpdate ? a.subresource : "") || (!isEphemeralUpdate && a.operation !== "CREATE"))
+  validate(attributes, _ctx, services) {
+    const isEphemeralUpdate = attributes.subresource === "ephemeralcontainers";
+    if (
+      !isWriteOf(attributes, PODS, isEphemeralUpdate ? attributes.subresource : "") ||
+      (!isEphemeralUpdate && attributes.operation !== "CREATE")
+    )
       return;
-    const { object } = a;
+    const { object } = attributes;
     const spec = object.spec;
-    if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
+    if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR] !== undefined)
+      return validateMirror(attributes, spec);
     if (!spec.serviceAccountName)
-      throw admissionForbidden(a, `no service account specified for pod ${a.namespace}/${object.metadata.name}`);
-    const account = getServiceAccount(a, services, spec.serviceAccountName);
+      throw admissionForbidden(
+        attributes,
+        `no service account specified for pod ${attributes.namespace}/${object.metadata.name}`,
+      );
+    const account = getServiceAccount(attributes, services, spec.serviceAccountName);
     if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] !== "true") return;
-    if (isEphemeralUpdate) limitContainerSecrets(a, "ephemeral container", spec.ephemeralContainers, account);
-    else limitSecrets(a, spec, account);
+    if (isEphemeralUpdate) limitContainerSecrets(attributes, "ephemeral container", spec.ephemeralContainers, account);
+    else limitSecrets(attributes, spec, account);
   },
 };
 
@@ -68,33 +75,33 @@ const referencesSecrets = (spec: PodSpec): boolean =>
     ...(spec.volumes ?? []).flatMap(volumeSecrets),
   ].some(Boolean);
 
-function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
-  if (spec.serviceAccountName) throw admissionForbidden(a, "a mirror pod may not reference service accounts");
-  if (referencesSecrets(spec)) throw admissionForbidden(a, "a mirror pod may not reference secrets");
-  if (spec.volumes?.some((v) => v.projected?.sources?.some((s) => s.serviceAccountToken)))
-    throw admissionForbidden(a, "a mirror pod may not use ServiceAccountToken volume projections");
+function validateMirror(attributes: AdmissionAttributes, spec: PodSpec): void {
+  if (spec.serviceAccountName) throw admissionForbidden(attributes, "a mirror pod may not reference service accounts");
+  if (referencesSecrets(spec)) throw admissionForbidden(attributes, "a mirror pod may not reference secrets");
+  if (spec.volumes?.some((volume) => volume.projected?.sources?.some((projection) => projection.serviceAccountToken)))
+    throw admissionForbidden(attributes, "a mirror pod may not use ServiceAccountToken volume projections");
 }
 
-function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): ServiceAccount {
-  const account = lookupObject(services, SERVICE_ACCOUNTS, name, a.namespace);
+function getServiceAccount(attributes: AdmissionAttributes, services: DecisionServices, name: string): ServiceAccount {
+  const account = lookupObject(services, SERVICE_ACCOUNTS, name, attributes.namespace);
   if (account) return account;
   const reason = lookupNameError(name) ?? `serviceaccount ${quote(name)} not found`;
-  throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: ${reason}`);
+  throw admissionForbidden(attributes, `error looking up service account ${attributes.namespace}/${name}: ${reason}`);
 }
 
 /** Mounts the projected token volume in each container that has no mount at the token path. */
 function mountToken(spec: PodSpec, services: DecisionServices): void {
   spec.volumes ??= [];
   const { volumes } = spec;
-  const names = new Set(volumes.map((v) => v.name));
-  const existing = volumes.find((v) => v.name?.startsWith(VOLUME_PREFIX));
+  const names = new Set(volumes.map((volume) => volume.name));
+  const existing = volumes.find((volume) => volume.name?.startsWith(VOLUME_PREFIX));
   let name = existing?.name;
   if (!name)
     do name = generateName(VOLUME_PREFIX, () => services.random());
     while (names.has(name));
   let needed = false;
   for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])] as Container[]) {
-    if (container.volumeMounts?.some((m) => m.mountPath === TOKEN_PATH)) continue;
+    if (container.volumeMounts?.some((mount) => mount.mountPath === TOKEN_PATH)) continue;
     container.volumeMounts = [...(container.volumeMounts ?? []), { name, readOnly: true, mountPath: TOKEN_PATH }];
     needed = true;
   }
@@ -119,49 +126,52 @@ const tokenVolume = (name: string): Volume => ({
 });
 
 const mountableSecrets = (account: ServiceAccount): ReadonlySet<string | undefined> =>
-  new Set((account.secrets ?? []).map((s) => s.name));
+  new Set((account.secrets ?? []).map((reference) => reference.name));
 
 const notMountable = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name} does not reference that secret`;
 
 function limitContainerSecrets(
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   label: string,
   containers: readonly Pick<Container, "name" | "env" | "envFrom">[] | undefined,
   account: ServiceAccount,
 ): void {
   const mountable = mountableSecrets(account);
   const tail = notMountable(account);
-  for (const c of containers ?? []) {
-    for (const env of c.env ?? []) {
+  for (const pick of containers ?? []) {
+    for (const env of pick.env ?? []) {
       const secret = env.valueFrom?.secretKeyRef?.name;
       if (secret !== undefined && !mountable.has(secret))
         throw admissionForbidden(
-          a,
-          `${label} ${c.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
+          attributes,
+          `${label} ${pick.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
         );
     }
-    for (const from of c.envFrom ?? [])
+    for (const from of pick.envFrom ?? [])
       if (from.secretRef && !mountable.has(from.secretRef.name))
         throw admissionForbidden(
-          a,
-          `${label} ${c.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
+          attributes,
+          `${label} ${pick.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
         );
   }
 }
 
-function limitSecrets(a: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
+function limitSecrets(attributes: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
   const mountable = mountableSecrets(account);
   for (const { secret } of spec.volumes ?? [])
     if (secret && !mountable.has(secret.secretName))
-      throw admissionForbidden(a, `volume with secret.secretName="${secret.secretName}" ${notMountable(account)}`);
-  limitContainerSecrets(a, "init container", spec.initContainers, account);
-  limitContainerSecrets(a, "container", spec.containers, account);
-  const pullable = new Set((account.imagePullSecrets ?? []).map((s) => s.name));
+      throw admissionForbidden(
+        attributes,
+        `volume with secret.secretName="${secret.secretName}" ${notMountable(account)}`,
+      );
+  limitContainerSecrets(attributes, "init container", spec.initContainers, account);
+  limitContainerSecrets(attributes, "container", spec.containers, account);
+  const pullable = new Set((account.imagePullSecrets ?? []).map((reference) => reference.name));
   for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
     if (!pullable.has(ref.name))
       throw admissionForbidden(
-        a,
+        attributes,
         `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${account.metadata.name} does not reference that imagePullSecret`,
       );
 }

@@ -8,11 +8,11 @@ const TAINT = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 export const taintNodesByCondition: AdmissionPlugin = {
   name: "TaintNodesByCondition",
   operations: ["CREATE"],
-  admit(a) {
-    if (!isWriteOf(a, NODES)) return;
-    const { object } = a;
+  admit(attributes) {
+    if (!isWriteOf(attributes, NODES)) return;
+    const { object } = attributes;
     const taints = object.spec?.taints ?? [];
-    if (taints.some((t) => t.key === TAINT.key && t.effect === TAINT.effect)) return;
+    if (taints.some((taint) => taint.key === TAINT.key && taint.effect === TAINT.effect)) return;
     object.spec = { ...object.spec, taints: [...taints, { ...TAINT }] };
   },
 };

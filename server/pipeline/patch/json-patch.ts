@@ -75,10 +75,10 @@ function checkShape(patch: unknown, ignore: boolean): void {
     if (ignore) continue;
     checkNumbers(op.value, prefix, "struct field jsonPatchOp.value");
     for (const name of OP_FIELDS) {
-      const v = op[name];
-      if (v !== undefined && v !== null && typeof v !== "string") {
+      const value = op[name];
+      if (value !== undefined && value !== null && typeof value !== "string") {
         throw badRequest(
-          `${prefix}json: cannot unmarshal ${jsonKind(v)} into Go struct field jsonPatchOp.${name} of type string`,
+          `${prefix}json: cannot unmarshal ${jsonKind(value)} into Go struct field jsonPatchOp.${name} of type string`,
         );
       }
     }
@@ -87,15 +87,15 @@ function checkShape(patch: unknown, ignore: boolean): void {
 
 /** Returns the strict decoding errors of a JSON patch. Duplicate fields are found separately, from the raw bytes. */
 export function jsonPatchStrictErrors(patch: unknown): string[] {
-  const out: string[] = [];
-  if (!Array.isArray(patch)) return out;
+  const result: string[] = [];
+  if (!Array.isArray(patch)) return result;
   patch.forEach((op, i) => {
     if (!isObject(op)) return;
     for (const key of Object.keys(op))
       if (key !== "op" && key !== "path" && key !== "from" && key !== "value")
-        out.push(`json patch unknown field "[${i}].${key}"`);
+        result.push(`json patch unknown field "[${i}].${key}"`);
   });
-  return out;
+  return result;
 }
 
 /**
@@ -294,7 +294,7 @@ function withErrorContext<T>(what: string, run: () => T): T {
   }
 }
 
-const pointer = (v: unknown, otherwise: string): string => (typeof v === "string" ? v : fail(otherwise));
+const pointer = (value: unknown, otherwise: string): string => (typeof value === "string" ? value : fail(otherwise));
 
 const value = (op: Readonly<Record<string, unknown>>): unknown => op.value ?? null;
 
@@ -330,19 +330,19 @@ function find(container: PatchContainer, key: string): unknown {
   }
 }
 
-function add(container: PatchContainer, key: string, v: unknown): void {
+function add(container: PatchContainer, key: string, value: unknown): void {
   if (!Array.isArray(container)) {
-    setOwnProperty(container, key, v);
+    setOwnProperty(container, key, value);
     return;
   }
   if (key === "-") {
-    container.push(v);
+    container.push(value);
     return;
   }
   const input = withErrorContext(`value was not a proper array index: '${key}'`, () => atoi(key));
   const i = input < 0 ? input + container.length + 1 : input;
   if (i < 0 || i > container.length) throw new JsonPatchError(`Unable to access invalid index: ${input}: ${NO_INDEX}`);
-  container.splice(i, 0, v);
+  container.splice(i, 0, value);
 }
 
 function remove(container: PatchContainer, key: string): void {

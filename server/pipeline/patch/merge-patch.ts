@@ -36,28 +36,28 @@ function readUnchecked(patch: unknown): unknown {
 }
 
 function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
-  const out = { ...doc };
-  for (const [key, v] of Object.entries(patch)) {
-    if (v === undefined) continue;
-    if (v === null) {
+  const result = { ...doc };
+  for (const [key, value] of Object.entries(patch)) {
+    if (value === undefined) continue;
+    if (value === null) {
       // deleting a missing key takes longer than checking for it
-      if (Object.hasOwn(out, key)) delete out[key];
+      if (Object.hasOwn(result, key)) delete result[key];
       continue;
     }
-    const current = Object.hasOwn(out, key) ? out[key] : undefined;
+    const current = Object.hasOwn(result, key) ? result[key] : undefined;
     // upstream keeps the nulls in a list that replaces a map, and drops all others
-    if (isObject(current)) setOwnProperty(out, key, isObject(v) ? merge(current, v) : v);
-    else setOwnProperty(out, key, withoutNulls(v));
+    if (isObject(current)) setOwnProperty(result, key, isObject(value) ? merge(current, value) : value);
+    else setOwnProperty(result, key, withoutNulls(value));
   }
-  return out;
+  return result;
 }
 
 /** Recursively removes null fields from maps. Null list items are kept. */
-export function withoutNulls(v: unknown): unknown {
-  if (Array.isArray(v)) return v.map(withoutNulls);
-  if (!isObject(v)) return v;
-  const out: PatchDocument = {};
-  for (const [key, item] of Object.entries(v))
-    if (item !== null && item !== undefined) setOwnProperty(out, key, withoutNulls(item));
-  return out;
+export function withoutNulls(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutNulls);
+  if (!isObject(value)) return value;
+  const result: PatchDocument = {};
+  for (const [key, item] of Object.entries(value))
+    if (item !== null && item !== undefined) setOwnProperty(result, key, withoutNulls(item));
+  return result;
 }

@@ -71,8 +71,8 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
 
 /** Applies the `$deleteFromPrimitiveList` directive. */
 export function deleteScalars(original: readonly PatchItem[], removed: readonly PatchItem[]): PatchItem[] {
-  const out = new Set(removed);
-  return original.filter((item) => !out.has(item));
+  const result = new Set(removed);
+  return original.filter((item) => !result.has(item));
 }
 
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
@@ -168,19 +168,19 @@ export function normalizeOrder(
   const right = sortBy(patch, patchOrder, mergeKey, kind);
   const left = sortBy(serverOnly, serverOrder, mergeKey, kind);
   const serverPosition = createIndexLookup(serverOrder, mergeKey, kind);
-  const out: PatchItem[] = [];
+  const result: PatchItem[] = [];
   let i = 0;
   let j = 0;
   while (i < left.length || j < right.length) {
-    if (i >= left.length) out.push(right[j++]);
-    else if (j >= right.length) out.push(left[i++]);
+    if (i >= left.length) result.push(right[j++]);
+    else if (j >= right.length) result.push(left[i++]);
     else {
       const l = serverPosition(left[i]);
       const r = serverPosition(right[j]);
-      out.push(l >= 0 && r >= 0 && l < r ? left[i++] : right[j++]);
+      result.push(l >= 0 && r >= 0 && l < r ? left[i++] : right[j++]);
     }
   }
-  return out;
+  return result;
 }
 
 function equalByKey(left: PatchItem, right: PatchItem, mergeKey: string): boolean {

@@ -57,37 +57,41 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
     throw badPatchType(directive, patchIn);
   }
   const patch = { ...patchIn };
-  const out = retainKeys(original, patch);
-  applyElementOrder(out, patch, schema);
+  const result = retainKeys(original, patch);
+  applyElementOrder(result, patch, schema);
 
-  for (const [patchKey, v] of Object.entries(patch)) {
+  for (const [patchKey, value] of Object.entries(patch)) {
     const deletion = patchKey.startsWith(DELETE_PRIMITIVES);
     const key = deletion ? listName(patchKey, DELETE_PRIMITIVES, "primitive list") : patchKey;
-    if (v === null || v === undefined) {
-      delete out[key];
+    if (value === null || value === undefined) {
+      delete result[key];
       continue;
     }
-    const current = Object.hasOwn(out, key) ? out[key] : undefined;
-    if (current === undefined || goTypeOf(current) !== goTypeOf(v)) {
-      if (!deletion) set(out, key, removeDirectives(withoutNulls(v)));
+    const current = Object.hasOwn(result, key) ? result[key] : undefined;
+    if (current === undefined || goTypeOf(current) !== goTypeOf(value)) {
+      if (!deletion) set(result, key, removeDirectives(withoutNulls(value)));
       continue;
     }
-    if (isObject(v)) {
+    if (isObject(value)) {
       const meta = lookup(schema, key);
-      setOwnProperty(out, key, meta.strategy === "replace" ? v : mergeMap(current as PatchDocument, v, meta.type));
-    } else if (Array.isArray(v)) {
+      setOwnProperty(
+        result,
+        key,
+        meta.strategy === "replace" ? value : mergeMap(current as PatchDocument, value, meta.type),
+      );
+    } else if (Array.isArray(value)) {
       const meta = lookupList(schema, key);
-      out[key] = mergeList(current as PatchItem[], v, meta, deletion);
+      result[key] = mergeList(current as PatchItem[], value, meta, deletion);
     } else {
-      setOwnProperty(out, key, v);
+      setOwnProperty(result, key, value);
     }
   }
-  return out;
+  return result;
 }
 
-function set(out: PatchDocument, key: string, v: unknown): void {
-  if (v === undefined) delete out[key];
-  else setOwnProperty(out, key, v);
+function set(result: PatchDocument, key: string, value: unknown): void {
+  if (value === undefined) delete result[key];
+  else setOwnProperty(result, key, value);
 }
 
 /**
@@ -99,8 +103,8 @@ function retainKeys(original: PatchDocument, patch: PatchDocument): PatchDocumen
   delete patch[RETAIN_KEYS];
   if (!Array.isArray(list)) throw badRequest("invalid patch format of retainKeys");
   const kept = new Set<unknown>(list);
-  for (const [key, v] of Object.entries(patch)) {
-    if (v === null || key.startsWith(DELETE_PRIMITIVES) || key.startsWith(ELEMENT_ORDER)) continue;
+  for (const [key, value] of Object.entries(patch)) {
+    if (value === null || key.startsWith(DELETE_PRIMITIVES) || key.startsWith(ELEMENT_ORDER)) continue;
     if (!kept.has(key)) throw badRequest("invalid patch format of retainKeys");
   }
   return Object.fromEntries(Object.entries(original).filter(([key]) => kept.has(key)));
@@ -117,16 +121,16 @@ function listName(key: string, prefix: string, what: string): string {
  * Applies each `$setElementOrder/x` directive together with list `x`, and removes both from the patch. Source:
  * mergePatchIntoOriginal.
  */
-function applyElementOrder(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
+function applyElementOrder(result: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
   for (const key of Object.keys(patch)) {
     if (!key.startsWith(ELEMENT_ORDER)) continue;
     const order = patch[key];
     delete patch[key];
     if (!Array.isArray(order)) throw badArgType("[]interface {}", order);
     const name = listName(key, ELEMENT_ORDER, "setElementOrder list");
-    const current = out[name];
+    const current = result[name];
     const patched = patch[name];
-    if (Object.hasOwn(out, name) && !Array.isArray(current)) throw badArgType("[]interface {}", current);
+    if (Object.hasOwn(result, name) && !Array.isArray(current)) throw badArgType("[]interface {}", current);
     if (Object.hasOwn(patch, name) && !Array.isArray(patched)) throw badArgType("[]interface {}", patched);
     const live = current as PatchItem[] | undefined;
     const patchItems = patched as PatchItem[] | undefined;
@@ -138,22 +142,22 @@ function applyElementOrder(out: PatchDocument, patch: PatchDocument, schema: Pat
       merged = live ? mergeList(live, patchItems, meta, false) : (removeDirectives(patchItems) as PatchItem[]);
     const [ours, theirs] = partition(merged, order, meta.mergeKey);
     const kind = sliceElementType(live ?? [], patchItems ?? []);
-    out[name] = normalizeOrder(ours, theirs, order, live ?? [], { mergeKey: meta.mergeKey, kind });
+    result[name] = normalizeOrder(ours, theirs, order, live ?? [], { mergeKey: meta.mergeKey, kind });
     delete patch[name];
   }
 }
 
 /** Removes maps that contain a `$patch` directive. Returns undefined if the value itself is one. */
-function removeDirectives(v: unknown): unknown {
-  if (Array.isArray(v)) return v.map(removeDirectives).filter((item) => item !== undefined);
-  if (!isObject(v)) return v;
-  if (Object.hasOwn(v, DIRECTIVE)) return undefined;
-  const out: PatchDocument = {};
-  for (const [key, item] of Object.entries(v)) {
+function removeDirectives(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(removeDirectives).filter((item) => item !== undefined);
+  if (!isObject(value)) return value;
+  if (Object.hasOwn(value, DIRECTIVE)) return undefined;
+  const result: PatchDocument = {};
+  for (const [key, item] of Object.entries(value)) {
     const kept = removeDirectives(item);
-    if (kept !== undefined) setOwnProperty(out, key, kept);
+    if (kept !== undefined) setOwnProperty(result, key, kept);
   }
-  return out;
+  return result;
 }
 
 interface ListMeta {

@@ -47,10 +47,10 @@ const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessRe
 });
 
 function attributesFromSpec(
-  { resourceAttributes: r, nonResourceAttributes: n }: v1.SubjectAccessReviewSpec,
+  { resourceAttributes: r, nonResourceAttributes: attributes }: v1.SubjectAccessReviewSpec,
   user: UserInfo,
 ): AuthorizationAttributes {
-  if (!r) return { user, verb: n?.verb ?? "", path: n?.path ?? "" };
+  if (!r) return { user, verb: attributes?.verb ?? "", path: attributes?.path ?? "" };
   const { verb = "", group = "", resource = "", subresource = "", name = "", namespace = "" } = r;
   return { user, verb, group, resource, subresource, name, namespace };
 }
@@ -63,8 +63,8 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
   });
-  const label = validateSelector(labelSelector, parseLabelSelector, (r) =>
-    labelSelectorAsSelector({ matchExpressions: [r] }),
+  const label = validateSelector(labelSelector, parseLabelSelector, (requirement) =>
+    labelSelectorAsSelector({ matchExpressions: [requirement] }),
   );
   const text = (name: string, found: string | undefined): string[] =>
     found
@@ -89,7 +89,7 @@ function validateSelector(
   const requirements = selector?.requirements ?? [];
   if (!requirements.length)
     return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
-  const bad = requirements.filter((r) => fails(() => check(r))).length;
+  const bad = requirements.filter((requirement) => fails(() => check(requirement))).length;
   return bad === 0 ? undefined : bad === requirements.length ? "all" : "some";
 }
 
@@ -99,10 +99,10 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
     if (namespace === "") throw badRequest("no namespace on request");
     const { rules, errors } = services.authorizer.rulesFor(user, namespace);
     const resourceRules = rules
-      .filter((r) => r.resources?.length)
+      .filter((rule) => rule.resources?.length)
       .map(({ verbs, apiGroups, resources, resourceNames }) => ({ verbs, apiGroups, resources, resourceNames }));
     const nonResourceRules = rules
-      .filter((r) => r.nonResourceURLs?.length)
+      .filter((rule) => rule.nonResourceURLs?.length)
       .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
     const evaluationError = errors.length ? { evaluationError: aggregate(errors) } : {};
     // the response does not echo the request

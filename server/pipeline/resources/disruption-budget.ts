@@ -92,7 +92,7 @@ function checkAndDecrement(
       "too many pending evictions not confirmed by PDB controller",
       release,
     );
-  const condition = status.conditions?.find((c) => c.type === DISRUPTION_ALLOWED);
+  const condition = status.conditions?.find((condition) => condition.type === DISRUPTION_ALLOWED);
   if (allowed === 0) throw budgetViolationError(name, status, condition);
   const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
   if (allowed > 1) return next;

@@ -111,7 +111,9 @@ async function evictWithBudget(
 
 /** An unready pod can be evicted under AlwaysAllow, or if the budget has enough healthy pods. */
 function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
-  const ready = (pod.status?.conditions ?? []).some((c: PodCondition) => c.type === "Ready" && c.status === "True");
+  const ready = (pod.status?.conditions ?? []).some(
+    (condition: PodCondition) => condition.type === "Ready" && condition.status === "True",
+  );
   if (ready) return false;
   if (budget.spec?.unhealthyPodEvictionPolicy === "AlwaysAllow") return true;
   const { currentHealthy = 0, desiredHealthy = 0 } = budget.status ?? {};

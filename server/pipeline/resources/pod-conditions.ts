@@ -13,7 +13,7 @@ export function withPodCondition(
   const at = conditions.findIndex((c) => c.type === condition.type);
   if (at < 0) return [...conditions, next];
   const was = conditions[at];
-  return conditions.map((c, i) =>
-    i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : c,
+  return conditions.map((condition, i) =>
+    i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : condition,
   );
 }

@@ -149,8 +149,8 @@ function validateStatusUpdate(
 ): FieldError[] {
   const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
   // The allocation is immutable, so admin access is checked only once.
-  const out = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
-  if (ctx.trusted) return out;
+  const errors = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
+  if (ctx.trusted) return errors;
   const { kind, namespace, name, subresource } = target;
   const base = {
     user: ctx.user,
@@ -162,7 +162,7 @@ function validateStatusUpdate(
     name,
   };
   return [
-    ...out,
+    ...errors,
     ...authorizeBinding(status, before, base, services),
     ...authorizeDeviceStatus(status, before, base, services),
   ];

@@ -57,15 +57,15 @@ function isReady(object: ServiceCIDR): boolean {
 
 /** Returns the distinct IPv4 ranges of these ServiceCIDRs, in order. A range is ready if any of its ServiceCIDRs is. */
 export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRange[] {
-  const out = new Map<string, AddressRange>();
+  const result = new Map<string, AddressRange>();
   for (const object of serviceCIDRs) {
     for (const text of object.spec?.cidrs ?? []) {
       const cidr = parseCIDRSloppy(text);
       if (cidr?.bits !== 32) continue;
-      const ready = isReady(object) || (out.get(text)?.ready ?? false);
+      const ready = isReady(object) || (result.get(text)?.ready ?? false);
       const network = numberOf(cidr.network);
       const size = 2 ** (32 - cidr.prefix);
-      out.set(text, {
+      result.set(text, {
         cidr: cidrText(cidr),
         ready,
         first: network + 1,
@@ -74,7 +74,7 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
       });
     }
   }
-  return [...out.values()];
+  return [...result.values()];
 }
 
 export const rangeContains = (range: AddressRange, address: number): boolean =>

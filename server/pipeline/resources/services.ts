@@ -178,7 +178,7 @@ function releaseIpAddress(kind: Kind, address: string, services: DecisionService
 }
 
 const nodePortsOf = (spec: PartialServiceSpec): number[] =>
-  (spec.ports ?? []).flatMap((p) => (p.nodePort ? [p.nodePort] : []));
+  (spec.ports ?? []).flatMap((port) => (port.nodePort ? [port.nodePort] : []));
 const hasNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
 class ServiceAllocation {

@@ -33,15 +33,15 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   const [field, wanted] = PATCHES[type];
   const other = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
   const patch = mutation[field];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const expression = patch?.expression?.trim() ?? "";
   const fieldPath = `${path}.${field}`;
-  if (!patch) out.push(required(fieldPath, `must be specified when patchType is ${type}`));
-  else if (expression === "") out.push(required(`${fieldPath}.expression`));
-  else out.push(...compiler.errors(expression, [wanted], `${fieldPath}.expression`, { patches: true }));
+  if (!patch) errors.push(required(fieldPath, `must be specified when patchType is ${type}`));
+  else if (expression === "") errors.push(required(`${fieldPath}.expression`));
+  else errors.push(...compiler.errors(expression, [wanted], `${fieldPath}.expression`, { patches: true }));
   if (mutation[other])
-    out.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
-  return out;
+    errors.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
+  return errors;
 }
 
 function validateSpec(object: MutatingAdmissionPolicy, conditions: boolean): FieldError[] {

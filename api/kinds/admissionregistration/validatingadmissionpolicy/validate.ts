@@ -22,20 +22,21 @@ const MAX_VALUE_EXPRESSION = 5 * 1024;
 
 function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
   const { expression = "", message = "", messageExpression = "", reason } = validation;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const compile = (text: string, wanted: string, at: string, own = {}): void => {
-    out.push(...compiler.errors(text, [wanted], at, own));
+    errors.push(...compiler.errors(text, [wanted], at, own));
   };
-  if (expression.trim() === "") out.push(required(`${path}.expression`, "expression is not specified"));
+  if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
   else compile(expression, "bool", `${path}.expression`);
   if (messageExpression.trim() !== "")
     compile(messageExpression, "string", `${path}.messageExpression`, { authorizer: false });
   else if (messageExpression !== "")
-    out.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
+    errors.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
   if (message !== "" && message.trim() === "")
-    out.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
-  else if (/[\n\r]/.test(message.trim())) out.push(invalid(`${path}.message`, message, "must not contain line breaks"));
-  return [...out, ...oneOf(reason, REASONS, `${path}.reason`, false)];
+    errors.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
+  else if (/[\n\r]/.test(message.trim()))
+    errors.push(invalid(`${path}.message`, message, "must not contain line breaks"));
+  return [...errors, ...oneOf(reason, REASONS, `${path}.reason`, false)];
 }
 
 function validateAuditAnnotation(
@@ -44,16 +45,17 @@ function validateAuditAnnotation(
   compiler: PolicyCompiler,
   path: string,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   // The annotation's key begins with the policy's name.
-  if (policy === "") out.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
-  else out.push(...isQualifiedName(`${policy}/${key}`).map((text) => invalid(`${path}.key`, `${policy}/${key}`, text)));
+  if (policy === "") errors.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
+  else
+    errors.push(...isQualifiedName(`${policy}/${key}`).map((text) => invalid(`${path}.key`, `${policy}/${key}`, text)));
   const expression = valueExpression.trim();
   const fieldPath = `${path}.valueExpression`;
-  if (expression === "") return [...out, required(fieldPath, "valueExpression is not specified")];
+  if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
   if (byteLength(expression) > MAX_VALUE_EXPRESSION)
-    return [...out, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
-  return [...out, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
+    return [...errors, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
+  return [...errors, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
 }
 
 function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): FieldError[] {
@@ -61,7 +63,7 @@ function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): F
   const { variables = [], validations = [], auditAnnotations = [] } = spec;
   const params = Boolean(spec.paramKind);
   const compiler = new PolicyCompiler({ params }, variables.length > 0);
-  const out = [
+  const errors = [
     ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
@@ -70,26 +72,31 @@ function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): F
   ];
   if (validations.length === 0 && auditAnnotations.length === 0) {
     const text = "validations or auditAnnotations must contain at least one item";
-    return [...out, required("spec.validations", text), required("spec.auditAnnotations", text)];
+    return [...errors, required("spec.validations", text), required("spec.auditAnnotations", text)];
   }
   for (const [i, validation] of validations.entries())
-    out.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
+    errors.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
   if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
     const badValue = new PrintedValue(
-      goJson(auditAnnotations.map((a) => ({ Key: a.key ?? "", ValueExpression: a.valueExpression ?? "" }))),
+      goJson(
+        auditAnnotations.map((annotation) => ({
+          Key: annotation.key ?? "",
+          ValueExpression: annotation.valueExpression ?? "",
+        })),
+      ),
     );
-    out.push(
+    errors.push(
       invalid("spec.auditAnnotations", badValue, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
     );
   }
   const keys = new Set<string>();
   for (const [i, annotation] of auditAnnotations.entries()) {
     const itemPath = `spec.auditAnnotations[${i}]`;
-    out.push(...validateAuditAnnotation(object.metadata.name ?? "", annotation, compiler, itemPath));
-    if (keys.has(annotation.key ?? "")) out.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
+    errors.push(...validateAuditAnnotation(object.metadata.name ?? "", annotation, compiler, itemPath));
+    if (keys.has(annotation.key ?? "")) errors.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
     keys.add(annotation.key ?? "");
   }
-  return out;
+  return errors;
 }
 
 export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] => validateSpec(object, true);
@@ -103,11 +110,11 @@ export const validatePolicyUpdate = (
 ];
 
 function validateWarning({ fieldRef = "", warning = "" }: ExpressionWarning, path: string): FieldError[] {
-  const out = warning === "" ? [required(`${path}.warning`)] : [];
+  const errors = warning === "" ? [required(`${path}.warning`)] : [];
   const ref = fieldRef.trim();
-  if (ref === "") return [...out, required(`${path}.fieldRef`)];
+  if (ref === "") return [...errors, required(`${path}.fieldRef`)];
   const error = jsonPathError(`{${ref}}`);
-  return error === undefined ? out : [...out, invalid(`${path}.fieldRef`, ref, `invalid JSONPath: ${error}`)];
+  return error === undefined ? errors : [...errors, invalid(`${path}.fieldRef`, ref, `invalid JSONPath: ${error}`)];
 }
 
 export const validatePolicyStatus = (object: ValidatingAdmissionPolicy): FieldError[] => [

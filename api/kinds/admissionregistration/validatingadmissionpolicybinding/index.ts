@@ -18,13 +18,13 @@ const ACTIONS: readonly string[] = ["Audit", "Deny", "Warn"];
 function validateActions(actions: readonly string[], path: string): FieldError[] {
   if (actions.length === 0) return [required(path, "at least one validation action is required")];
   const isDuplicate = repeats(actions);
-  const out = actions.flatMap((action, i) => [
+  const errors = actions.flatMap((action, i) => [
     ...(ACTIONS.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, ACTIONS)]),
     ...(isDuplicate[i] ? [duplicate(`${path}[${i}]`, typed(action))] : []),
   ]);
   const both =
     "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
-  return actions.includes("Deny") && actions.includes("Warn") ? [...out, invalid(path, actions, both)] : out;
+  return actions.includes("Deny") && actions.includes("Warn") ? [...errors, invalid(path, actions, both)] : errors;
 }
 
 const validate = (object: ValidatingAdmissionPolicyBinding): FieldError[] => [

@@ -12,13 +12,13 @@ export function validateNestedValueValidation(
   schema: JSONSchemaProps | undefined,
   at: string,
   path: string,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
-  if (not) nested(not, schema, at, `${path}.not`, out);
-  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, at, `${path}.allOf[${i}]`, out);
-  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, at, `${path}.anyOf[${i}]`, out);
-  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, at, `${path}.oneOf[${i}]`, out);
+  if (not) nested(not, schema, at, `${path}.not`, errors);
+  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, at, `${path}.allOf[${i}]`, errors);
+  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, at, `${path}.anyOf[${i}]`, errors);
+  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, at, `${path}.oneOf[${i}]`, errors);
 }
 
 function nested(
@@ -26,15 +26,15 @@ function nested(
   schema: JSONSchemaProps | undefined,
   at: string,
   path: string,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
   if (!schema) {
-    out.push(required(at, `because it is defined in ${path}`));
+    errors.push(required(at, `because it is defined in ${path}`));
     return;
   }
-  validateNestedValueValidation(rules, schema, at, path, out);
+  validateNestedValueValidation(rules, schema, at, path, errors);
   const items = itemOf(rules);
-  if (items) nested(items, itemOf(schema), `${at}.items`, `${path}.items`, out);
+  if (items) nested(items, itemOf(schema), `${at}.items`, `${path}.items`, errors);
   for (const [name, property] of Object.entries(rules.properties ?? {}))
-    nested(property, schema.properties?.[name], `${at}.properties[${name}]`, `${path}.properties[${name}]`, out);
+    nested(property, schema.properties?.[name], `${at}.properties[${name}]`, `${path}.properties[${name}]`, errors);
 }

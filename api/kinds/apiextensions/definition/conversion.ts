@@ -42,21 +42,23 @@ export function validateConversion(
   const client = webhook?.clientConfig;
   const reviews = webhook?.conversionReviewVersions ?? [];
   const fieldPath = `${path}.webhookClientConfig`;
-  const out: FieldError[] = [];
-  if (strategy === "") out.push(required(`${path}.strategy`));
-  else if (!STRATEGIES.includes(strategy)) out.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
+  const errors: FieldError[] = [];
+  if (strategy === "") errors.push(required(`${path}.strategy`));
+  else if (!STRATEGIES.includes(strategy)) errors.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
   if (strategy !== "Webhook") {
-    if (client) out.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
+    if (client) errors.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
     if (reviews.length > 0)
-      out.push(forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"));
-    return out;
+      errors.push(
+        forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"),
+      );
+    return errors;
   }
-  if (!client) out.push(required(fieldPath, "required when strategy is set to Webhook"));
+  if (!client) errors.push(required(fieldPath, "required when strategy is set to Webhook"));
   else {
     const { caBundle } = client;
-    out.push(...validateWebhookClient(client, fieldPath));
+    errors.push(...validateWebhookClient(client, fieldPath));
     const error = readableBundle ? validateCABundle(caBundle) : undefined;
-    if (error) out.push(invalid(`${fieldPath}.caBundle`, caBundle, error));
+    if (error) errors.push(invalid(`${fieldPath}.caBundle`, caBundle, error));
   }
-  return [...out, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
+  return [...errors, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
 }

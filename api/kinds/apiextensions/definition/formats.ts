@@ -19,10 +19,10 @@ function isKnown({ type = "", format = "" }: JSONSchemaProps): boolean {
 
 /** Lists every occurrence of an unknown format in a CRD's schemas. */
 export function unknownFormats(spec: DefinitionSpec): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   someSchema(schemasOf(spec), (schema) => {
-    if (schema.format && !isKnown(schema)) out.push(schema.format);
+    if (schema.format && !isKnown(schema)) result.push(schema.format);
     return false;
   });
-  return out;
+  return result;
 }

@@ -22,18 +22,18 @@ function requireType(
   path: string,
   wanted: string,
   extension: string,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
   const text = `must be ${wanted} if ${extension} is specified`;
-  if (type !== wanted) out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
+  if (type !== wanted) errors.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
 }
 
-export function validateMapType(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
+export function validateMapType(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
   const mapType = schema["x-kubernetes-map-type"];
   if (mapType === undefined) return;
-  requireType(schema, path, "object", "x-kubernetes-map-type", out);
+  requireType(schema, path, "object", "x-kubernetes-map-type", errors);
   const known = ["atomic", "granular"];
-  if (!known.includes(mapType)) out.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
+  if (!known.includes(mapType)) errors.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
 }
 
 /** Set items must be atomic. Returns the extension that violates this, if any. */
@@ -46,40 +46,45 @@ function nonAtomicExtension(item: JSONSchemaProps | undefined): string | undefin
 export const hasNonAtomicSet = (schema: JSONSchemaProps): boolean =>
   schema["x-kubernetes-list-type"] === "set" && nonAtomicExtension(itemOf(schema)) !== undefined;
 
-export function validateListType(schema: JSONSchemaProps, path: string, atomicSets: boolean, out: FieldError[]): void {
+export function validateListType(
+  schema: JSONSchemaProps,
+  path: string,
+  atomicSets: boolean,
+  errors: FieldError[],
+): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
   const item = itemOf(schema);
   if (listType !== undefined) {
-    requireType(schema, path, "array", "x-kubernetes-list-type", out);
+    requireType(schema, path, "array", "x-kubernetes-list-type", errors);
     const extension = atomicSets && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
     if (extension) {
       // As upstream, the error shows the list type even if the map type is at fault.
       const badValue = item?.["x-kubernetes-list-type"];
       const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
-      out.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
+      errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
     }
     const known = ["atomic", "set", "map"];
-    if (!known.includes(listType)) out.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, known));
+    if (!known.includes(listType)) errors.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, known));
   }
   if (keys.length > 0 && listType !== "map") {
     const text = "must be map if x-kubernetes-list-map-keys is non-empty";
-    out.push(
+    errors.push(
       listType === undefined
         ? required(`${path}.x-kubernetes-list-type`, text)
         : invalid(`${path}.x-kubernetes-list-type`, listType, text),
     );
   }
-  if (listType === "map") validateMap(schema, path, keys, out);
+  if (listType === "map") validateMap(schema, path, keys, errors);
 }
 
-function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], out: FieldError[]): void {
+function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
   const fieldPath = `${path}.x-kubernetes-list-map-keys`;
   const item = itemOf(schema);
-  if (keys.length === 0) out.push(required(fieldPath, "must not be empty if x-kubernetes-list-type is map"));
+  if (keys.length === 0) errors.push(required(fieldPath, "must not be empty if x-kubernetes-list-type is map"));
   if (schema.items === undefined)
-    out.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
+    errors.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
   else if (!item)
-    out.push(
+    errors.push(
       invalid(
         `${path}.items`,
         printItems(schema.items),
@@ -87,7 +92,7 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
       ),
     );
   else if (item.type !== "object")
-    out.push(
+    errors.push(
       invalid(`${path}.items.type`, item.type ?? "", "must be object if parent array's x-kubernetes-list-type is map"),
     );
   if (item?.type !== "object") return;
@@ -95,16 +100,17 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
   const badValue = new PrintedValue(goJson(keys));
   for (const key of keys) {
     const { type } = item.properties?.[key] ?? {};
-    if (!item.properties?.[key]) out.push(invalid(fieldPath, badValue, "entries must all be names of item properties"));
+    if (!item.properties?.[key])
+      errors.push(invalid(fieldPath, badValue, "entries must all be names of item properties"));
     else if (type === "array" || type === "object")
-      out.push(
+      errors.push(
         invalid(
           `${path}.items.properties[${key}].type`,
           item.type,
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       );
-    if (seen.has(key)) out.push(invalid(fieldPath, badValue, "must not contain duplicate entries"));
+    if (seen.has(key)) errors.push(invalid(fieldPath, badValue, "must not contain duplicate entries"));
     seen.add(key);
   }
 }
@@ -117,17 +123,17 @@ export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldE
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [] } = schema;
   const item = itemOf(schema);
   if (!item || (listType !== "set" && listType !== "map")) return [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (item.nullable)
-    out.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
+    errors.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
   for (const key of listType === "map" ? keys : []) {
     const property = item.properties?.[key];
     if (!property) continue;
     const itemPath = `${path}.items.properties[${key}]`;
     const text = "this property is in x-kubernetes-list-map-keys, so it";
     if (!item.required?.includes(key) && property.default === undefined)
-      out.push(required(`${itemPath}.default`, `${text} must have a default or be a required property`));
-    if (property.nullable) out.push(forbidden(`${itemPath}.nullable`, `${text} cannot be nullable`));
+      errors.push(required(`${itemPath}.default`, `${text} must have a default or be a required property`));
+    if (property.nullable) errors.push(forbidden(`${itemPath}.nullable`, `${text} cannot be nullable`));
   }
-  return out;
+  return errors;
 }

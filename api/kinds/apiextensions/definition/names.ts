@@ -8,10 +8,10 @@ import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensio
 
 export function validateNames(names: Partial<CustomResourceDefinitionNames>, path: string): FieldError[] {
   const { plural = "", singular = "", kind = "", listKind = "", shortNames, categories } = names;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const checkLabel = (field: string, value: string, normalized = value, prefix = ""): void => {
     const messages = isDNS1035Label(normalized);
-    if (messages.length > 0) out.push(invalid(`${path}.${field}`, value, prefix + messages.join(",")));
+    if (messages.length > 0) errors.push(invalid(`${path}.${field}`, value, prefix + messages.join(",")));
   };
   const mixed = "may have mixed case, but should otherwise match: ";
   if (plural) checkLabel("plural", plural);
@@ -20,7 +20,7 @@ export function validateNames(names: Partial<CustomResourceDefinitionNames>, pat
   if (listKind) checkLabel("listKind", listKind, listKind.toLowerCase(), mixed);
   for (const [i, name] of (shortNames ?? []).entries()) checkLabel(`shortNames[${i}]`, name);
   if (kind && kind === listKind)
-    out.push(invalid(`${path}.listKind`, listKind, "kind and listKind may not be the same"));
+    errors.push(invalid(`${path}.listKind`, listKind, "kind and listKind may not be the same"));
   for (const [i, name] of (categories ?? []).entries()) checkLabel(`categories[${i}]`, name);
-  return out;
+  return errors;
 }

@@ -23,14 +23,14 @@ const simplePath = (path: string, value: string): FieldError[] =>
 
 export function validateColumn(column: Partial<CustomResourceColumnDefinition>, path: string): FieldError[] {
   const { name = "", type = "", format = "", jsonPath = "" } = column;
-  const out: FieldError[] = [];
-  if (name === "") out.push(required(`${path}.name`));
+  const errors: FieldError[] = [];
+  if (name === "") errors.push(required(`${path}.name`));
   const types = `must be one of ${COLUMN_TYPES.join(",")}`;
-  if (type === "") out.push(required(`${path}.type`, types));
-  else if (!COLUMN_TYPES.includes(type)) out.push(invalid(`${path}.type`, type, types));
+  if (type === "") errors.push(required(`${path}.type`, types));
+  else if (!COLUMN_TYPES.includes(type)) errors.push(invalid(`${path}.type`, type, types));
   if (format !== "" && !COLUMN_FORMATS.includes(format))
-    out.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
-  return [...out, ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : simplePath(`${path}.JSONPath`, jsonPath))];
+    errors.push(invalid(`${path}.format`, format, `must be one of ${COLUMN_FORMATS.join(",")}`));
+  return [...errors, ...(jsonPath === "" ? [required(`${path}.JSONPath`)] : simplePath(`${path}.JSONPath`, jsonPath))];
 }
 
 export function validateSubresources(subresources: CustomResourceSubresources | undefined, path: string): FieldError[] {
@@ -61,28 +61,28 @@ export function validateSelectableFields(
   path: string,
   unlimited: boolean,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen = new Set<string>();
   const error = findUnsupportedField(schema);
   // Upstream panics on an unsupported schema. Use an empty schema instead, so that the paths are reported as missing.
   const root = structuralOf(error === undefined ? schema : {});
-  if (error !== undefined) out.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
+  if (error !== undefined) errors.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
   for (const [i, { jsonPath = "" }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`;
     if (jsonPath === "") {
-      out.push(required(at));
+      errors.push(required(at));
       continue;
     }
     const found = fieldPath(jsonPath, root, false);
     if ("error" in found) {
-      out.push(invalid(at, jsonPath, `is an invalid path: ${found.error}`));
+      errors.push(invalid(at, jsonPath, `is an invalid path: ${found.error}`));
       continue;
     }
     const [first] = found.steps;
     if (first?.name === "metadata" && !first.key)
-      out.push(invalid(at, jsonPath, "must not point to fields in metadata"));
+      errors.push(invalid(at, jsonPath, "must not point to fields in metadata"));
     if (!["string", "boolean", "integer"].includes(found.schema?.props.type ?? ""))
-      out.push(
+      errors.push(
         invalid(
           at,
           jsonPath,
@@ -90,9 +90,9 @@ export function validateSelectableFields(
         ),
       );
     const text = found.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
-    if (seen.has(text)) out.push(duplicate(at, jsonPath));
+    if (seen.has(text)) errors.push(duplicate(at, jsonPath));
     seen.add(text);
   }
-  if (seen.size > MAX_SELECTABLE && !unlimited) out.push(tooMany(path, seen.size, MAX_SELECTABLE));
-  return out;
+  if (seen.size > MAX_SELECTABLE && !unlimited) errors.push(tooMany(path, seen.size, MAX_SELECTABLE));
+  return errors;
 }

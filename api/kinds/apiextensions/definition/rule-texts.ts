@@ -12,7 +12,7 @@ const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvali
 
 const hasLineBreaks = (text: string): boolean => /[\n\r]/.test(text);
 
-export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
+export function validateRuleTexts(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
   const rules = schema["x-kubernetes-validations"] ?? [];
   // A rule's fieldPath can be checked only if the schema has no unsupported fields.
   const structural =
@@ -23,21 +23,21 @@ export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: Fi
     const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = item;
     const itemPath = `${path}.x-kubernetes-validations[${i}]`;
     const shortMessage = message.trim();
-    if (rule.trim() === "") out.push(required(`${itemPath}.rule`, "rule is not specified"));
+    if (rule.trim() === "") errors.push(required(`${itemPath}.rule`, "rule is not specified"));
     else if (message !== "" && shortMessage === "")
-      out.push(invalid(`${itemPath}.message`, message, "must be non-empty if specified"));
+      errors.push(invalid(`${itemPath}.message`, message, "must be non-empty if specified"));
     else if (hasLineBreaks(shortMessage))
-      out.push(invalid(`${itemPath}.message`, message, "must not contain line breaks"));
+      errors.push(invalid(`${itemPath}.message`, message, "must not contain line breaks"));
     else if (hasLineBreaks(rule.trim()) && shortMessage === "")
-      out.push(required(`${itemPath}.message`, "message must be specified if rule contains line breaks"));
+      errors.push(required(`${itemPath}.message`, "message must be specified if rule contains line breaks"));
     if (messageExpression !== "" && messageExpression.trim() === "")
-      out.push(required(`${itemPath}.messageExpression`, "messageExpression must be non-empty if specified"));
+      errors.push(required(`${itemPath}.messageExpression`, "messageExpression must be non-empty if specified"));
     if (reason !== undefined && !REASONS.includes(reason))
-      out.push(notSupported(`${itemPath}.reason`, reason, REASONS));
+      errors.push(notSupported(`${itemPath}.reason`, reason, REASONS));
     if (field === "") continue;
-    if (field.trim() === "") out.push(invalid(`${itemPath}.fieldPath`, field, "must be non-empty if specified"));
-    if (hasLineBreaks(field)) out.push(invalid(`${itemPath}.fieldPath`, field, "must not contain line breaks"));
+    if (field.trim() === "") errors.push(invalid(`${itemPath}.fieldPath`, field, "must be non-empty if specified"));
+    if (hasLineBreaks(field)) errors.push(invalid(`${itemPath}.fieldPath`, field, "must not contain line breaks"));
     if (structural && "error" in fieldPath(field, structural))
-      out.push(invalid(`${itemPath}.fieldPath`, field, "must be a valid path"));
+      errors.push(invalid(`${itemPath}.fieldPath`, field, "must be a valid path"));
   }
 }

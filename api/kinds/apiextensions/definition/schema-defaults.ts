@@ -80,7 +80,7 @@ function defaultErrors(
 
 /** Validates a structural schema's defaults. With `pruned`, they may not contain unknown fields. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const visit = (
     schema: Structural,
     at: string,
@@ -92,7 +92,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
     const [resourceSchema, wrap] = isResource ? [schema, withTypeMeta] : [resource, around];
     const inside = inMetadata && !isResource;
     if (hasDefault(schema))
-      out.push(
+      errors.push(
         ...defaultErrors(
           schema,
           `${at}.default`,
@@ -113,7 +113,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
         );
   };
   visit(asResource(root), path, root, withTypeMeta, false);
-  return out;
+  return errors;
 }
 
 const withTypeMeta = (value: unknown): unknown => ({

@@ -37,13 +37,13 @@ function validateNode(
   path: string,
   { inMetadata, noDefault }: SchemaPosition,
   strict: SchemaStrictness,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
   const { type = "", items } = schema;
   const unsupported = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
-    out.push(forbidden(`${path}.${field}`, text));
+    errors.push(forbidden(`${path}.${field}`, text));
   if (strict.types && type !== "" && !KNOWN_TYPES.includes(type))
-    out.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
+    errors.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
   if (schema.default !== undefined && noDefault !== undefined) unsupported("default", `must not be set ${noDefault}`);
   if (schema.id) unsupported("id");
   if (schema.additionalItems !== undefined) unsupported("additionalItems");
@@ -61,10 +61,10 @@ function validateNode(
 
 /** Validates a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const visit = (schema: JSONSchemaProps, at: string, position: SchemaPosition): void => {
     const inner: SchemaPosition = { ...position, root: false };
-    validateNode(schema, at, position, strict, out);
+    validateNode(schema, at, position, strict, errors);
 
     const {
       additionalProperties: additional,
@@ -76,7 +76,7 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
       anyOf = [],
     } = schema;
     if (additional !== undefined && additional !== true && isNonEmpty(properties))
-      out.push(forbidden(`${at}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
+      errors.push(forbidden(`${at}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
     if (typeof additional === "object") {
       const noDefault = position.inMetadata
         ? "inside additionalProperties applying to object metadata"
@@ -103,12 +103,12 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
       if (subschema && !Array.isArray(subschema)) visit(subschema, `${at}.dependencies[${name}]`, inner);
 
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
-      out.push(invalid(`${at}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
-    validateMapType(schema, at, out);
-    validateListType(schema, at, strict.atomicSets, out);
-    if (strict.mergeKeys) out.push(...validateMergeKeys(schema, at));
-    validateRuleTexts(schema, at, out);
+      errors.push(invalid(`${at}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
+    validateMapType(schema, at, errors);
+    validateListType(schema, at, strict.atomicSets, errors);
+    if (strict.mergeKeys) errors.push(...validateMergeKeys(schema, at));
+    validateRuleTexts(schema, at, errors);
   };
   visit(root, path, { root: true, inMetadata: false, noDefault: undefined });
-  return out;
+  return errors;
 }

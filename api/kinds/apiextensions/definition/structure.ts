@@ -72,19 +72,19 @@ export function findUnsupportedField(schema: JSONSchemaProps): string | undefine
 
 /** Returns all errors, sorted by message. The schema must have passed `findUnsupportedField`. */
 export function structuralErrors(schema: JSONSchemaProps, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  validateInvariants(schema, "root", path, out);
-  validateNestedValueValidation(schema, schema, path, path, out);
+  const errors: FieldError[] = [];
+  validateInvariants(schema, "root", path, errors);
+  validateNestedValueValidation(schema, schema, path, path, errors);
   const text = (error: FieldError): string => `${error.field}: ${error.message}`;
-  return out.length < 2
-    ? out
-    : out
+  return errors.length < 2
+    ? errors
+    : errors
         .map((error) => [text(error), error] as const)
         .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
         .map(([, error]) => error);
 }
 
-function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, out: FieldError[]): void {
+function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
   if (level !== "root" && isPlain(schema)) return;
   const { type = "", properties = {}, additionalProperties: additional } = schema;
   const items = itemOf(schema);
@@ -92,16 +92,16 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
   const intOrString = schema["x-kubernetes-int-or-string"] === true;
   const preservesUnknown = schema["x-kubernetes-preserve-unknown-fields"] === true;
 
-  if (items) validateInvariants(items, "item", `${path}.items`, out);
-  else if (type === "array") out.push(required(`${path}.items`, "must be specified"));
+  if (items) validateInvariants(items, "item", `${path}.items`, errors);
+  else if (type === "array") errors.push(required(`${path}.items`, "must be specified"));
   for (const [name, property] of Object.entries(properties))
-    validateInvariants(property, "field", `${path}.properties[${name}]`, out);
+    validateInvariants(property, "field", `${path}.properties[${name}]`, errors);
   if (additional !== undefined && level === "root")
-    out.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
-  if (typeof additional === "object") validateInvariants(additional, "field", `${path}.additionalProperties`, out);
+    errors.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
+  if (typeof additional === "object") validateInvariants(additional, "field", `${path}.additionalProperties`, errors);
 
   if (intOrString && preservesUnknown)
-    out.push(
+    errors.push(
       invalid(
         `${path}.x-kubernetes-preserve-unknown-fields`,
         true,
@@ -109,30 +109,31 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
       ),
     );
   if (intOrString && embedded)
-    out.push(
+    errors.push(
       invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
     );
-  validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, out);
+  validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, errors);
 
   if (embedded && type !== "object") {
     const text = "must be object if x-kubernetes-embedded-resource is true";
-    out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
+    errors.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
   } else if (type === "" && !intOrString && !preservesUnknown)
-    out.push(required(`${path}.type`, `must not be empty ${LEVEL_DESCRIPTIONS[level]}`));
+    errors.push(required(`${path}.type`, `must not be empty ${LEVEL_DESCRIPTIONS[level]}`));
   if (embedded && additional !== undefined)
-    out.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
+    errors.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
   if (level === "root" && type !== "" && type !== "object")
-    out.push(invalid(`${path}.type`, type, "must be object at the root"));
+    errors.push(invalid(`${path}.type`, type, "must be object at the root"));
 
   const resource = level === "root" || embedded;
   for (const name of ["kind", "apiVersion"]) {
     const found = resource ? properties[name] : undefined;
     if (found && found.type !== "string")
-      out.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
+      errors.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
   }
-  if (properties.metadata) validateMetadata(properties.metadata, resource, level, `${path}.properties[metadata]`, out);
+  if (properties.metadata)
+    validateMetadata(properties.metadata, resource, level, `${path}.properties[metadata]`, errors);
   if (embedded && !preservesUnknown && Object.keys(properties).length === 0)
-    out.push(
+    errors.push(
       required(
         `${path}.properties`,
         "must not be empty if x-kubernetes-embedded-resource is true without x-kubernetes-preserve-unknown-fields",
@@ -146,16 +147,16 @@ function validateMetadata(
   resource: boolean,
   level: SchemaLevel,
   path: string,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
-  if (resource && schema.type !== "object") out.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
+  if (resource && schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
   if (level !== "root") return;
   const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
   const others = fieldsOf(schema).filter(
     (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
   );
   if (others.length > 0 || schema.additionalProperties !== undefined)
-    out.push(
+    errors.push(
       forbidden(
         path,
         "must not specify anything other than name and generateName, but metadata is implicitly specified",
@@ -184,17 +185,18 @@ function validateValueValidation(
   skipAnyOf: boolean,
   skipFirstAnyOf: boolean,
   path: string,
-  out: FieldError[],
+  errors: FieldError[],
 ): void {
   const { anyOf = [], allOf = [], oneOf = [], not, pattern = "" } = schema;
   if (!skipAnyOf)
-    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, false, `${path}.anyOf[${i}]`, out);
+    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, false, `${path}.anyOf[${i}]`, errors);
   for (const [i, subschema] of allOf.entries())
-    validateNested(subschema, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, out);
-  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, false, `${path}.oneOf[${i}]`, out);
-  if (not) validateNested(not, false, `${path}.not`, out);
+    validateNested(subschema, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, errors);
+  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, false, `${path}.oneOf[${i}]`, errors);
+  if (not) validateNested(not, false, `${path}.not`, errors);
   const error = pattern === "" ? undefined : regExpError(pattern);
-  if (error) out.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${error}`));
+  if (error)
+    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${error}`));
 }
 
 /**
@@ -217,20 +219,20 @@ const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined
   ["x-kubernetes-validations", "empty"],
 ];
 
-function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, out: FieldError[]): void {
-  validateValueValidation(schema, skipAnyOf, false, path, out);
+function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, errors: FieldError[]): void {
+  validateValueValidation(schema, skipAnyOf, false, path, errors);
   const items = itemOf(schema);
-  if (items) validateNested(items, false, `${path}.items`, out);
+  if (items) validateNested(items, false, `${path}.items`, errors);
   for (const [name, property] of Object.entries(schema.properties ?? {}))
-    validateNested(property, false, `${path}.properties[${name}]`, out);
+    validateNested(property, false, `${path}.properties[${name}]`, errors);
   for (const [field, must] of STRUCTURE) {
     const value = schema[field];
     const isPresent =
       must === "undefined"
         ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false)
         : isSet(value);
-    if (isPresent) out.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
+    if (isPresent) errors.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
   }
   if (schema.properties?.metadata)
-    out.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
+    errors.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));
 }

@@ -40,26 +40,26 @@ const hasExtensions = (schema: JSONSchemaProps): boolean =>
 
 export function validateSpec(spec: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
   const { group, names, scope, shared, versions, conversion, preserveUnknownFields } = spec;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const groupErrors = isDNS1123Subdomain(group);
-  if (group === "") out.push(required("spec.group"));
-  else if (groupErrors.length > 0) out.push(invalid("spec.group", group, groupErrors.join(",")));
-  else if (!group.includes(".")) out.push(invalid("spec.group", group, "should be a domain with at least one dot"));
-  if (scope === "") out.push(required("spec.scope"));
-  else if (!SCOPES.includes(scope)) out.push(notSupportedText("spec.scope", scope, SCOPES));
+  if (group === "") errors.push(required("spec.group"));
+  else if (groupErrors.length > 0) errors.push(invalid("spec.group", group, groupErrors.join(",")));
+  else if (!group.includes(".")) errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
+  if (scope === "") errors.push(required("spec.scope"));
+  else if (!SCOPES.includes(scope)) errors.push(notSupportedText("spec.scope", scope, SCOPES));
 
   if (!shared.schema?.openAPIV3Schema)
     for (const [i, version] of versions.entries()) {
       if (version.schema?.openAPIV3Schema) continue;
       const fieldPath = `spec.versions[${i}].schema.openAPIV3Schema`;
-      if (options.schemas) out.push(required(fieldPath));
+      if (options.schemas) errors.push(required(fieldPath));
       else if (!preserveUnknownFields && version.served)
-        out.push(required(fieldPath, "because otherwise all fields are pruned"));
+        errors.push(required(fieldPath, "because otherwise all fields are pruned"));
     }
   const schemas = schemasOf(spec);
   const hasDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
   if (hasDefaults)
-    out.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
+    errors.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
   const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
   const all = { ...options, structural };
 
@@ -69,14 +69,14 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   for (const [i, version] of versions.entries()) {
     const itemPath = `spec.versions[${i}]`;
     const messages = isDNS1035Label(version.name ?? "");
-    if (messages.length > 0) out.push(invalid(`${itemPath}.name`, version.name ?? "", messages.join(",")));
-    out.push(
+    if (messages.length > 0) errors.push(invalid(`${itemPath}.name`, version.name ?? "", messages.join(",")));
+    errors.push(
       ...deprecationTexts(version).map((text) =>
         invalid(`${itemPath}.deprecationWarning`, typed(version.deprecationWarning), text),
       ),
     );
     const { status } = (ownSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
-    out.push(
+    errors.push(
       ...validateSchemaOf(
         version.schema,
         `${itemPath}.schema`,
@@ -85,15 +85,15 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
         options.unchanged.has(version.name),
       ),
     );
-    out.push(
+    errors.push(
       ...validateSubresources(version.subresources, `${itemPath}.subresources`),
       ...validateColumns(version, itemPath),
     );
     if (version.selectableFields?.length) {
       if (version.schema?.openAPIV3Schema)
-        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, itemPath, version.name, options));
+        errors.push(...validateSelectable(version, version.schema.openAPIV3Schema, itemPath, version.name, options));
       else
-        out.push(
+        errors.push(
           invalid(
             `${itemPath}.selectableFields`,
             "",
@@ -104,29 +104,29 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   }
 
   const rejectVersions = (text: string): number =>
-    out.push(invalid("spec.versions", spec.hasVersions ? printVersions(versions) : null, text));
+    errors.push(invalid("spec.versions", spec.hasVersions ? printVersions(versions) : null, text));
   if (new Set(versions.map(({ name }) => name)).size < versions.length)
     rejectVersions("must contain unique version names");
   if (versions.filter(({ storage }) => storage).length !== 1)
     rejectVersions("must have exactly one version marked as storage version");
   const first = versions[0]?.name ?? "";
   const firstErrors = first === "" ? [] : isDNS1035Label(first);
-  if (firstErrors.length > 0) out.push(invalid("spec.version", first, firstErrors.join(",")));
+  if (firstErrors.length > 0) errors.push(invalid("spec.version", first, firstErrors.join(",")));
 
   for (const field of ["plural", "singular", "kind", "listKind"] as const)
-    if (!names[field]) out.push(required(`spec.names.${field}`));
-  out.push(...validateNames(names, "spec.names"));
+    if (!names[field]) errors.push(required(`spec.names.${field}`));
+  errors.push(...validateNames(names, "spec.names"));
 
   const anyStatus = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
-  out.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, options.unchanged.has(first)));
-  out.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
+  errors.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, options.unchanged.has(first)));
+  errors.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
   if (shared.selectableFields?.length) {
     if (shared.schema)
-      out.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", options));
-    else out.push(invalid("spec.selectableFields", "", "may only be set when validations.schema is included"));
+      errors.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", options));
+    else errors.push(invalid("spec.selectableFields", "", "may only be set when validations.schema is included"));
   }
   if (conversion && conversion.strategy !== "None" && preserveUnknownFields)
-    out.push(
+    errors.push(
       invalid(
         "spec.conversion.strategy",
         typed(conversion.strategy),
@@ -134,7 +134,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
       ),
     );
   return [
-    ...out,
+    ...errors,
     ...validateConversion(
       conversion,
       "spec.conversion",
@@ -164,14 +164,14 @@ function deprecationTexts({
 }: Pick<CustomResourceDefinitionVersion, "deprecated" | "deprecationWarning">): string[] {
   if (text === undefined) return [];
   if (!deprecated) return ["can only be set for deprecated versions"];
-  const out = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
-  if (text === "") out.push("must not be an empty string");
+  const result = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
+  if (text === "") result.push("must not be an empty string");
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
   if (unprintable)
-    out.push(
+    result.push(
       `must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, unprintable.index))}`,
     );
-  return out;
+  return result;
 }
 
 /** Everything that the errors in a schema depend on. */

@@ -9,9 +9,9 @@ import { isMap, type JsonMap } from "./values.js";
 export function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isMap(value)) return value;
-  const out: JsonMap = {};
-  for (const key of Object.keys(value).sort()) setOwnProperty(out, key, sorted(value[key]));
-  return out;
+  const result: JsonMap = {};
+  for (const key of Object.keys(value).sort()) setOwnProperty(result, key, sorted(value[key]));
+  return result;
 }
 
 /** Serializes a value with sorted keys, so that equal values produce equal strings. */

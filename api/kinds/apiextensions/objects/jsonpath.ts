@@ -39,39 +39,39 @@ const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
 /** Parses a path whose syntax has already been validated. */
 function parseSteps(text: string): JsonPathStep[] {
-  const out: JsonPathStep[] = [];
+  const result: JsonPathStep[] = [];
   let rest = text;
   const field = (from: number): void => {
     let end = from;
     while (end < rest.length && !TERMINATOR.test(rest[end])) end += rest[end] === "\\" ? 2 : 1;
     const name = rest.slice(from, end);
-    out.push(name === "*" ? wildcard : member(name.replaceAll("\\", "")));
+    result.push(name === "*" ? wildcard : member(name.replaceAll("\\", "")));
     rest = rest.slice(end);
   };
   while (rest && rest[0] !== "}") {
     const char = rest[0];
     if (rest.startsWith("[?(")) {
       const end = filterEnd(rest);
-      out.push(filter(rest.slice(3, end)));
+      result.push(filter(rest.slice(3, end)));
       rest = rest.slice(end + 2);
     } else if (rest.startsWith("..")) {
-      out.push(descend);
+      result.push(descend);
       rest = rest.slice(2);
       if (/^[\p{L}\p{Nd}_]/u.test(rest)) field(0);
     } else if (char === " " || char === "@" || char === "$") rest = rest.slice(1);
     else if (char === "[") {
       const end = rest.indexOf("]");
-      out.push(...subscript(rest.slice(1, end)));
+      result.push(...subscript(rest.slice(1, end)));
       rest = rest.slice(end + 1);
     } else if (char === '"' || char === "'") {
       let end = 1;
       while (rest[end] !== char || rest[end - 1] === "\\") end++;
-      out.push(constant(unquoted(rest.slice(1, end))));
+      result.push(constant(unquoted(rest.slice(1, end))));
       rest = rest.slice(end + 1);
     } else if (char === ".") field(1);
     else {
       const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
-      out.push(
+      result.push(
         /^[+-]?[\d.]/.test(word)
           ? constant(Number(word))
           : word === "true" || word === "false"
@@ -81,7 +81,7 @@ function parseSteps(text: string): JsonPathStep[] {
       rest = rest.slice(word.length);
     }
   }
-  return out;
+  return result;
 }
 
 const unquoted = (text: string): string =>

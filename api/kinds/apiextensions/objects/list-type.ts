@@ -67,10 +67,10 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     return;
   }
   const keysOf = (item: unknown): JsonMap => {
-    const out: JsonMap = {};
+    const result: JsonMap = {};
     for (const key of keys)
-      if (item !== null && has(item as JsonMap, key)) setOwnProperty(out, key, (item as JsonMap)[key]);
-    return out;
+      if (item !== null && has(item as JsonMap, key)) setOwnProperty(result, key, (item as JsonMap)[key]);
+    return result;
   };
   const [only = "", ...others] = keys;
   // most map lists have a single string key

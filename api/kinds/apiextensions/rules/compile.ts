@@ -47,26 +47,26 @@ function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnviron
 function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
   const seen = new Set<Expr>();
   const stack = [tree];
-  for (let e = stack.pop(); e; e = stack.pop()) {
-    if (seen.has(e)) continue;
-    seen.add(e);
-    stack.push(...children(e));
+  for (let expr = stack.pop(); expr; expr = stack.pop()) {
+    if (seen.has(expr)) continue;
+    seen.add(expr);
+    stack.push(...children(expr));
     const [operand, name] =
-      e.kind === "select"
-        ? [e.operand, e.field]
-        : e.kind === "call" && e.name === "_?._"
-          ? [e.args[0], literalText(e.args[1])]
+      expr.kind === "select"
+        ? [expr.operand, expr.field]
+        : expr.kind === "call" && expr.name === "_?._"
+          ? [expr.args[0], literalText(expr.args[1])]
           : [];
     if (!operand || !name?.includes("__") || unwrapOptional(facts.typeOf(operand))[0].kind !== "struct") continue;
     const unescaped = unescapeName(name);
     if (unescaped === undefined) continue;
-    if (e.kind === "select") Object.assign(e, { field: unescaped, written: name });
-    else if (e.kind === "call") (e.args[1] as { value: string }).value = unescaped;
+    if (expr.kind === "select") Object.assign(expr, { field: unescaped, written: name });
+    else if (expr.kind === "call") (expr.args[1] as { value: string }).value = unescaped;
   }
 }
 
-const literalText = (e: Expr | undefined): string | undefined =>
-  e?.kind === "literal" && typeof e.value === "string" ? e.value : undefined;
+const literalText = (expr: Expr | undefined): string | undefined =>
+  expr?.kind === "literal" && typeof expr.value === "string" ? expr.value : undefined;
 
 /** Compiles a rule (type bool) or a messageExpression (type string), whose error messages differ. */
 function compile(environment: CelEnvironment, text: string, wanted: "bool" | "string"): RuleExpression {

@@ -59,10 +59,12 @@ function stringType({ format, maxLength, enum: values }: Structural["props"]): D
       minSize: 2,
     };
   const texts =
-    maxLength === undefined && values?.length ? values.filter((v): v is string => typeof v === "string") : undefined;
+    maxLength === undefined && values?.length
+      ? values.filter((value): value is string => typeof value === "string")
+      : undefined;
   return {
     type: STRING,
-    maxElements: texts ? Math.max(0, ...texts.map((v) => Buffer.byteLength(v))) : maxBytes(maxLength),
+    maxElements: texts ? Math.max(0, ...texts.map((value) => Buffer.byteLength(value))) : maxBytes(maxLength),
     minSize: 2,
   };
 }

@@ -25,18 +25,18 @@ class FieldUses implements Use {
 export function collectFieldUses(trees: readonly Expr[], variables: readonly string[]): Use {
   const root = new FieldUses();
   /** Resolves a chain of field selections to its node in the usage tree. */
-  const useOf = (e: Expr): FieldUses | undefined => {
-    if (e.kind === "ident") return variables.includes(e.name) ? root : undefined;
-    return e.kind === "select" ? useOf(e.operand)?.at(e.field) : undefined;
+  const useOf = (expr: Expr): FieldUses | undefined => {
+    if (expr.kind === "ident") return variables.includes(expr.name) ? root : undefined;
+    return expr.kind === "select" ? useOf(expr.operand)?.at(expr.field) : undefined;
   };
   const seen = new Set<Expr>();
   const stack = [...trees];
-  for (let e = stack.pop(); e; e = stack.pop()) {
-    if (seen.has(e)) continue;
-    seen.add(e);
-    const use = useOf(e);
+  for (let expr = stack.pop(); expr; expr = stack.pop()) {
+    if (seen.has(expr)) continue;
+    seen.add(expr);
+    const use = useOf(expr);
     if (use) use.whole = true;
-    else stack.push(...children(e));
+    else stack.push(...children(expr));
   }
   return root;
 }

@@ -25,7 +25,7 @@ export const localCondition = (now: number): APIServiceCondition => ({
 
 /** Returns the Available condition as `kubectl get` shows it. */
 function availability(object: APIService): string {
-  const condition = object.status?.conditions?.find((c: APIServiceCondition) => c.type === "Available");
+  const condition = object.status?.conditions?.find((condition: APIServiceCondition) => condition.type === "Available");
   if (!condition) return "Unknown";
   return condition.status !== "True" && condition.reason
     ? `${condition.status} (${condition.reason})`

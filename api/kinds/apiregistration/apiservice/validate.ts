@@ -26,30 +26,30 @@ export function validateAPIService(object: APIService): FieldError[] {
     caBundle = "",
     insecureSkipTLSVerify = false,
   } = specOf(object);
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (group === "" && version !== "v1")
-    out.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
-  if (group !== "") out.push(...isDNS1123Subdomain(group).map((text) => invalid("spec.group", group, text)));
-  out.push(...isDNS1035Label(version).map((text) => invalid("spec.version", version, text)));
+    errors.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
+  if (group !== "") errors.push(...isDNS1123Subdomain(group).map((text) => invalid("spec.group", group, text)));
+  errors.push(...isDNS1035Label(version).map((text) => invalid("spec.version", version, text)));
   if (groupPriorityMinimum <= 0 || groupPriorityMinimum > 20000)
-    out.push(invalid("spec.groupPriorityMinimum", groupPriorityMinimum, "must be positive and less than 20000"));
+    errors.push(invalid("spec.groupPriorityMinimum", groupPriorityMinimum, "must be positive and less than 20000"));
   if (versionPriority <= 0 || versionPriority > 1000)
-    out.push(invalid("spec.versionPriority", versionPriority, "must be positive and less than 1000"));
+    errors.push(invalid("spec.versionPriority", versionPriority, "must be positive and less than 1000"));
   if (!service) {
     const bytes = Buffer.from(caBundle ?? "", "base64").length;
-    if (bytes > 0) out.push(invalid("spec.caBundle", `${bytes} bytes`, "local APIServices may not have a caBundle"));
+    if (bytes > 0) errors.push(invalid("spec.caBundle", `${bytes} bytes`, "local APIServices may not have a caBundle"));
     if (insecureSkipTLSVerify)
-      out.push(invalid("spec.insecureSkipTLSVerify", true, "local APIServices may not have insecureSkipTLSVerify"));
-    return out;
+      errors.push(invalid("spec.insecureSkipTLSVerify", true, "local APIServices may not have insecureSkipTLSVerify"));
+    return errors;
   }
-  if (!service.namespace) out.push(required("spec.service.namespace"));
-  if (!service.name) out.push(required("spec.service.name"));
+  if (!service.namespace) errors.push(required("spec.service.namespace"));
+  if (!service.name) errors.push(required("spec.service.name"));
   const port = service.port ?? 0;
   const messages = isValidPortNum(port);
-  if (messages.length > 0) out.push(invalid("spec.service.port", port, `port is not valid: ${messages.join(", ")}`));
+  if (messages.length > 0) errors.push(invalid("spec.service.port", port, `port is not valid: ${messages.join(", ")}`));
   if (insecureSkipTLSVerify && caBundle)
-    out.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
-  return out;
+    errors.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
+  return errors;
 }
 
 export const validateAPIServiceUpdate = (object: APIService, old: APIService): FieldError[] => [

@@ -35,7 +35,7 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
   if (!rolling) return [required(`${path}.rollingUpdate`)];
   const fieldPath = `${path}.rollingUpdate`;
   const { maxUnavailable = 0, maxSurge = 0 } = rolling;
-  const out = [
+  const errors = [
     ...validatePositiveIntOrPercent(maxUnavailable, `${fieldPath}.maxUnavailable`),
     ...validatePositiveIntOrPercent(maxSurge, `${fieldPath}.maxSurge`),
     ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
@@ -43,31 +43,31 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
   ];
   const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0];
   if (unavailable && surge)
-    out.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
-  if (!unavailable && !surge) out.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
-  return out;
+    errors.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
+  if (!unavailable && !surge) errors.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
+  return errors;
 }
 
 function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): FieldError[] {
   const selector = spec.selector;
-  const out = validateLabelSelector(
+  const errors = validateLabelSelector(
     selector,
     { allowInvalidLabelValueInSelector: options.allowInvalidLabelValueInSelector },
     "spec.selector",
   );
   const compiled = compileSelector(selector);
-  if (compiled) out.push(...validateTemplateLabels(spec.template, compiled, "spec.template"));
+  if (compiled) errors.push(...validateTemplateLabels(spec.template, compiled, "spec.template"));
   if (selector && Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-    out.push(invalid("spec.selector", showSelector(selector), "empty selector is invalid for daemonset"));
-  out.push(
+    errors.push(invalid("spec.selector", showSelector(selector), "empty selector is invalid for daemonset"));
+  errors.push(
     ...validatePodTemplateSpec(spec.template, "spec.template", options),
     ...validateLongRunningTemplate(spec.template, "DaemonSet", "spec.template"),
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...validateStrategy(spec.updateStrategy ?? {}, "spec.updateStrategy"),
   );
   if (spec.revisionHistoryLimit !== undefined)
-    out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
-  return out;
+    errors.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
+  return errors;
 }
 
 export const validateDaemonSet = (object: DaemonSet, release: Release): FieldError[] =>

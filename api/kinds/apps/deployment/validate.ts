@@ -55,22 +55,22 @@ export function validateReplicaSelector(
   selector: LabelSelector | undefined,
   path: string,
 ): [FieldError[], ReturnType<typeof compileSelector>] {
-  const out: FieldError[] = [];
-  if (!selector) out.push(required(path));
+  const errors: FieldError[] = [];
+  if (!selector) errors.push(required(path));
   else {
-    out.push(...validateLabelSelector(selector, {}, path));
+    errors.push(...validateLabelSelector(selector, {}, path));
     if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      out.push(invalid(path, showSelector(selector), "empty selector is invalid for deployment"));
+      errors.push(invalid(path, showSelector(selector), "empty selector is invalid for deployment"));
   }
   const compiled = compileSelector(selector);
-  if (!compiled) out.push(invalid(path, showSelector(selector), "invalid label selector"));
-  return [out, compiled];
+  if (!compiled) errors.push(invalid(path, showSelector(selector), "invalid label selector"));
+  return [errors, compiled];
 }
 
 function validateSpec(object: Deployment, options: PodValidationOptions): FieldError[] {
   const spec = object.spec;
   const [selectorErrors, selector] = validateReplicaSelector(spec.selector, "spec.selector");
-  const out = [
+  const errors = [
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
     ...selectorErrors,
     ...(selector ? validateReplicaTemplate(spec.template, selector, "spec.template", options) : []),
@@ -78,17 +78,17 @@ function validateSpec(object: Deployment, options: PodValidationOptions): FieldE
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
   ];
   if (spec.revisionHistoryLimit !== undefined)
-    out.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
-  out.push(
+    errors.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
+  errors.push(
     ...validateNonnegative(parseInt64(object.metadata.annotations?.[ROLLBACK_TO] ?? "") ?? 0, "spec.rollback.version"),
   );
   const deadline = spec.progressDeadlineSeconds;
   if (deadline !== undefined) {
-    out.push(...validateNonnegative(deadline, "spec.progressDeadlineSeconds"));
+    errors.push(...validateNonnegative(deadline, "spec.progressDeadlineSeconds"));
     if (deadline <= (spec.minReadySeconds ?? 0))
-      out.push(invalid("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
+      errors.push(invalid("spec.progressDeadlineSeconds", deadline, "must be greater than minReadySeconds"));
   }
-  return out;
+  return errors;
 }
 
 export const validateDeployment = (object: Deployment, release: Release): FieldError[] =>

@@ -18,15 +18,15 @@ export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
  * checked, under upstream's capitalized path.
  */
 export function warnings(object: StatefulSet, old?: StatefulSet): string[] {
-  const out =
+  const result =
     old && object.metadata.generation === old.metadata.generation
       ? []
       : podTemplateWarnings(object.spec?.template, "spec.template");
   for (const [i, claim] of (object.spec?.volumeClaimTemplates ?? []).entries())
-    out.push(...claimSpecWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]${old ? ".Spec" : ""}`));
+    result.push(...claimSpecWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]${old ? ".Spec" : ""}`));
   if ((object.spec?.revisionHistoryLimit ?? 0) < 0)
-    out.push(
+    result.push(
       "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended",
     );
-  return out;
+  return result;
 }

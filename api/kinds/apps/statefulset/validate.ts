@@ -41,13 +41,13 @@ interface StatefulSetOptions {
 }
 
 function validateRollingUpdate(rolling: RollingUpdateStatefulSetStrategy, path: string): FieldError[] {
-  const out = validateNonnegative(rolling.partition ?? 0, `${path}.partition`);
+  const errors = validateNonnegative(rolling.partition ?? 0, `${path}.partition`);
   const max = rolling.maxUnavailable;
-  if (max === undefined) return out;
+  if (max === undefined) return errors;
   const fieldPath = `${path}.maxUnavailable`;
-  out.push(...validatePositiveIntOrPercent(max, fieldPath));
-  if (intOrPercentValue(max) === 0) out.push(invalid(fieldPath, max, "cannot be 0"));
-  return [...out, ...validateAtMost100Percent(max, fieldPath)];
+  errors.push(...validatePositiveIntOrPercent(max, fieldPath));
+  if (intOrPercentValue(max) === 0) errors.push(invalid(fieldPath, max, "cannot be 0"));
+  return [...errors, ...validateAtMost100Percent(max, fieldPath)];
 }
 
 function validateUpdateStrategy(spec: StatefulSetSpec, path: string): FieldError[] {
@@ -88,10 +88,10 @@ function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
  */
 function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
   const template = spec.template;
-  const claims = new Set((spec.volumeClaimTemplates ?? []).map((c) => c.metadata?.name ?? ""));
+  const claims = new Set((spec.volumeClaimTemplates ?? []).map((claim) => claim.metadata?.name ?? ""));
   if (!template.spec || (claims.size === 0 && !template.spec.subdomain && !template.spec.hostname)) return template;
   const volumes: Volume[] = Array.from(claims, (name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const templateVolumes = (template.spec.volumes ?? []).filter((v) => !claims.has(v.name ?? ""));
+  const templateVolumes = (template.spec.volumes ?? []).filter((volume) => !claims.has(volume.name ?? ""));
   return {
     ...template,
     spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...templateVolumes] },
@@ -104,48 +104,48 @@ function validateSpec(
   options: PodValidationOptions,
   set: StatefulSetOptions,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const policy = spec.podManagementPolicy ?? "";
-  if (policy === "") out.push(required(`${path}.podManagementPolicy`));
+  if (policy === "") errors.push(required(`${path}.podManagementPolicy`));
   else if (policy !== "OrderedReady" && policy !== "Parallel")
-    out.push(invalid(`${path}.podManagementPolicy`, typed(policy), "must be 'OrderedReady' or 'Parallel'"));
-  out.push(
+    errors.push(invalid(`${path}.podManagementPolicy`, typed(policy), "must be 'OrderedReady' or 'Parallel'"));
+  errors.push(
     ...validateUpdateStrategy(spec, `${path}.updateStrategy`),
     ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
   );
   if (!set.skipClaimTemplates)
     for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
-      out.push(...validateClaimSpec(claim.spec ?? {}, `${path}.volumeClaimTemplates[${i}].spec`));
-  out.push(
+      errors.push(...validateClaimSpec(claim.spec ?? {}, `${path}.volumeClaimTemplates[${i}].spec`));
+  errors.push(
     ...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`),
     ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`),
   );
-  if (spec.ordinals) out.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
+  if (spec.ordinals) errors.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
   if (!set.allowInvalidServiceName && spec.serviceName)
-    out.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
+    errors.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
   const selector = spec.selector;
-  if (!selector) out.push(required(`${path}.selector`));
+  if (!selector) errors.push(required(`${path}.selector`));
   else {
-    out.push(...validateLabelSelector(selector, {}, `${path}.selector`));
+    errors.push(...validateLabelSelector(selector, {}, `${path}.selector`));
     if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      out.push(invalid(`${path}.selector`, showSelector(selector), "empty selector is invalid for statefulset"));
+      errors.push(invalid(`${path}.selector`, showSelector(selector), "empty selector is invalid for statefulset"));
   }
   const compiled = compileSelector(selector);
-  if (!compiled) out.push(invalid(`${path}.selector`, showSelector(selector), ""));
+  if (!compiled) errors.push(invalid(`${path}.selector`, showSelector(selector), ""));
   else {
     const template = templateOfPods(spec);
     const fieldPath = `${path}.template`;
     const annotations = template.metadata?.annotations;
-    out.push(...validateTemplateLabels(template, compiled, fieldPath));
-    if (!set.skipPodTemplate) out.push(...validatePodTemplateSpec(template, fieldPath, options));
+    errors.push(...validateTemplateLabels(template, compiled, fieldPath));
+    if (!set.skipPodTemplate) errors.push(...validatePodTemplateSpec(template, fieldPath, options));
     // Labels and annotations are validated twice, as upstream does, so the causes list both.
-    out.push(
+    errors.push(
       ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
       ...validateAnnotations(annotations, `${fieldPath}.annotations`),
       ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${fieldPath}.annotations`, options),
     );
   }
-  return [...out, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];
+  return [...errors, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];
 }
 
 export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>

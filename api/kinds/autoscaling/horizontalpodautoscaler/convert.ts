@@ -63,25 +63,25 @@ const rulesToText = (rules: HPAScalingRules | undefined): object | null =>
         StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
         SelectPolicy: rules.selectPolicy ?? null,
         Policies:
-          rules.policies?.map((p) => ({
-            Type: p.type ?? "",
-            Value: p.value ?? 0,
-            PeriodSeconds: p.periodSeconds ?? 0,
+          rules.policies?.map((policy) => ({
+            Type: policy.type ?? "",
+            Value: policy.value ?? 0,
+            PeriodSeconds: policy.periodSeconds ?? 0,
           })) ?? null,
         Tolerance: rules.tolerance ?? null,
       }
     : null;
 
-const rulesFromText = (r: JsonObjectReader | undefined): HPAScalingRules | undefined =>
-  r && {
-    stabilizationWindowSeconds: r.int("StabilizationWindowSeconds"),
-    selectPolicy: r.text("SelectPolicy"),
-    policies: r.list("Policies", (p) => ({
-      type: p.text("Type") ?? "",
-      value: p.int("Value") ?? 0,
-      periodSeconds: p.int("PeriodSeconds") ?? 0,
+const rulesFromText = (reader: JsonObjectReader | undefined): HPAScalingRules | undefined =>
+  reader && {
+    stabilizationWindowSeconds: reader.int("StabilizationWindowSeconds"),
+    selectPolicy: reader.text("SelectPolicy"),
+    policies: reader.list("Policies", (reader) => ({
+      type: reader.text("Type") ?? "",
+      value: reader.int("Value") ?? 0,
+      periodSeconds: reader.int("PeriodSeconds") ?? 0,
     })),
-    tolerance: r.quantity("Tolerance"),
+    tolerance: reader.quantity("Tolerance"),
   };
 
 /** Converts an autoscaler from v2 to v1. */
@@ -100,18 +100,20 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
     });
   if (status.conditions?.length)
     annotations[CONDITIONS] = goJson(
-      status.conditions.map((c) => ({
-        type: c.type ?? "",
-        status: c.status ?? "",
-        lastTransitionTime: c.lastTransitionTime ?? null,
-        reason: c.reason || undefined,
-        message: c.message || undefined,
-        observedGeneration: c.observedGeneration,
+      status.conditions.map((condition) => ({
+        type: condition.type ?? "",
+        status: condition.status ?? "",
+        lastTransitionTime: condition.lastTransitionTime ?? null,
+        reason: condition.reason || undefined,
+        message: condition.message || undefined,
+        observedGeneration: condition.observedGeneration,
       })),
     );
   const current = (status.currentMetrics ?? []).filter(
-    (m) =>
-      m.type === "Resource" && m.resource?.name === "cpu" && (m.resource.current?.averageUtilization ?? null) !== null,
+    (status) =>
+      status.type === "Resource" &&
+      status.resource?.name === "cpu" &&
+      (status.resource.current?.averageUtilization ?? null) !== null,
   );
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v1" }),
@@ -148,20 +150,20 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
   const otherMetrics = readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
   if (otherMetrics) metrics = [...otherMetrics, ...metrics];
   const behavior = readAnnotation(BEHAVIOR, (text) =>
-    JsonObjectReader.object(text, (r) => ({
-      scaleUp: rulesFromText(r.object("ScaleUp")),
-      scaleDown: rulesFromText(r.object("ScaleDown")),
+    JsonObjectReader.object(text, (reader) => ({
+      scaleUp: rulesFromText(reader.object("ScaleUp")),
+      scaleDown: rulesFromText(reader.object("ScaleDown")),
     })),
   );
   const cpu = status.currentCPUUtilizationPercentage ?? undefined;
   const conditions = readAnnotation(CONDITIONS, (text) =>
-    JsonObjectReader.list(text, (r) => ({
-      type: r.text("type") ?? "",
-      status: r.text("status") ?? "",
-      lastTransitionTime: r.time("lastTransitionTime"),
-      reason: r.text("reason"),
-      message: r.text("message"),
-      observedGeneration: r.int("observedGeneration"),
+    JsonObjectReader.list(text, (reader) => ({
+      type: reader.text("type") ?? "",
+      status: reader.text("status") ?? "",
+      lastTransitionTime: reader.time("lastTransitionTime"),
+      reason: reader.text("reason"),
+      message: reader.text("message"),
+      observedGeneration: reader.int("observedGeneration"),
     })),
   );
   return {

@@ -24,10 +24,10 @@ function rules(
   specified: Partial<HPAScalingRules> | null | undefined,
   defaults: Partial<HPAScalingRules>,
 ): Partial<HPAScalingRules> {
-  const out = { ...defaults };
+  const result = { ...defaults };
   for (const [field, value] of Object.entries(specified ?? {}))
-    if (value !== undefined && value !== null) (out as Record<string, unknown>)[field] = value;
-  return out;
+    if (value !== undefined && value !== null) (result as Record<string, unknown>)[field] = value;
+  return result;
 }
 
 /** Scaling rules get defaults only when the object has a behavior. */

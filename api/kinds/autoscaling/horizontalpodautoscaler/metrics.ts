@@ -72,29 +72,29 @@ function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): objec
 export const specToV1 = (metric: MetricSpec): object => toV1(metric, "target");
 export const statusToV1 = (metric: MetricStatus): object => toV1(metric, "current");
 
-const readReference = (r: JsonObjectReader | undefined): CrossVersionObjectReference => ({
-  kind: r?.text("kind") ?? "",
-  name: r?.text("name") ?? "",
-  apiVersion: r?.text("apiVersion"),
+const readReference = (reader: JsonObjectReader | undefined): CrossVersionObjectReference => ({
+  kind: reader?.text("kind") ?? "",
+  name: reader?.text("name") ?? "",
+  apiVersion: reader?.text("apiVersion"),
 });
 
 /** Converts a v1 MetricSpec from an annotation to v2. Throws if a field has the wrong type. */
-export function specFromV1(r: JsonObjectReader): MetricSpec {
-  const utilization = (s: JsonObjectReader): MetricTarget => {
-    const averageUtilization = s.int("targetAverageUtilization");
+export function specFromV1(reader: JsonObjectReader): MetricSpec {
+  const utilization = (reader: JsonObjectReader): MetricTarget => {
+    const averageUtilization = reader.int("targetAverageUtilization");
     const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
-    return { type, averageValue: s.quantity("targetAverageValue"), averageUtilization };
+    return { type, averageValue: reader.quantity("targetAverageValue"), averageUtilization };
   };
-  const object = r.object("object");
-  const pods = r.object("pods");
-  const resource = r.object("resource");
-  const container = r.object("containerResource");
-  const external = r.object("external");
+  const object = reader.object("object");
+  const pods = reader.object("pods");
+  const resource = reader.object("resource");
+  const container = reader.object("containerResource");
+  const external = reader.object("external");
   const value = object?.quantity("targetValue") ?? "0";
   const average = object?.quantity("averageValue");
   const externalValue = external?.quantity("targetValue");
   return {
-    type: r.text("type") ?? "",
+    type: reader.text("type") ?? "",
     object: object && {
       describedObject: readReference(object.object("target")),
       // v1 always has a value, so zero means unset when an average is present
@@ -126,18 +126,18 @@ export function specFromV1(r: JsonObjectReader): MetricSpec {
 }
 
 /** Converts a v1 MetricStatus from an annotation to v2. */
-export function statusFromV1(r: JsonObjectReader): MetricStatus {
-  const utilization = (s: JsonObjectReader): MetricValueStatus => ({
-    averageValue: s.quantity("currentAverageValue") ?? "0",
-    averageUtilization: s.int("currentAverageUtilization"),
+export function statusFromV1(reader: JsonObjectReader): MetricStatus {
+  const utilization = (reader: JsonObjectReader): MetricValueStatus => ({
+    averageValue: reader.quantity("currentAverageValue") ?? "0",
+    averageUtilization: reader.int("currentAverageUtilization"),
   });
-  const object = r.object("object");
-  const pods = r.object("pods");
-  const resource = r.object("resource");
-  const container = r.object("containerResource");
-  const external = r.object("external");
+  const object = reader.object("object");
+  const pods = reader.object("pods");
+  const resource = reader.object("resource");
+  const container = reader.object("containerResource");
+  const external = reader.object("external");
   return {
-    type: r.text("type") ?? "",
+    type: reader.text("type") ?? "",
     object: object && {
       metric: identifier(object.text("metricName"), object.selector("selector")),
       current: { value: object.quantity("currentValue") ?? "0", averageValue: object.quantity("averageValue") },

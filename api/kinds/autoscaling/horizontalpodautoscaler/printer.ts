@@ -78,14 +78,14 @@ export const autoscalerPrinter: Printer<HorizontalPodAutoscaler> = objectPrinter
     column("Replicas", "string", TEXTS.replicas),
     AGE_COLUMN,
   ],
-  (o) => {
-    const { scaleTargetRef: ref, metrics, minReplicas, maxReplicas } = o.spec ?? {};
+  (autoscaler) => {
+    const { scaleTargetRef: ref, metrics, minReplicas, maxReplicas } = autoscaler.spec ?? {};
     return [
       `${ref?.kind ?? ""}/${ref?.name ?? ""}`,
-      metricCells(metrics ?? [], o.status?.currentMetrics ?? []),
+      metricCells(metrics ?? [], autoscaler.status?.currentMetrics ?? []),
       minReplicas === undefined ? "<unset>" : String(minReplicas),
       maxReplicas ?? 0,
-      o.status?.currentReplicas ?? 0,
+      autoscaler.status?.currentReplicas ?? 0,
     ];
   },
 );

@@ -10,19 +10,20 @@ class UnmarshalTypeError extends Error {}
 
 type JsonFields = Readonly<Record<string, unknown>>;
 
-const isFields = (v: unknown): v is JsonFields => typeof v === "object" && v !== null && !Array.isArray(v);
+const isFields = (value: unknown): value is JsonFields =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Reads typed fields from a JSON object. Absent and null fields both yield undefined. */
 export class JsonObjectReader {
   constructor(private readonly fields: JsonFields) {}
 
   /** Parses a JSON array, or returns undefined if the input is not one. */
-  static list<T>(text: string, item: (r: JsonObjectReader) => T): T[] | undefined {
+  static list<T>(text: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
     return attempt(text, (value) => (value === null ? [] : items(value, item)));
   }
 
   /** Parses a JSON object, or returns undefined if the input is not one. */
-  static object<T>(text: string, read: (r: JsonObjectReader) => T): T | undefined {
+  static object<T>(text: string, read: (reader: JsonObjectReader) => T): T | undefined {
     return attempt(text, (value) => read(new JsonObjectReader(value === null ? {} : fieldsOf(value))));
   }
 
@@ -33,61 +34,61 @@ export class JsonObjectReader {
   }
 
   text(name: string): string | undefined {
-    const v = this.get(name);
-    if (v !== undefined && typeof v !== "string") throw new UnmarshalTypeError(name);
-    return v;
+    const value = this.get(name);
+    if (value !== undefined && typeof value !== "string") throw new UnmarshalTypeError(name);
+    return value;
   }
 
   /** Reads an int32 field. */
   int(name: string): number | undefined {
-    const v = this.get(name);
-    if (v !== undefined && (typeof v !== "number" || v !== (v | 0))) throw new UnmarshalTypeError(name);
-    return v;
+    const value = this.get(name);
+    if (value !== undefined && (typeof value !== "number" || value !== (value | 0))) throw new UnmarshalTypeError(name);
+    return value;
   }
 
   quantity(name: string): string | undefined {
-    const v = this.get(name);
-    if (v === undefined) return undefined;
-    if (typeof v !== "string" && typeof v !== "number") throw new UnmarshalTypeError(name);
-    return readable(name, () => canonicalQuantity(String(v)));
+    const value = this.get(name);
+    if (value === undefined) return undefined;
+    if (typeof value !== "string" && typeof value !== "number") throw new UnmarshalTypeError(name);
+    return readable(name, () => canonicalQuantity(String(value)));
   }
 
   /** Reads a metav1.Time field. Returns undefined if it is absent or Go's zero time. */
   time(name: string): string | undefined {
-    const v = this.text(name);
-    return v === undefined ? undefined : (readable(name, () => canonicalTime(v)) ?? undefined);
+    const value = this.text(name);
+    return value === undefined ? undefined : (readable(name, () => canonicalTime(value)) ?? undefined);
   }
 
   object(name: string): JsonObjectReader | undefined {
-    const v = this.get(name);
-    return v === undefined ? undefined : new JsonObjectReader(fieldsOf(v));
+    const value = this.get(name);
+    return value === undefined ? undefined : new JsonObjectReader(fieldsOf(value));
   }
 
-  list<T>(name: string, item: (r: JsonObjectReader) => T): T[] | undefined {
-    const v = this.get(name);
-    return v === undefined ? undefined : items(v, item);
+  list<T>(name: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
+    const value = this.get(name);
+    return value === undefined ? undefined : items(value, item);
   }
 
   /** Reads a metav1.LabelSelector field. */
   selector(name: string): object | undefined {
-    const s = this.object(name);
-    if (!s) return undefined;
-    const labels = s.get("matchLabels");
-    if (labels !== undefined && (!isFields(labels) || Object.values(labels).some((v) => typeof v !== "string")))
+    const reader = this.object(name);
+    if (!reader) return undefined;
+    const labels = reader.get("matchLabels");
+    if (labels !== undefined && (!isFields(labels) || Object.values(labels).some((value) => typeof value !== "string")))
       throw new UnmarshalTypeError(name);
-    const matchExpressions = s.list("matchExpressions", (e) => ({
-      key: e.text("key") ?? "",
-      operator: e.text("operator") ?? "",
-      values: e.texts("values"),
+    const matchExpressions = reader.list("matchExpressions", (reader) => ({
+      key: reader.text("key") ?? "",
+      operator: reader.text("operator") ?? "",
+      values: reader.texts("values"),
     }));
     return { matchLabels: labels, matchExpressions };
   }
 
   private texts(name: string): string[] | undefined {
-    const v = this.get(name);
-    if (v !== undefined && (!Array.isArray(v) || v.some((t) => typeof t !== "string")))
+    const value = this.get(name);
+    if (value !== undefined && (!Array.isArray(value) || value.some((t) => typeof t !== "string")))
       throw new UnmarshalTypeError(name);
-    return v as string[] | undefined;
+    return value as string[] | undefined;
   }
 }
 
@@ -99,14 +100,14 @@ function readable<T>(name: string, read: () => T): T {
   }
 }
 
-function fieldsOf(v: unknown): JsonFields {
-  if (!isFields(v)) throw new UnmarshalTypeError();
-  return v;
+function fieldsOf(value: unknown): JsonFields {
+  if (!isFields(value)) throw new UnmarshalTypeError();
+  return value;
 }
 
-function items<T>(v: unknown, item: (r: JsonObjectReader) => T): T[] {
-  if (!Array.isArray(v)) throw new UnmarshalTypeError();
-  return v.map((element) => item(new JsonObjectReader(element === null ? {} : fieldsOf(element))));
+function items<T>(value: unknown, item: (reader: JsonObjectReader) => T): T[] {
+  if (!Array.isArray(value)) throw new UnmarshalTypeError();
+  return value.map((element) => item(new JsonObjectReader(element === null ? {} : fieldsOf(element))));
 }
 
 function attempt<T>(text: string, read: (value: unknown) => T): T | undefined {

@@ -65,19 +65,19 @@ type PartialMetricTarget = Partial<MetricTarget> | undefined;
 
 function validateTarget(target: PartialMetricTarget, path: string): FieldError[] {
   const { type = "", value, averageValue, averageUtilization } = target ?? {};
-  const out: FieldError[] = [];
-  if (type === "") out.push(required(`${path}.type`, "must specify a metric target type"));
+  const errors: FieldError[] = [];
+  if (type === "") errors.push(required(`${path}.type`, "must specify a metric target type"));
   if (!["Utilization", "Value", "AverageValue"].includes(type))
-    out.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
+    errors.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
   const positive = (quantity: string | undefined, field: string): void => {
     if (present(quantity) && signQuantity(quantity) !== 1)
-      out.push(invalid(`${path}.${field}`, quantity, "must be positive"));
+      errors.push(invalid(`${path}.${field}`, quantity, "must be positive"));
   };
   positive(value, "value");
   positive(averageValue, "averageValue");
   if (present(averageUtilization) && averageUtilization < 1)
-    out.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
-  return out;
+    errors.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
+  return errors;
 }
 
 const present = <T>(value: T | undefined | null): value is T => value !== undefined && value !== null;
@@ -172,21 +172,21 @@ const FIELD_OF: Readonly<Record<string, string>> = {
 
 function validateMetric(metric: Partial<MetricSpec>, path: string, options: AutoscalerValidationOptions): FieldError[] {
   const { type = "" } = metric;
-  const out: FieldError[] = type === "" ? [required(`${path}.type`, "must specify a metric source type")] : [];
+  const errors: FieldError[] = type === "" ? [required(`${path}.type`, "must specify a metric source type")] : [];
   const expected = Object.hasOwn(FIELD_OF, type) ? FIELD_OF[type] : undefined;
   const unknown = notSupported(`${path}.type`, type, Object.keys(FIELD_OF));
-  if (expected === undefined) out.push(unknown);
+  if (expected === undefined) errors.push(unknown);
   const presentSources = Object.keys(SOURCES).filter((field) => present(metric[field as keyof MetricSpec]));
   const [first] = presentSources;
   if (first)
-    out.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
-  if (expected === undefined) out.push(unknown);
+    errors.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
+  if (expected === undefined) errors.push(unknown);
   else if (!presentSources.includes(expected))
-    out.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
+    errors.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
   if (presentSources.length !== 1)
     for (const field of presentSources)
-      if (field !== expected) out.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
-  return out;
+      if (field !== expected) errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
+  return errors;
 }
 
 function validatePolicy(policy: Partial<HPAScalingPolicy>, path: string): FieldError[] {
@@ -206,45 +206,47 @@ const SELECT_POLICIES = ["Disabled", "Max", "Min"];
 function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path: string): FieldError[] {
   if (!rules) return [];
   const { stabilizationWindowSeconds: window, selectPolicy, policies, tolerance } = rules;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (present(window) && window < 0)
-    out.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
+    errors.push(invalid(`${path}.stabilizationWindowSeconds`, window, "must be greater than or equal to zero"));
   if (present(window) && window > MAX_WINDOW_SECONDS)
-    out.push(
+    errors.push(
       invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`),
     );
   if (present(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
-    out.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
-  if (!policies?.length) out.push(required(`${path}.policies`, "must specify at least one Policy"));
-  for (const [i, policy] of (policies ?? []).entries()) out.push(...validatePolicy(policy, `${path}.policies[${i}]`));
-  if (present(tolerance) && isNegativeAmount(tolerance)) out.push(invalid(`${path}.tolerance`, tolerance, IS_NEGATIVE));
-  return out;
+    errors.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
+  if (!policies?.length) errors.push(required(`${path}.policies`, "must specify at least one Policy"));
+  for (const [i, policy] of (policies ?? []).entries())
+    errors.push(...validatePolicy(policy, `${path}.policies[${i}]`));
+  if (present(tolerance) && isNegativeAmount(tolerance))
+    errors.push(invalid(`${path}.tolerance`, tolerance, IS_NEGATIVE));
+  return errors;
 }
 
 function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValidationOptions): FieldError[] {
   const spec: Partial<HorizontalPodAutoscalerSpec> = object.spec ?? {};
   const { minReplicas: min, maxReplicas: max = 0, metrics = [] } = spec;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (present(min) && min < options.minReplicas)
-    out.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
-  if (max === 0) out.push(required("spec.maxReplicas", "must be set and greater than 0"));
-  else if (max < 0) out.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
+    errors.push(invalid("spec.minReplicas", min, `must be greater than or equal to ${options.minReplicas}`));
+  if (max === 0) errors.push(required("spec.maxReplicas", "must be set and greater than 0"));
+  else if (max < 0) errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
   if (present(min) && max < min)
-    out.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
-  out.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
-  for (const [i, metric] of metrics.entries()) out.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
-  if (min === 0 && !metrics.some((m) => m.type === "Object" || m.type === "External"))
-    out.push(
+    errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
+  errors.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
+  for (const [i, metric] of metrics.entries()) errors.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
+  if (min === 0 && !metrics.some((spec) => spec.type === "Object" || spec.type === "External"))
+    errors.push(
       forbidden(
         "spec.metrics",
         "must specify at least one Object or External metric to support scaling to zero replicas",
       ),
     );
-  out.push(
+  errors.push(
     ...validateRules(spec.behavior?.scaleUp, "spec.behavior.scaleUp"),
     ...validateRules(spec.behavior?.scaleDown, "spec.behavior.scaleDown"),
   );
-  return out;
+  return errors;
 }
 
 /**
@@ -264,7 +266,8 @@ function optionsFor(
     (before?.kind ?? "") === (ref?.kind ?? "");
   const described = { allowEmptyGroup: true, allowInvalid: false };
   const wasInvalid = (old?.spec?.metrics ?? []).some(
-    (m) => m.type === "Object" && m.object && validateAPIVersion(m.object.describedObject, described) !== undefined,
+    (spec) =>
+      spec.type === "Object" && spec.object && validateAPIVersion(spec.object.describedObject, described) !== undefined,
   );
   return {
     minReplicas: features.HPAScaleToZero || old?.spec?.minReplicas === 0 ? 0 : 1,

@@ -32,6 +32,11 @@ export const scale: Kind<Scale> = {
       column("Available", "integer", "replicas is the actual number of observed instances of the scaled object."),
       AGE_COLUMN,
     ],
-    (o, ctx) => [o.metadata.name ?? "", o.spec?.replicas ?? 0, o.status?.replicas ?? 0, age(o, ctx)],
+    (scale, ctx) => [
+      scale.metadata.name ?? "",
+      scale.spec?.replicas ?? 0,
+      scale.status?.replicas ?? 0,
+      age(scale, ctx),
+    ],
   ),
 };

@@ -21,19 +21,19 @@ const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: string | undefined): FieldError[] {
   const path = "spec.schedule";
   if (schedule === "") return [required(path)];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   try {
     parseSchedule(schedule);
   } catch (error) {
     if (!(error instanceof ScheduleError)) throw error;
-    out.push(invalid(path, schedule, error.message));
+    errors.push(invalid(path, schedule, error.message));
   }
-  if (!schedule.includes("TZ")) return out;
+  if (!schedule.includes("TZ")) return errors;
   if (!zoneAllowed)
-    out.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
+    errors.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
   else if (timeZone !== undefined)
-    out.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
-  return out;
+    errors.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));
+  return errors;
 }
 
 function validateTimeZone(name: string | undefined): FieldError[] {
@@ -42,9 +42,9 @@ function validateTimeZone(name: string | undefined): FieldError[] {
   if (name === "") return [invalid(path, typed(name), "timeZone must be nil or non-empty string")];
   if (name.split("/").some((part) => part === "." || part === ".." || part.startsWith("-") || !ZONE_PART.test(part)))
     return [invalid(path, typed(name), `unknown time zone ${name}`)];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (name.toLowerCase() === "local")
-    out.push(
+    errors.push(
       invalid(
         path,
         typed(name),
@@ -55,9 +55,9 @@ function validateTimeZone(name: string | undefined): FieldError[] {
     loadLocation(name);
   } catch (error) {
     if (!(error instanceof ZoneError)) throw error;
-    out.push(invalid(path, typed(name), error.message));
+    errors.push(invalid(path, typed(name), error.message));
   }
-  return out;
+  return errors;
 }
 
 /** The selector of each Job is generated, so a template may not have one. */

@@ -4,9 +4,9 @@ import type { JobCondition } from "../../schema/api/batch.v1.js";
 type JobConditions = readonly JobCondition[] | null | undefined;
 
 export const isConditionTrue = (conditions: JobConditions, type: string): boolean =>
-  (conditions ?? []).some((c) => c.type === type && c.status === "True");
+  (conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 export const isConditionFalse = (conditions: JobConditions, type: string): boolean =>
-  (conditions ?? []).some((c) => c.type === type && c.status === "False");
+  (conditions ?? []).some((condition) => condition.type === type && condition.status === "False");
 /** Whether a Job has a terminal condition, Complete or Failed. */
 export const isJobFinished = (conditions: JobConditions): boolean =>
   isConditionTrue(conditions, "Complete") || isConditionTrue(conditions, "Failed");

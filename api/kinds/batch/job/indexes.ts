@@ -66,9 +66,9 @@ export function overlapAt(completed: string, failed: string, completions: number
   const [a, b] = [wellFormed(completed), wellFormed(failed)];
   let [i, j] = [0, 0];
   while (i < a.length && j < b.length) {
-    const [c, f] = [a[i], b[j]];
-    if (c[0] <= f[1] && f[0] <= c[1]) return Math.max(c[0], f[0]);
-    if (c[0] <= f[0]) i++;
+    const [interval, f] = [a[i], b[j]];
+    if (interval[0] <= f[1] && f[0] <= interval[1]) return Math.max(interval[0], f[0]);
+    if (interval[0] <= f[0]) i++;
     else j++;
   }
   return undefined;

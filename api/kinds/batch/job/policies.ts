@@ -42,11 +42,12 @@ function validateOnExitCodes(
   path: string,
   containers: ReadonlySet<string>,
 ): FieldError[] {
-  const out: FieldError[] = [];
-  if (!codes.operator) out.push(required(`${path}.operator`, validValues(OPERATORS)));
-  else if (!OPERATORS.includes(codes.operator)) out.push(notSupported(`${path}.operator`, codes.operator, OPERATORS));
+  const errors: FieldError[] = [];
+  if (!codes.operator) errors.push(required(`${path}.operator`, validValues(OPERATORS)));
+  else if (!OPERATORS.includes(codes.operator))
+    errors.push(notSupported(`${path}.operator`, codes.operator, OPERATORS));
   if (codes.containerName !== undefined && !containers.has(codes.containerName))
-    out.push(
+    errors.push(
       invalid(
         `${path}.containerName`,
         codes.containerName,
@@ -54,33 +55,34 @@ function validateOnExitCodes(
       ),
     );
   const values = codes.values ?? [];
-  if (values.length === 0) out.push(invalid(`${path}.values`, codes.values, "at least one value is required"));
-  else if (values.length > MAX_EXIT_CODES) out.push(tooMany(`${path}.values`, values.length, MAX_EXIT_CODES));
+  if (values.length === 0) errors.push(invalid(`${path}.values`, codes.values, "at least one value is required"));
+  else if (values.length > MAX_EXIT_CODES) errors.push(tooMany(`${path}.values`, values.length, MAX_EXIT_CODES));
   const seen = new Set<number>();
   let ordered = true;
   for (const [i, value] of values.entries()) {
     if (codes.operator === "In" && value === 0)
-      out.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
-    if (seen.has(value)) out.push(duplicate(`${path}.values[${i}]`, value));
+      errors.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
+    if (seen.has(value)) errors.push(duplicate(`${path}.values[${i}]`, value));
     seen.add(value);
     if (i > 0 && values[i - 1] > value) ordered = false;
   }
-  if (!ordered) out.push(invalid(`${path}.values`, values, "must be ordered"));
-  return out;
+  if (!ordered) errors.push(invalid(`${path}.values`, values, "must be ordered"));
+  return errors;
 }
 
 function validateOnPodConditions(
   patterns: readonly PodFailurePolicyOnPodConditionsPattern[],
   path: string,
 ): FieldError[] {
-  const out = patterns.length > MAX_PATTERNS ? [tooMany(path, patterns.length, MAX_PATTERNS)] : [];
+  const errors = patterns.length > MAX_PATTERNS ? [tooMany(path, patterns.length, MAX_PATTERNS)] : [];
   for (const [i, pattern] of patterns.entries()) {
     const itemPath = `${path}[${i}]`;
-    out.push(...validateQualifiedName(pattern.type ?? "", `${itemPath}.type`));
-    if (!pattern.status) out.push(required(`${itemPath}.status`, validValues(STATUSES)));
-    else if (!STATUSES.includes(pattern.status)) out.push(notSupported(`${itemPath}.status`, pattern.status, STATUSES));
+    errors.push(...validateQualifiedName(pattern.type ?? "", `${itemPath}.type`));
+    if (!pattern.status) errors.push(required(`${itemPath}.status`, validValues(STATUSES)));
+    else if (!STATUSES.includes(pattern.status))
+      errors.push(notSupported(`${itemPath}.status`, pattern.status, STATUSES));
   }
-  return out;
+  return errors;
 }
 
 function validateFailureRule(
@@ -89,26 +91,28 @@ function validateFailureRule(
   path: string,
   containers: ReadonlySet<string>,
 ): FieldError[] {
-  const out: FieldError[] = [];
-  if (!rule.action) out.push(required(`${path}.action`, validValues(ACTIONS)));
+  const errors: FieldError[] = [];
+  if (!rule.action) errors.push(required(`${path}.action`, validValues(ACTIONS)));
   else if (rule.action === "FailIndex") {
     if (spec.backoffLimitPerIndex === undefined)
-      out.push(invalid(`${path}.action`, typed(rule.action), "requires the backoffLimitPerIndex to be set"));
-  } else if (!ACTIONS.includes(rule.action)) out.push(notSupported(`${path}.action`, rule.action, ACTIONS));
+      errors.push(invalid(`${path}.action`, typed(rule.action), "requires the backoffLimitPerIndex to be set"));
+  } else if (!ACTIONS.includes(rule.action)) errors.push(notSupported(`${path}.action`, rule.action, ACTIONS));
   const conditions = rule.onPodConditions ?? [];
-  if (rule.onExitCodes) out.push(...validateOnExitCodes(rule.onExitCodes, `${path}.onExitCodes`, containers));
-  if (conditions.length > 0) out.push(...validateOnPodConditions(conditions, `${path}.onPodConditions`));
+  if (rule.onExitCodes) errors.push(...validateOnExitCodes(rule.onExitCodes, `${path}.onExitCodes`, containers));
+  if (conditions.length > 0) errors.push(...validateOnPodConditions(conditions, `${path}.onPodConditions`));
   if (rule.onExitCodes && conditions.length > 0)
-    out.push(invalidWithoutValue(path, "specifying both OnExitCodes and OnPodConditions is not supported"));
+    errors.push(invalidWithoutValue(path, "specifying both OnExitCodes and OnPodConditions is not supported"));
   if (!rule.onExitCodes && conditions.length === 0)
-    out.push(invalidWithoutValue(path, "specifying one of OnExitCodes and OnPodConditions is required"));
-  return out;
+    errors.push(invalidWithoutValue(path, "specifying one of OnExitCodes and OnPodConditions is required"));
+  return errors;
 }
 
 export function validatePodFailurePolicy(spec: JobSpec, path: string): FieldError[] {
   const rules = spec.podFailurePolicy?.rules ?? [];
   const pod = spec.template?.spec;
-  const containers = new Set([...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map((c) => c.name ?? ""));
+  const containers = new Set(
+    [...(pod?.containers ?? []), ...(pod?.initContainers ?? [])].map((container) => container.name ?? ""),
+  );
   return [
     ...(rules.length > MAX_RULES ? [tooMany(`${path}.rules`, rules.length, MAX_RULES)] : []),
     ...rules.flatMap((rule, i) => validateFailureRule(rule, spec, `${path}.rules[${i}]`, containers)),
@@ -125,28 +129,28 @@ export function validatePodReplacementPolicy(spec: JobSpec, path: string): Field
 
 function validateSuccessRule(rule: SuccessPolicyRule, completions: number, path: string): FieldError[] {
   const { succeededCount: count, succeededIndexes: indexes } = rule;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (count === undefined && indexes === undefined)
-    out.push(required(path, "at least one of succeededCount or succeededIndexes must be specified"));
+    errors.push(required(path, "at least one of succeededCount or succeededIndexes must be specified"));
   let total = 0;
   if (indexes !== undefined) {
-    if (indexes.length > MAX_INDEXES_LENGTH) out.push(tooLong(`${path}.succeededIndexes`, MAX_INDEXES_LENGTH));
+    if (indexes.length > MAX_INDEXES_LENGTH) errors.push(tooLong(`${path}.succeededIndexes`, MAX_INDEXES_LENGTH));
     try {
       total = countIndexes(indexes, completions);
     } catch (error) {
       if (!(error instanceof IndexesError)) throw error;
-      out.push(invalid(`${path}.succeededIndexes`, indexes, `error parsing succeededIndexes: ${error.message}`));
+      errors.push(invalid(`${path}.succeededIndexes`, indexes, `error parsing succeededIndexes: ${error.message}`));
     }
   }
   if (count !== undefined) {
     const fieldPath = `${path}.succeededCount`;
-    out.push(...validateNonnegative(count, fieldPath));
+    errors.push(...validateNonnegative(count, fieldPath));
     if (count > completions)
-      out.push(
+      errors.push(
         invalid(fieldPath, count, `must be less than or equal to ${completions} (the number of specified completions)`),
       );
     if (indexes !== undefined && count > total)
-      out.push(
+      errors.push(
         invalid(
           fieldPath,
           count,
@@ -154,7 +158,7 @@ function validateSuccessRule(rule: SuccessPolicyRule, completions: number, path:
         ),
       );
   }
-  return out;
+  return errors;
 }
 
 export function validateSuccessPolicy(spec: JobSpec, path: string): FieldError[] {

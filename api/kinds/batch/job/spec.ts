@@ -29,7 +29,7 @@ const atMost = (value: number | undefined, max: number, path: string, detail: st
 
 function validateIndexed(spec: JobSpec, path: string): FieldError[] {
   const { completions, parallelism, maxFailedIndexes } = spec;
-  const out = [
+  const errors = [
     ...(completions === undefined ? [required(`${path}.completions`, "when completion mode is Indexed")] : []),
     ...atMost(parallelism, MAX_INDEXED, `${path}.parallelism`, `${MAX_INDEXED} when completion mode is Indexed`),
     ...(completions === undefined
@@ -38,12 +38,14 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
     ...atMost(maxFailedIndexes, MAX_INDEXED, `${path}.maxFailedIndexes`, String(MAX_INDEXED)),
   ];
   if (completions === undefined || completions <= MANY_COMPLETIONS || spec.backoffLimitPerIndex === undefined)
-    return out;
+    return errors;
   const bound = `${MAX_WITH_MANY_COMPLETIONS} when completions are above ${MANY_COMPLETIONS} and used with backoff limit per index`;
   if (maxFailedIndexes === undefined)
-    out.push(required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${MANY_COMPLETIONS}`));
+    errors.push(
+      required(`${path}.maxFailedIndexes`, `must be specified when completions is above ${MANY_COMPLETIONS}`),
+    );
   return [
-    ...out,
+    ...errors,
     ...atMost(parallelism, MAX_WITH_MANY_COMPLETIONS, `${path}.parallelism`, bound),
     ...atMost(maxFailedIndexes, MAX_WITH_MANY_COMPLETIONS, `${path}.maxFailedIndexes`, bound),
   ];
@@ -51,15 +53,15 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
 
 function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   const mode = spec.completionMode;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (mode !== undefined && !COMPLETION_MODES.includes(mode))
-    out.push(notSupported(`${path}.completionMode`, mode, COMPLETION_MODES));
-  if (mode === "Indexed") return [...out, ...validateIndexed(spec, path)];
-  if (mode !== undefined && mode !== "NonIndexed") return out;
+    errors.push(notSupported(`${path}.completionMode`, mode, COMPLETION_MODES));
+  if (mode === "Indexed") return [...errors, ...validateIndexed(spec, path)];
+  if (mode !== undefined && mode !== "NonIndexed") return errors;
   for (const field of ["backoffLimitPerIndex", "maxFailedIndexes"] as const)
     if (spec[field] !== undefined)
-      out.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
-  return out;
+      errors.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
+  return errors;
 }
 
 /**
@@ -78,7 +80,7 @@ function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
 
 /** Validates the Job spec at `path`, except for its selector, which a CronJob's template does not have. */
 export function validateJobTemplateParts(spec: JobSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const out = [
+  const errors = [
     ...nonnegative(spec.parallelism, `${path}.parallelism`),
     ...nonnegative(spec.completions, `${path}.completions`),
     ...nonnegative(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`),
@@ -88,24 +90,24 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
     ...nonnegative(spec.maxFailedIndexes, `${path}.maxFailedIndexes`),
   ];
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined)
-    out.push(required(`${path}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
+    errors.push(required(`${path}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
   if (spec.managedBy !== undefined) {
-    out.push(...isDomainPrefixedPath(`${path}.managedBy`, spec.managedBy));
-    if (byteLength(spec.managedBy) > MAX_MANAGED_BY) out.push(tooLong(`${path}.managedBy`, MAX_MANAGED_BY));
+    errors.push(...isDomainPrefixedPath(`${path}.managedBy`, spec.managedBy));
+    if (byteLength(spec.managedBy) > MAX_MANAGED_BY) errors.push(tooLong(`${path}.managedBy`, MAX_MANAGED_BY));
   }
-  out.push(...validateCompletionMode(spec, path));
-  if (spec.podFailurePolicy) out.push(...validatePodFailurePolicy(spec, `${path}.podFailurePolicy`));
+  errors.push(...validateCompletionMode(spec, path));
+  if (spec.podFailurePolicy) errors.push(...validatePodFailurePolicy(spec, `${path}.podFailurePolicy`));
   if (spec.successPolicy && (spec.completionMode ?? "NonIndexed") !== "Indexed")
-    out.push(
+    errors.push(
       invalid(
         `${path}.successPolicy`,
         showInternal("SuccessPolicy", spec.successPolicy),
         "requires indexed completion mode",
       ),
     );
-  else if (spec.successPolicy) out.push(...validateSuccessPolicy(spec, `${path}.successPolicy`));
+  else if (spec.successPolicy) errors.push(...validateSuccessPolicy(spec, `${path}.successPolicy`));
   return [
-    ...out,
+    ...errors,
     ...validatePodReplacementPolicy(spec, `${path}.podReplacementPolicy`),
     ...validatePodTemplateSpec(spec.template, `${path}.template`, options),
     ...validateRestartPolicy(spec, `${path}.template.spec.restartPolicy`),
@@ -114,11 +116,11 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
 
 /** Validates a Job's spec, including that its selector matches the pod template. */
 export function validateJobSpec(spec: JobSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const out = validateJobTemplateParts(spec, path, options);
+  const errors = validateJobTemplateParts(spec, path, options);
   const selector = spec.selector;
-  if (!selector) out.push(required(`${path}.selector`));
-  else out.push(...validateLabelSelector(selector, options, `${path}.selector`));
+  if (!selector) errors.push(required(`${path}.selector`));
+  else errors.push(...validateLabelSelector(selector, options, `${path}.selector`));
   const compiled = compileSelector(selector);
-  if (compiled) out.push(...validateTemplateLabels(spec.template, compiled, `${path}.template`));
-  return out;
+  if (compiled) errors.push(...validateTemplateLabels(spec.template, compiled, `${path}.template`));
+  return errors;
 }

@@ -64,11 +64,11 @@ function detectChanges(status: JobStatus, old: JobStatus) {
 type Changes = ReturnType<typeof detectChanges>;
 
 function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const complete = isConditionTrue(status.conditions, "Complete");
   if (changed.complete || changed.completionTime) {
     if (status.completionTime && !complete)
-      out.push(
+      errors.push(
         invalid(
           "status.completionTime",
           timeOrNull(status.completionTime),
@@ -76,44 +76,44 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
         ),
       );
     if (!status.completionTime && complete)
-      out.push(required("status.completionTime", "completionTime is required for Complete jobs"));
+      errors.push(required("status.completionTime", "completionTime is required for Complete jobs"));
   }
   const [start, end] = [time(status.startTime), time(status.completionTime)];
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
-    out.push(
+    errors.push(
       invalid("status.completionTime", timeOrNull(status.completionTime), "must be equal to or after `startTime`"),
     );
-  return out;
+  return errors;
 }
 
 function validateFinished(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const active = status.active ?? 0;
   if ((changed.finished || changed.active) && active > 0)
-    out.push(invalid("status.active", active, "active>0 is invalid for finished job"));
+    errors.push(invalid("status.active", active, "active>0 is invalid for finished job"));
   const suspendedWithNothingToDo = spec.suspend === true && spec.completions === 0;
   if ((changed.finished || changed.startTime) && !suspendedWithNothingToDo && !status.startTime)
-    out.push(required("status.startTime", "startTime is required for finished job"));
+    errors.push(required("status.startTime", "startTime is required for finished job"));
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if ((changed.finished || changed.uncounted) && succeeded.length + failed.length > 0)
-    out.push(
+    errors.push(
       invalid(
         "status.uncountedTerminatedPods",
         showInternal("UncountedTerminatedPods", status.uncountedTerminatedPods),
         "must be empty for finished job",
       ),
     );
-  return out;
+  return errors;
 }
 
 function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { completions } = spec;
   const { completedIndexes = "", failedIndexes } = status;
   if (changed.completedIndexes && completions !== undefined) {
     const error = validateIndexesFormat(completedIndexes, completions);
     if (error)
-      out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${error}`));
+      errors.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${error}`));
   }
   if (
     changed.failedIndexes &&
@@ -122,10 +122,11 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
     failedIndexes !== undefined
   ) {
     const error = validateIndexesFormat(failedIndexes, completions);
-    if (error) out.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${error}`));
+    if (error)
+      errors.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${error}`));
   }
   if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")
-    out.push(
+    errors.push(
       invalid(
         "status.completedIndexes",
         completedIndexes,
@@ -133,7 +134,7 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
       ),
     );
   if (changed.failedIndexes && spec.backoffLimitPerIndex === undefined && failedIndexes !== undefined)
-    out.push(
+    errors.push(
       invalid(
         "status.failedIndexes",
         failedIndexes,
@@ -143,11 +144,11 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
   if ((changed.failedIndexes || changed.completedIndexes) && completions !== undefined && failedIndexes !== undefined) {
     const index = overlapAt(completedIndexes, failedIndexes, completions);
     if (index !== undefined)
-      out.push(
+      errors.push(
         invalid("status.failedIndexes", failedIndexes, `failedIndexes and completedIndexes overlap at index: ${index}`),
       );
   }
-  return out;
+  return errors;
 }
 
 function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
@@ -158,71 +159,72 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
     is("FailureTarget"),
     is("SuccessCriteriaMet"),
   ];
-  const out = [
+  const errors = [
     ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
     ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
     ...(status.terminating === undefined ? [] : validateNonnegative(status.terminating, "status.terminating")),
     ...validateUncounted(status.uncountedTerminatedPods),
   ];
   if ((changed.complete || changed.failed) && complete && failed)
-    out.push(conditions("cannot set Complete=True and Failed=true conditions"));
+    errors.push(conditions("cannot set Complete=True and Failed=true conditions"));
   if ((changed.complete || changed.failureTarget) && complete && failureTarget)
-    out.push(conditions("cannot set Complete=True and FailureTarget=true conditions"));
-  out.push(...validateTimes(status, changed));
+    errors.push(conditions("cannot set Complete=True and FailureTarget=true conditions"));
+  errors.push(...validateTimes(status, changed));
   if ((changed.failed || changed.failedIndexes) && failed && !failureTarget)
-    out.push(conditions("cannot set Failed=True condition without the FailureTarget=true condition"));
+    errors.push(conditions("cannot set Failed=True condition without the FailureTarget=true condition"));
   if ((changed.complete || changed.successCriteriaMet) && complete && !successCriteriaMet)
-    out.push(conditions("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
-  if (complete || failed) out.push(...validateFinished(spec, status, changed));
-  out.push(...validateIndexes(spec, status, changed));
+    errors.push(conditions("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
+  if (complete || failed) errors.push(...validateFinished(spec, status, changed));
+  errors.push(...validateIndexes(spec, status, changed));
   if ((changed.finished || changed.terminating) && (status.terminating ?? 0) > 0 && (complete || failed))
-    out.push(invalid("status.terminating", status.terminating, "terminating>0 is invalid for finished job"));
+    errors.push(invalid("status.terminating", status.terminating, "terminating>0 is invalid for finished job"));
   if ((changed.ready || changed.active) && status.ready !== undefined && status.ready > (status.active ?? 0))
-    out.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
+    errors.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
   if (successCriteriaMet && failed)
-    out.push(conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
+    errors.push(conditions("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
   if (successCriteriaMet && failureTarget)
-    out.push(conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
+    errors.push(conditions("cannot set SuccessCriteriaMet=True and FailureTarget=true conditions"));
   if (spec.successPolicy && !successCriteriaMet && complete)
-    out.push(conditions("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
-  return out;
+    errors.push(conditions("cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True"));
+  return errors;
 }
 
 export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   const spec = job.spec;
   const [status, old]: [JobStatus, JobStatus] = [job.status ?? {}, oldJob.status ?? {}];
   const changed = detectChanges(status, old);
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
     ...validateStatus(spec, status, changed),
   ];
   for (const type of ["Failed", "Complete", "FailureTarget"])
     if (isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
-      out.push(conditions(`cannot disable the terminal ${type}=True condition`));
+      errors.push(conditions(`cannot disable the terminal ${type}=True condition`));
   const decreased = (field: "failed" | "succeeded"): FieldError[] =>
     (status[field] ?? 0) < (old[field] ?? 0)
       ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
       : [];
-  out.push(...decreased("failed"));
+  errors.push(...decreased("failed"));
   // An Indexed Job can be scaled down when its completions equal its parallelism.
-  if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism) out.push(...decreased("succeeded"));
+  if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism)
+    errors.push(...decreased("succeeded"));
   if (status.completionTime && old.completionTime && changed.completionTime)
-    out.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
+    errors.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
   const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");
   if (changed.startTime && !resumes && old.startTime && !spec.suspend)
-    out.push(
+    errors.push(
       invalid("status.startTime", timeOrNull(status.startTime), "field is immutable for unsuspended job once set"),
     );
   if (
     isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
     !isConditionTrue(status.conditions, "SuccessCriteriaMet")
   )
-    out.push(conditions("cannot disable the SuccessCriteriaMet=True condition"));
+    errors.push(conditions("cannot disable the SuccessCriteriaMet=True condition"));
   if (
     isConditionTrue(old.conditions, "Complete") &&
     !isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
     isConditionTrue(status.conditions, "SuccessCriteriaMet")
   )
-    out.push(conditions("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions"));
-  return out;
+    errors.push(conditions("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions"));
+  return errors;
 }

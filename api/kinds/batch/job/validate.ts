@@ -54,15 +54,15 @@ const validate = (job: Job, options: JobValidationOptions): FieldError[] => [
 
 function validateIndexedHostname(job: Job): FieldError[] {
   const { spec } = job;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
     // The controller appends the index to the hostname of each pod.
     const { name = "" } = job.metadata;
     const hostname = `${name}-${(spec.completions as number) - 1}`;
     if (isDNS1123Label(hostname).length > 0)
-      out.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
+      errors.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
   }
-  return out;
+  return errors;
 }
 
 /** The number of completions cannot change, except together with the parallelism of an Indexed Job. */
@@ -107,7 +107,9 @@ const withNewResources = (
   next: readonly Container[] | undefined,
 ): readonly Container[] | undefined =>
   old?.length === next?.length
-    ? old?.map((c, i) => (next?.[i]?.name === c.name ? { ...c, resources: next[i].resources } : c))
+    ? old?.map((container, i) =>
+        next?.[i]?.name === container.name ? { ...container, resources: next[i].resources } : container,
+      )
     : old;
 
 function validateTemplateUpdate(spec: JobSpec, old: JobSpec, mutable: boolean, release: Release): FieldError[] {

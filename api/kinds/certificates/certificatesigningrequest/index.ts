@@ -22,11 +22,13 @@ function populateTimestamps(
   old: CertificateSigningRequest,
   { now }: PrepareContext,
 ): void {
-  for (const c of conditionsOf(object)) {
-    c.lastUpdateTime ??= formatTime(now);
-    if (c.lastTransitionTime) continue;
-    const same = conditionsOf(old).find((o) => o.type === c.type && o.status === c.status && o.lastTransitionTime);
-    c.lastTransitionTime = same?.lastTransitionTime ?? formatTime(now);
+  for (const condition of conditionsOf(object)) {
+    condition.lastUpdateTime ??= formatTime(now);
+    if (condition.lastTransitionTime) continue;
+    const same = conditionsOf(old).find(
+      (o) => o.type === condition.type && o.status === condition.status && o.lastTransitionTime,
+    );
+    condition.lastTransitionTime = same?.lastTransitionTime ?? formatTime(now);
   }
 }
 
@@ -35,10 +37,11 @@ function populateTimestamps(
  * Source: preserveConditionInstances.
  */
 function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
-  const kept = conditionsOf(old).filter((c) => c.type === type);
+  const kept = conditionsOf(old).filter((condition) => condition.type === type);
   const conditions = conditionsOf(object);
-  if (kept.length !== conditions.filter((c) => c.type === type).length) return;
-  for (const [i, c] of conditions.entries()) if (c.type === type) conditions[i] = kept.shift() as SigningCondition;
+  if (kept.length !== conditions.filter((condition) => condition.type === type).length) return;
+  for (const [i, condition] of conditions.entries())
+    if (condition.type === type) conditions[i] = kept.shift() as SigningCondition;
 }
 
 const status = statusView<CertificateSigningRequest>({

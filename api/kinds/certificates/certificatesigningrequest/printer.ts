@@ -4,7 +4,7 @@ import type { CertificateSigningRequest } from "../../schema/api/certificates.v1
 
 /** Formats a CSR's status. Denied takes precedence over Approved, and Failed and Issued are appended. */
 function formatStatus(object: CertificateSigningRequest): string {
-  const types = new Set((object.status?.conditions ?? []).map((c) => c.type));
+  const types = new Set((object.status?.conditions ?? []).map((condition) => condition.type));
   const decided = types.has("Denied") ? "Denied" : types.has("Approved") ? "Approved" : "Pending";
   return `${decided}${types.has("Failed") ? ",Failed" : ""}${object.status?.certificate ? ",Issued" : ""}`;
 }
@@ -25,10 +25,12 @@ export const certificateSigningRequestPrinter = objectPrinter<CertificateSigning
     ),
     column("Condition", "string", "Conditions applied to the request, such as approval or denial."),
   ],
-  (o) => [
-    o.spec?.signerName || "<none>",
-    o.spec?.username ?? "",
-    typeof o.spec?.expirationSeconds === "number" ? humanDuration(o.spec.expirationSeconds * 1000) : "<none>",
-    formatStatus(o),
+  (request) => [
+    request.spec?.signerName || "<none>",
+    request.spec?.username ?? "",
+    typeof request.spec?.expirationSeconds === "number"
+      ? humanDuration(request.spec.expirationSeconds * 1000)
+      : "<none>",
+    formatStatus(request),
   ],
 );

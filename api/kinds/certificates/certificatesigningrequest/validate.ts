@@ -59,34 +59,34 @@ const FINAL = ["Approved", "Denied", "Failed"];
 const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
   object.status?.conditions ?? [];
 const count = (object: CertificateSigningRequest, type: string): number =>
-  conditionsOf(object).filter((c) => c.type === type).length;
+  conditionsOf(object).filter((condition) => condition.type === type).length;
 
 export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
   const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const error = validateCSR(request);
-  if (error) out.push(invalid("spec.request", request, error));
+  if (error) errors.push(invalid("spec.request", request, error));
   const list: readonly string[] = usages ?? [];
-  if (list.length === 0) out.push(required("spec.usages"));
+  if (list.length === 0) errors.push(required("spec.usages"));
   for (const [i, usage] of list.entries())
-    if (!USAGES.includes(usage)) out.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
+    if (!USAGES.includes(usage)) errors.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
   const seen = new Set<string>();
   for (const [i, usage] of list.entries()) {
-    if (seen.has(usage)) out.push(duplicate(`spec.usages[${i}]`, typed(usage)));
+    if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, typed(usage)));
     seen.add(usage);
   }
   if (signerName === LEGACY_SIGNER)
-    out.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
-  else out.push(...validateSignerName(signerName, "spec.signerName"));
+    errors.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
+  else errors.push(...validateSignerName(signerName, "spec.signerName"));
   if (typeof expirationSeconds === "number" && expirationSeconds < MIN_SECONDS)
-    out.push(
+    errors.push(
       invalid(
         "spec.expirationSeconds",
         expirationSeconds,
         "may not specify a duration less than 600 seconds (10 minutes)",
       ),
     );
-  return [...out, ...validateConditions(conditionsOf(object))];
+  return [...errors, ...validateConditions(conditionsOf(object))];
 }
 
 function validateCSR(request: string | undefined): string | undefined {
@@ -100,20 +100,20 @@ function validateCSR(request: string | undefined): string | undefined {
 }
 
 function validateConditions(conditions: readonly Partial<CertificateSigningRequestCondition>[]): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, { type = "", status = "" }] of conditions.entries()) {
     const path = `${CONDITIONS}[${i}]`;
-    if (type === "") out.push(required(`${path}.type`));
+    if (type === "") errors.push(required(`${path}.type`));
     const allowed = FINAL.includes(type) ? ["True"] : ["False", "True", "Unknown"];
-    out.push(...validateOneOf(status, allowed, `${path}.status`));
+    errors.push(...validateOneOf(status, allowed, `${path}.status`));
     const other = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : undefined;
     if (other && seen.has(other))
-      out.push(invalid(CONDITIONS, type, "Approved and Denied conditions are mutually exclusive"));
-    if (seen.has(type)) out.push(duplicate(`${path}.type`, typed(type)));
+      errors.push(invalid(CONDITIONS, type, "Approved and Denied conditions are mutually exclusive"));
+    if (seen.has(type)) errors.push(duplicate(`${path}.type`, typed(type)));
     seen.add(type);
   }
-  return out;
+  return errors;
 }
 
 /** Source: validateCertificate. */
@@ -145,26 +145,26 @@ export function validateCertificateSigningRequestUpdate(
   old: CertificateSigningRequest,
   allowed: AllowedCsrChanges,
 ): FieldError[] {
-  const out = [
+  const errors = [
     ...validateKubeObjectMeta(object.metadata, false, () => []),
     ...validateCertificateSigningRequest(object),
   ];
   const [certificate, before]: readonly string[] = [object.status?.certificate ?? "", old.status?.certificate ?? ""];
   // an unchanged certificate is not validated again
   const error = certificate === before ? undefined : validateCertificate(certificate);
-  if (error) out.push(invalid("status.certificate", "<certificate data>", error));
+  if (error) errors.push(invalid("status.certificate", "<certificate data>", error));
   for (const type of FINAL)
     if (count(object, type) < count(old, type))
-      out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
+      errors.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
   // without permission to set approval conditions, `preserveConditions` has already restored the old values
   if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
       if (count(object, type) > count(old, type))
-        out.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
+        errors.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
   if (certificate !== before) {
-    if (!allowed.certificate) out.push(forbidden("status.certificate", "updates may not set certificate content"));
+    if (!allowed.certificate) errors.push(forbidden("status.certificate", "updates may not set certificate content"));
     else if (before !== "")
-      out.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
+      errors.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
   }
-  return [...out, ...validateKubeObjectMetaUpdate(object.metadata, old.metadata)];
+  return [...errors, ...validateKubeObjectMetaUpdate(object.metadata, old.metadata)];
 }

@@ -8,11 +8,11 @@ import { validateNonnegative, validateObjectMetaUpdate } from "../../validation/
 
 function validate(object: Lease): FieldError[] {
   const { leaseDurationSeconds: duration, leaseTransitions: transitions } = object.spec ?? {};
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (typeof duration === "number" && duration <= 0)
-    out.push(invalid("spec.leaseDurationSeconds", duration, "must be greater than 0"));
-  if (typeof transitions === "number") out.push(...validateNonnegative(transitions, "spec.leaseTransitions"));
-  return out;
+    errors.push(invalid("spec.leaseDurationSeconds", duration, "must be greater than 0"));
+  if (typeof transitions === "number") errors.push(...validateNonnegative(transitions, "spec.leaseTransitions"));
+  return errors;
 }
 
 const HOLDER_TEXT =
@@ -26,5 +26,7 @@ export const lease: Kind<Lease> = {
   validateUpdate: (object, old) => [...validateObjectMetaUpdate(object.metadata, old.metadata), ...validate(object)],
   allowUnconditionalUpdate: false,
   allowCreateOnUpdate: true,
-  printer: objectPrinter([column("Holder", "string", HOLDER_TEXT), AGE_COLUMN], (o) => [o.spec?.holderIdentity ?? ""]),
+  printer: objectPrinter([column("Holder", "string", HOLDER_TEXT), AGE_COLUMN], (lease) => [
+    lease.spec?.holderIdentity ?? "",
+  ]),
 };

@@ -22,7 +22,7 @@ export const componentStatus: Kind<ComponentStatus> = {
       column("Error", "string", "Error of the component conditions"),
     ],
     (o) => {
-      const healthy = (o.conditions ?? []).find((c) => c.type === "Healthy");
+      const healthy = (o.conditions ?? []).find((condition) => condition.type === "Healthy");
       const status = healthy ? (healthy.status === "True" ? "Healthy" : "Unhealthy") : "Unknown";
       return [status, healthy?.message ?? "", healthy?.error ?? ""];
     },

@@ -23,23 +23,23 @@ export const MAX_DATA_BYTES = 1024 * 1024;
 const IMMUTABLE = "field is immutable when `immutable` is set";
 
 function validate(object: ConfigMap): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const data: Record<string, string> = object.data ?? {};
   const binary: Record<string, string> = object.binaryData ?? {};
   const isBinary = object.binaryData !== undefined;
   let size = 0;
   for (const key of Object.keys(data)) {
-    for (const text of isConfigMapKey(key)) out.push(invalid(`data[${key}]`, key, text));
+    for (const text of isConfigMapKey(key)) errors.push(invalid(`data[${key}]`, key, text));
     if (isBinary && Object.hasOwn(binary, key))
-      out.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
+      errors.push(invalid(`data[${key}]`, key, "duplicate of key present in binaryData"));
     size += byteLength(data[key] ?? "");
   }
   for (const [key, value] of Object.entries(binary)) {
-    for (const text of isConfigMapKey(key)) out.push(invalid(`binaryData[${key}]`, key, text));
+    for (const text of isConfigMapKey(key)) errors.push(invalid(`binaryData[${key}]`, key, text));
     size += Buffer.byteLength(value ?? "", "base64");
   }
-  if (size > MAX_DATA_BYTES) out.push(tooLong(EMPTY_PATH, MAX_DATA_BYTES));
-  return out;
+  if (size > MAX_DATA_BYTES) errors.push(tooLong(EMPTY_PATH, MAX_DATA_BYTES));
+  return errors;
 }
 
 /**
@@ -52,9 +52,9 @@ export function validateImmutableData(
   fields: readonly ("data" | "binaryData")[],
 ): FieldError[] {
   if (old.immutable !== true) return [];
-  const out = object.immutable === true ? [] : [forbidden("immutable", IMMUTABLE)];
-  for (const field of fields) if (!reflectEqual(object[field], old[field])) out.push(forbidden(field, IMMUTABLE));
-  return out;
+  const errors = object.immutable === true ? [] : [forbidden("immutable", IMMUTABLE)];
+  for (const field of fields) if (!reflectEqual(object[field], old[field])) errors.push(forbidden(field, IMMUTABLE));
+  return errors;
 }
 
 export const configMap: Kind<ConfigMap> = {
@@ -72,5 +72,7 @@ export const configMap: Kind<ConfigMap> = {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validate(object),
   ],
-  printer: objectPrinter(COLUMNS, (o) => [Object.keys(o.data ?? {}).length + Object.keys(o.binaryData ?? {}).length]),
+  printer: objectPrinter(COLUMNS, (configMap) => [
+    Object.keys(configMap.data ?? {}).length + Object.keys(configMap.binaryData ?? {}).length,
+  ]),
 };

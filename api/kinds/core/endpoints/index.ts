@@ -29,22 +29,22 @@ const COLUMNS = [
 const subsetsOf = (object: Endpoints): EndpointSubset[] => object.subsets ?? [];
 
 function validateAddress(address: EndpointAddress, path: string): FieldError[] {
-  const out = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", true);
-  if (address.hostname) out.push(...validateDNS1123Label(address.hostname, `${path}.hostname`));
+  const errors = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", true);
+  if (address.hostname) errors.push(...validateDNS1123Label(address.hostname, `${path}.hostname`));
   if (address.nodeName !== undefined && address.nodeName !== null)
-    out.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
-  return [...out, ...validateEndpointIP(address.ip ?? "", `${path}.ip`)];
+    errors.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
+  return [...errors, ...validateEndpointIP(address.ip ?? "", `${path}.ip`)];
 }
 
 function validatePort(port: EndpointPort, requireName: boolean, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (port.name) out.push(...validateDNS1123Label(port.name, `${path}.name`));
-  else if (requireName) out.push(required(`${path}.name`));
-  for (const text of isValidPortNum(port.port ?? 0)) out.push(invalid(`${path}.port`, port.port ?? 0, text));
-  out.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
+  const errors: FieldError[] = [];
+  if (port.name) errors.push(...validateDNS1123Label(port.name, `${path}.name`));
+  else if (requireName) errors.push(required(`${path}.name`));
+  for (const text of isValidPortNum(port.port ?? 0)) errors.push(invalid(`${path}.port`, port.port ?? 0, text));
+  errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
   if (port.appProtocol !== undefined && port.appProtocol !== null)
-    out.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
-  return out;
+    errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
+  return errors;
 }
 
 function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
@@ -55,25 +55,25 @@ function validateSubsets(subsets: readonly EndpointSubset[]): FieldError[] {
       ...(addresses.length + notReadyAddresses.length === 0
         ? [required(path, "must specify `addresses` or `notReadyAddresses`")]
         : []),
-      ...addresses.flatMap((a, j) => validateAddress(a, `${path}.addresses[${j}]`)),
-      ...notReadyAddresses.flatMap((a, j) => validateAddress(a, `${path}.notReadyAddresses[${j}]`)),
-      ...ports.flatMap((p, j) => validatePort(p, ports.length > 1, `${path}.ports[${j}]`)),
+      ...addresses.flatMap((address, j) => validateAddress(address, `${path}.addresses[${j}]`)),
+      ...notReadyAddresses.flatMap((address, j) => validateAddress(address, `${path}.notReadyAddresses[${j}]`)),
+      ...ports.flatMap((port, j) => validatePort(port, ports.length > 1, `${path}.ports[${j}]`)),
     ];
   });
 }
 
 function validate(object: Endpoints, old?: Endpoints): FieldError[] {
-  const out = validateSubsets(subsetsOf(object));
+  const errors = validateSubsets(subsetsOf(object));
   // Older servers accepted other data, so unchanged subsets are not validated again.
-  return out.length > 0 && old && semanticEqual(subsetsOf(old), subsetsOf(object)) ? [] : out;
+  return errors.length > 0 && old && semanticEqual(subsetsOf(old), subsetsOf(object)) ? [] : errors;
 }
 
 function warnings(object: Endpoints): string[] {
   if (object.metadata.labels?.["endpoints.kubernetes.io/managed-by"] === "endpoint-controller") return [];
   return subsetsOf(object).flatMap((subset, i) => [
-    ...(subset.addresses ?? []).flatMap((a, j) => warningsForIP(`subsets[${i}].addresses[${j}].ip`, a.ip)),
-    ...(subset.notReadyAddresses ?? []).flatMap((a, j) =>
-      warningsForIP(`subsets[${i}].notReadyAddresses[${j}].ip`, a.ip),
+    ...(subset.addresses ?? []).flatMap((address, j) => warningsForIP(`subsets[${i}].addresses[${j}].ip`, address.ip)),
+    ...(subset.notReadyAddresses ?? []).flatMap((address, j) =>
+      warningsForIP(`subsets[${i}].notReadyAddresses[${j}].ip`, address.ip),
     ),
   ]);
 }
@@ -86,8 +86,10 @@ function formatEndpoints(object: Endpoints): string {
   if (subsets.length === 0) return "<none>";
   const all = subsets.flatMap(({ addresses = [], ports = [] }) =>
     ports.length === 0
-      ? addresses.map((a) => a.ip)
-      : ports.flatMap((port) => addresses.map((a) => `${a.ip.includes(":") ? `[${a.ip}]` : a.ip}:${port.port ?? 0}`)),
+      ? addresses.map((address) => address.ip)
+      : ports.flatMap((port) =>
+          addresses.map((address) => `${address.ip.includes(":") ? `[${address.ip}]` : address.ip}:${port.port ?? 0}`),
+        ),
   );
   const printed = all.slice(0, 3).join(",");
   return all.length > 3 ? `${printed} + ${all.length - 3} more...` : printed;
@@ -112,5 +114,5 @@ export const endpoints: Kind<Endpoints> = {
   ],
   warnings,
   allowCreateOnUpdate: true,
-  printer: objectPrinter(COLUMNS, (o) => [formatEndpoints(o)]),
+  printer: objectPrinter(COLUMNS, (endpoints) => [formatEndpoints(endpoints)]),
 };

@@ -41,8 +41,8 @@ const COLUMNS = [
 
 const involved =
   (field: keyof ObjectReference) =>
-  (o: Event): string =>
-    o.involvedObject?.[field] ?? "";
+  (event: Event): string =>
+    event.involvedObject?.[field] ?? "";
 
 /**
  * Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io.
@@ -55,32 +55,36 @@ export const EVENT_FIELDS: Kind<Event>["selectable"] = {
   "involvedObject.apiVersion": involved("apiVersion"),
   "involvedObject.resourceVersion": involved("resourceVersion"),
   "involvedObject.fieldPath": involved("fieldPath"),
-  reason: (o) => o.reason ?? "",
-  reportingComponent: (o) => o.reportingComponent ?? "",
-  source: (o) => o.source?.component || (o.reportingComponent ?? ""),
-  type: (o) => o.type ?? "",
+  reason: (event) => event.reason ?? "",
+  reportingComponent: (event) => event.reportingComponent ?? "",
+  source: (event) => event.source?.component || (event.reportingComponent ?? ""),
+  type: (event) => event.type ?? "",
 };
 
 /** Source: pkg/printers/internalversion printEvent. */
-export const eventPrinter = printer<Event>(COLUMNS, (o, ctx) => {
+export const eventPrinter = printer<Event>(COLUMNS, (event, ctx) => {
   const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
-  const first = since(o.firstTimestamp || o.eventTime);
-  const last = o.series ? since(o.series.lastObservedTime) : o.lastTimestamp ? since(o.lastTimestamp) : first;
-  const count: number = o.series ? (o.series.count ?? 0) : o.count || 1;
-  const kind = String(o.involvedObject?.kind ?? "").toLowerCase();
-  const component = o.source?.component || (o.reportingComponent ?? "");
-  const host = o.source?.host || (o.reportingInstance ?? "");
+  const first = since(event.firstTimestamp || event.eventTime);
+  const last = event.series
+    ? since(event.series.lastObservedTime)
+    : event.lastTimestamp
+      ? since(event.lastTimestamp)
+      : first;
+  const count: number = event.series ? (event.series.count ?? 0) : event.count || 1;
+  const kind = String(event.involvedObject?.kind ?? "").toLowerCase();
+  const component = event.source?.component || (event.reportingComponent ?? "");
+  const host = event.source?.host || (event.reportingInstance ?? "");
   return [
     last,
-    o.type ?? "",
-    o.reason ?? "",
-    o.involvedObject?.name ? `${kind}/${o.involvedObject.name}` : kind,
-    o.involvedObject?.fieldPath ?? "",
+    event.type ?? "",
+    event.reason ?? "",
+    event.involvedObject?.name ? `${kind}/${event.involvedObject.name}` : kind,
+    event.involvedObject?.fieldPath ?? "",
     host ? `${component}, ${host}` : component,
-    String(o.message ?? "").trim(),
+    String(event.message ?? "").trim(),
     first,
     count,
-    o.metadata.name ?? "",
+    event.metadata.name ?? "",
   ];
 });
 

@@ -12,29 +12,29 @@ export function validateLegacyEvent(
   event: Event,
   component: "reportingComponent" | "reportingController",
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const namespace = event.metadata.namespace ?? "";
   const involved: string = event.involvedObject?.namespace ?? "";
   const mismatch = (): FieldError => invalid("involvedObject.namespace", involved, "does not match event.namespace");
   const checkLength = (field: string, value: string, limit: number): void => {
-    if (byteLength(value) > limit) out.push(invalid(field, "", `can have at most ${limit} characters`));
+    if (byteLength(value) > limit) errors.push(invalid(field, "", `can have at most ${limit} characters`));
   };
   const checkRequired = (field: string, value: string): void => {
-    if (value === "") out.push(required(field));
+    if (value === "") errors.push(required(field));
     checkLength(field, value, LIMIT);
   };
   if (!event.eventTime) {
     // A legacy Event must be in its object's namespace, or in "default" if the object is cluster-scoped.
-    if (involved === "" ? namespace !== "" && namespace !== "default" : namespace !== involved) out.push(mismatch());
+    if (involved === "" ? namespace !== "" && namespace !== "default" : namespace !== involved) errors.push(mismatch());
   } else {
-    if (involved === "" && namespace !== "default" && namespace !== "kube-system") out.push(mismatch());
+    if (involved === "" && namespace !== "default" && namespace !== "kube-system") errors.push(mismatch());
     const reporter: string = event.reportingComponent ?? "";
-    if (reporter === "") out.push(required(component));
-    out.push(...validateQualifiedName(reporter, component));
+    if (reporter === "") errors.push(required(component));
+    errors.push(...validateQualifiedName(reporter, component));
     checkRequired("reportingInstance", event.reportingInstance ?? "");
     checkRequired("action", event.action ?? "");
     checkRequired("reason", event.reason ?? "");
     checkLength("message", event.message ?? "", NOTE_LIMIT);
   }
-  return [...out, ...isDNS1123Subdomain(namespace).map((text) => invalid("namespace", namespace, text))];
+  return [...errors, ...isDNS1123Subdomain(namespace).map((text) => invalid("namespace", namespace, text))];
 }

@@ -11,10 +11,10 @@ const TYPES = ["Pod", "Container", "PersistentVolumeClaim"];
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
 function validateType(type: string, path: string): FieldError[] {
-  const out = isQualifiedName(type).map((text) => invalid(path, typed(type), text));
-  if (out.length === 0 && !type.includes("/") && !TYPES.includes(type))
-    out.push(invalid(path, typed(type), "must be a standard limit type or fully qualified"));
-  return out;
+  const errors = isQualifiedName(type).map((text) => invalid(path, typed(type), text));
+  if (errors.length === 0 && !type.includes("/") && !TYPES.includes(type))
+    errors.push(invalid(path, typed(type), "must be a standard limit type or fully qualified"));
+  return errors;
 }
 
 /** Checks that an item's min, max, defaults and ratio are consistent for one resource. */
@@ -28,12 +28,12 @@ function validateResource(
   const { [name]: limit } = lists.default;
   const { [name]: request } = lists.defaultRequest;
   const { [name]: ratio } = lists.maxLimitRequestRatio;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const show = (q: string): string => canonicalQuantity(q);
   const above = (a: string | undefined, b: string | undefined): boolean =>
     a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
   const add = (list: string, value: string, detail: string): void => {
-    out.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
+    errors.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
   };
   if (above(min, max)) add("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
   if (above(min, request))
@@ -69,17 +69,17 @@ function validateResource(
       request,
       `default value ${show(limit)} must equal to defaultRequest value ${show(request)} in ${name}`,
     );
-  return out;
+  return errors;
 }
 
 function validateItem(item: LimitRangeItem, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const rule = item.type === "Pod" || item.type === "Container" ? validateContainerResourceName : validateResourceName;
   const names = new Set<string>();
   const take = (field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio"): WritableResourceList => {
     const list = Object.create(null) as WritableResourceList;
     for (const [name, quantity] of sortedAmounts(item[field])) {
-      out.push(...rule(name, `${path}.${field}[${name}]`));
+      errors.push(...rule(name, `${path}.${field}[${name}]`));
       names.add(name);
       list[name] = quantity;
     }
@@ -87,7 +87,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   };
   const refuse = (field: "default" | "defaultRequest"): WritableResourceList => {
     if (Object.keys(item[field] ?? {}).length > 0)
-      out.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
+      errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
     return {};
   };
   const max = take("max");
@@ -95,21 +95,21 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   const limits = item.type === "Pod" ? refuse("default") : take("default");
   const requests = item.type === "Pod" ? refuse("defaultRequest") : take("defaultRequest");
   if (item.type === "PersistentVolumeClaim" && min.storage === undefined && max.storage === undefined)
-    out.push(
+    errors.push(
       required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
     );
   const ratios = take("maxLimitRequestRatio");
   const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
-  return [...out, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
+  return [...errors, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
 }
 
 export function validateLimitRange(object: LimitRange): FieldError[] {
   const seen = new Set<string>();
   return (object.spec?.limits ?? []).flatMap((item, i) => {
     const path = `spec.limits[${i}]`;
-    const out = validateType(item.type ?? "", `${path}.type`);
-    if (seen.has(item.type)) out.push(duplicate(`${path}.type`, typed(item.type)));
+    const errors = validateType(item.type ?? "", `${path}.type`);
+    if (seen.has(item.type)) errors.push(duplicate(`${path}.type`, typed(item.type)));
     seen.add(item.type);
-    return [...out, ...validateItem(item, path)];
+    return [...errors, ...validateItem(item, path)];
   });
 }

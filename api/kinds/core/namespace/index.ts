@@ -62,20 +62,20 @@ export const namespace: Kind<Namespace> = {
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ],
   returnDeletedObject: true,
-  selectable: { "status.phase": (o) => o.status?.phase ?? "" },
+  selectable: { "status.phase": (namespace) => namespace.status?.phase ?? "" },
   status: statusView({
     prepareForUpdate: labelName,
     validateUpdate(object, old) {
-      const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+      const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
       const phase = object.status?.phase ?? "";
       const deleting = object.metadata.deletionTimestamp !== undefined;
       if (!deleting && phase !== "Active")
-        out.push(invalid("status.Phase", typed(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
+        errors.push(invalid("status.Phase", typed(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
       if (deleting && phase !== "Terminating")
-        out.push(
+        errors.push(
           invalid("status.Phase", typed(phase), "may only be 'Terminating' if `deletionTimestamp` is not empty"),
         );
-      return out;
+      return errors;
     },
   }),
   views: [
@@ -96,7 +96,7 @@ export const namespace: Kind<Namespace> = {
       ],
     },
   ],
-  printer: objectPrinter([column("Status", "string", "The status of the namespace"), AGE_COLUMN], (o) => [
-    o.status?.phase ?? "",
+  printer: objectPrinter([column("Status", "string", "The status of the namespace"), AGE_COLUMN], (namespace) => [
+    namespace.status?.phase ?? "",
   ]),
 };

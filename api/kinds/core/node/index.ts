@@ -28,11 +28,11 @@ function joinPodCIDRs(object: Node): void {
 
 function warnings(object: Node): string[] {
   const spec = object.spec ?? {};
-  const out: string[] = [];
-  if (spec.configSource) out.push("spec.configSource: the feature is removed");
-  if (spec.externalID) out.push("spec.externalID: this field is deprecated, and is unused by Kubernetes");
+  const result: string[] = [];
+  if (spec.configSource) result.push("spec.configSource: the feature is removed");
+  if (spec.externalID) result.push("spec.externalID: this field is deprecated, and is unused by Kubernetes");
   return [
-    ...out,
+    ...result,
     ...(spec.podCIDRs ?? []).flatMap((cidr: string, i: number) => warningsForCIDR(`spec.podCIDRs[${i}]`, cidr)),
   ];
 }
@@ -60,7 +60,7 @@ export const node: Kind<Node> = {
   validate: validateNode,
   validateUpdate: validateNodeUpdate,
   warnings,
-  selectable: { "spec.unschedulable": (o) => String(o.spec?.unschedulable ?? false) },
+  selectable: { "spec.unschedulable": (node) => String(node.spec?.unschedulable ?? false) },
   status: statusView({
     prepareForUpdate(object, old) {
       if (object.status && !old.status?.config) delete object.status.config;

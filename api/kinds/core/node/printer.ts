@@ -42,34 +42,34 @@ const COLUMNS = [
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
 function roles(object: Node): string {
-  const out = new Set<string>();
+  const result = new Set<string>();
   for (const [key, value] of Object.entries(object.metadata.labels ?? {})) {
     if (key.startsWith(ROLE_PREFIX)) {
-      if (key.length > ROLE_PREFIX.length) out.add(key.slice(ROLE_PREFIX.length));
-    } else if (key === "kubernetes.io/role" && value) out.add(value);
+      if (key.length > ROLE_PREFIX.length) result.add(key.slice(ROLE_PREFIX.length));
+    } else if (key === "kubernetes.io/role" && value) result.add(value);
   }
-  return [...out].sort().join(",") || "<none>";
+  return [...result].sort().join(",") || "<none>";
 }
 
 function status(object: Node): string {
   // If a type of condition occurs twice, the last one counts.
   const ready = (object.status?.conditions ?? []).findLast((c: { type?: string }) => c.type === "Ready");
-  const out = [ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown"];
-  if (object.spec?.unschedulable) out.push("SchedulingDisabled");
-  return out.join(",");
+  const result = [ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown"];
+  if (object.spec?.unschedulable) result.push("SchedulingDisabled");
+  return result.join(",");
 }
 
 const address = (object: Node, type: string): string =>
-  (object.status?.addresses ?? []).find((a) => a.type === type)?.address ?? "<none>";
+  (object.status?.addresses ?? []).find((address) => address.type === type)?.address ?? "<none>";
 
-export const nodePrinter = objectPrinter<Node>(COLUMNS, (o) => {
-  const info: Partial<NodeSystemInfo> = o.status?.nodeInfo ?? {};
+export const nodePrinter = objectPrinter<Node>(COLUMNS, (node) => {
+  const info: Partial<NodeSystemInfo> = node.status?.nodeInfo ?? {};
   return [
-    status(o),
-    roles(o),
+    status(node),
+    roles(node),
     info.kubeletVersion ?? "",
-    address(o, "InternalIP"),
-    address(o, "ExternalIP"),
+    address(node, "InternalIP"),
+    address(node, "ExternalIP"),
     info.osImage || "<unknown>",
     (info.kernelVersion || "<unknown>") + (info.architecture ? ` (${info.architecture})` : ""),
     info.containerRuntimeVersion || "<unknown>",

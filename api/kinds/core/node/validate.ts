@@ -22,17 +22,17 @@ function validateTaints(taints: readonly Taint[], list = "metadata.taints"): Fie
   const seen = new Set<string>();
   return taints.flatMap((taint, i) => {
     const path = `${list}[${i}]`;
-    const out = validateLabelName(taint.key ?? "", `${path}.key`);
+    const errors = validateLabelName(taint.key ?? "", `${path}.key`);
     const value = isValidLabelValue(taint.value ?? "");
-    if (value.length > 0) out.push(invalid(`${path}.value`, taint.value, value.join(";")));
-    out.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
+    if (value.length > 0) errors.push(invalid(`${path}.value`, taint.value, value.join(";")));
+    errors.push(...validateOneOf(taint.effect, EFFECTS, `${path}.effect`));
     const key = `${taint.effect ?? ""}/${taint.key ?? ""}`;
     if (seen.has(key)) {
       const found = duplicate(path, showInternal("Taint", taint));
-      out.push({ ...found, message: `${found.message}: taints must be unique by key and effect pair` });
+      errors.push({ ...found, message: `${found.message}: taints must be unique by key and effect pair` });
     }
     seen.add(key);
-    return out;
+    return errors;
   });
 }
 
@@ -46,54 +46,56 @@ function validateAmounts(object: Node): FieldError[] {
 
 /** Features must be sorted, unique, and valid names. */
 function validateDeclaredFeatures(features: readonly string[]): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (const [i, feature] of features.entries()) {
     const path = `status.declaredFeatures[${i}]`;
     if (byteLength(feature) > 253)
-      out.push(invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`));
+      errors.push(
+        invalid(path, feature, `invalid feature name ${quote(feature)}: must be no more than 253 characters`),
+      );
     else if (!FEATURE.test(feature)) {
       const text = `invalid feature name ${quote(feature)}: must start with an UpperCamelCase segment, with subsequent segments separated by '/' (e.g., MyFeature or MyFeature/mySubFeature), and contain only alphanumeric characters and slashes`;
-      out.push(invalid(path, feature, text));
+      errors.push(invalid(path, feature, text));
     }
     const next = features[i + 1];
     if (next === undefined) continue;
-    if (next === feature) out.push(duplicate(`status.declaredFeatures[${i + 1}]`, next));
+    if (next === feature) errors.push(duplicate(`status.declaredFeatures[${i + 1}]`, next));
     else if (feature > next)
-      out.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
+      errors.push(invalid(`status.declaredFeatures[${i + 1}]`, next, "list must be sorted alphabetically"));
   }
-  return out;
+  return errors;
 }
 
 const podCIDRsOf = (object: Node): string[] => object.spec?.podCIDRs ?? [];
 
 export function validateNode(object: Node): FieldError[] {
-  const out = [
+  const errors = [
     ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
     ...validateTaints(object.spec?.taints ?? []),
     ...validateAmounts(object),
   ];
   const swap = object.status?.nodeInfo?.swap?.capacity;
   if (swap !== undefined && swap <= 0)
-    out.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
-  out.push(...validateDeclaredFeatures(object.status?.declaredFeatures ?? []));
+    errors.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
+  errors.push(...validateDeclaredFeatures(object.status?.declaredFeatures ?? []));
   const cidrs = podCIDRsOf(object);
-  for (const [i, cidr] of cidrs.entries()) out.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
+  for (const [i, cidr] of cidrs.entries()) errors.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
   if (cidrs.length > 1) {
     const bad = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
     if (bad >= 0) {
       const reason = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
-      out.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
+      errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
     }
     const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
     if (bad >= 0 || ipv6Count === 0 || ipv6Count === cidrs.length || cidrs.length > 2)
-      out.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
+      errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
   }
-  return out;
+  return errors;
 }
 
 /** Runs the checks shared by node updates and status updates. Status updates have no other checks. */
 export function validateNodeChange(object: Node, old: Node): FieldError[] {
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
     ...validateAmounts(object),
@@ -103,7 +105,7 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
   for (const [i, entry] of (object.status?.addresses ?? []).entries()) {
     const key = `${entry.type}/${entry.address}`;
     if (seen.has(key))
-      out.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
+      errors.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
     seen.add(key);
   }
   const before = podCIDRsOf(old);
@@ -111,9 +113,9 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
   const changes =
     before.length === 0 ? 0 : before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
   for (let n = 0; n < changes; n++)
-    out.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
+    errors.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
   if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
-    out.push(
+    errors.push(
       revisedBy(
         "CorrectedValidationErrors",
         forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'),
@@ -125,10 +127,10 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
           ),
       ),
     );
-  out.push(...validateTaints(object.spec?.taints ?? []));
+  errors.push(...validateTaints(object.spec?.taints ?? []));
   if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? ""))
-    out.push(forbidden("spec.externalID", "may not be updated"));
-  return out;
+    errors.push(forbidden("spec.externalID", "may not be updated"));
+  return errors;
 }
 
 export const validateNodeUpdate = (object: Node, old: Node): FieldError[] => [

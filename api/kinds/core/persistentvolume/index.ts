@@ -72,20 +72,23 @@ const PLUGINS: readonly (readonly [field: keyof PersistentVolumeSpec, shown: str
 
 function warnings(object: PersistentVolume): string[] {
   const spec = object.spec ?? {};
-  const out = Object.entries(ANNOTATIONS)
+  const result = Object.entries(ANNOTATIONS)
     .filter(([key]) => object.metadata.annotations?.[key] !== undefined)
     .map(([key, text]) => `metadata.annotations[${key}]: ${text}`);
   if (spec.persistentVolumeReclaimPolicy === "Recycle")
-    out.push(
+    result.push(
       "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.",
     );
   const terms: NodeSelectorTerm[] = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  out.push(
+  result.push(
     ...terms.flatMap((term, i) =>
       warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
     ),
   );
-  return [...out, ...PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`)];
+  return [
+    ...result,
+    ...PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`),
+  ];
 }
 
 export const persistentVolume: Kind<PersistentVolume> = {
@@ -113,15 +116,15 @@ export const persistentVolume: Kind<PersistentVolume> = {
     },
     validateUpdate: validatePersistentVolumeStatusUpdate,
   }),
-  printer: objectPrinter(COLUMNS, (o) => [
-    String(o.spec?.capacity?.storage ?? "0"),
-    accessModesText(o.spec?.accessModes),
-    o.spec?.persistentVolumeReclaimPolicy ?? "",
-    o.metadata.deletionTimestamp ? "Terminating" : (o.status?.phase ?? ""),
-    o.spec?.claimRef ? `${o.spec.claimRef.namespace ?? ""}/${o.spec.claimRef.name ?? ""}` : "",
-    storageClassOf(o),
-    o.spec?.volumeAttributesClassName ?? "<unset>",
-    o.status?.reason ?? "",
-    o.spec?.volumeMode ?? "<unset>",
+  printer: objectPrinter(COLUMNS, (volume) => [
+    String(volume.spec?.capacity?.storage ?? "0"),
+    accessModesText(volume.spec?.accessModes),
+    volume.spec?.persistentVolumeReclaimPolicy ?? "",
+    volume.metadata.deletionTimestamp ? "Terminating" : (volume.status?.phase ?? ""),
+    volume.spec?.claimRef ? `${volume.spec.claimRef.namespace ?? ""}/${volume.spec.claimRef.name ?? ""}` : "",
+    storageClassOf(volume),
+    volume.spec?.volumeAttributesClassName ?? "<unset>",
+    volume.status?.reason ?? "",
+    volume.spec?.volumeMode ?? "<unset>",
   ]),
 };

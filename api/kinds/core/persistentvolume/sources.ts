@@ -53,31 +53,31 @@ function iscsiName(name: string, path: string): FieldError[] {
 }
 
 function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string): FieldError[] {
-  const out = requireField(source.targetPortal, `${path}.targetPortal`);
+  const errors = requireField(source.targetPortal, `${path}.targetPortal`);
   const initiator = source.initiatorName ?? undefined;
   if (initiator !== undefined && byteLength(`${name}:${source.targetPortal ?? ""}`) > 64) {
     const text =
       "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
-    out.push(invalid(`${path}.targetportal`, source.targetPortal, text));
+    errors.push(invalid(`${path}.targetportal`, source.targetPortal, text));
   }
-  out.push(...(source.iqn ? iscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
+  errors.push(...(source.iqn ? iscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
   const lun = source.lun ?? 0;
-  if (lun < 0 || lun > 255) out.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
+  if (lun < 0 || lun > 255) errors.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
-    out.push(required(`${path}.secretRef`));
-  if (source.secretRef) out.push(...requireField(source.secretRef.name, `${path}.secretRef.name`));
-  return initiator === undefined ? out : [...out, ...iscsiName(initiator, `${path}.initiatorname`)];
+    errors.push(required(`${path}.secretRef`));
+  if (source.secretRef) errors.push(...requireField(source.secretRef.name, `${path}.secretRef.name`));
+  return initiator === undefined ? errors : [...errors, ...iscsiName(initiator, `${path}.initiatorname`)];
 }
 
 function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
-  const out = [...requireField(source.endpoints, `${path}.endpoints`), ...requireField(source.path, `${path}.path`)];
+  const errors = [...requireField(source.endpoints, `${path}.endpoints`), ...requireField(source.path, `${path}.path`)];
   const namespace = source.endpointsNamespace ?? undefined;
   const fieldPath = `${path}.endpointsNamespace`;
   if (namespace === "")
-    return [...out, invalid(fieldPath, "", "if the endpointnamespace is set, it must be a valid namespace name")];
+    return [...errors, invalid(fieldPath, "", "if the endpointnamespace is set, it must be a valid namespace name")];
   return namespace === undefined
-    ? out
-    : [...out, ...nameIsDNSLabel(namespace, false).map((text) => invalid(fieldPath, namespace, text))];
+    ? errors
+    : [...errors, ...nameIsDNSLabel(namespace, false).map((text) => invalid(fieldPath, namespace, text))];
 }
 
 const cinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
@@ -130,17 +130,17 @@ const SOURCES: readonly VolumeSourceRule[] = [
   { field: "hostPath", check: plain("hostPath") },
   { field: "gcePersistentDisk", path: "persistentDisk", extra: "gcePersistentDisk", check: plain("gcePersistentDisk") },
   { field: "awsElasticBlockStore", check: plain("awsElasticBlockStore") },
-  { field: "glusterfs", check: (s, _, at) => glusterfs(s.glusterfs as GlusterfsPersistentVolumeSource, at) },
+  { field: "glusterfs", check: (spec, _, at) => glusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, at) },
   { field: "flocker", check: plain("flocker") },
   { field: "nfs", check: plain("nfs") },
   { field: "rbd", check: plain("rbd") },
   { field: "quobyte", check: plain("quobyte") },
   { field: "cephfs", extra: "cephFS", check: plain("cephfs") },
-  { field: "iscsi", check: (s, name, at) => iscsi(s.iscsi as ISCSIPersistentVolumeSource, name, at) },
-  { field: "cinder", check: (s, _, at) => cinder(s.cinder as CinderPersistentVolumeSource, at) },
+  { field: "iscsi", check: (spec, name, at) => iscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, at) },
+  { field: "cinder", check: (spec, _, at) => cinder(spec.cinder as CinderPersistentVolumeSource, at) },
   { field: "fc", check: plain("fc") },
   { field: "flexVolume", check: plain("flexVolume") },
-  { field: "azureFile", check: (s, _, at) => azureFile(s.azureFile as AzureFilePersistentVolumeSource, at) },
+  { field: "azureFile", check: (spec, _, at) => azureFile(spec.azureFile as AzureFilePersistentVolumeSource, at) },
   { field: "vsphereVolume", check: plain("vsphereVolume") },
   { field: "photonPersistentDisk", check: plain("photonPersistentDisk") },
   { field: "portworxVolume", check: plain("portworxVolume") },
@@ -148,35 +148,37 @@ const SOURCES: readonly VolumeSourceRule[] = [
   { field: "scaleIO", check: plain("scaleIO") },
   {
     field: "local",
-    check: (s, _, at, root) => {
-      const path = s.local?.path ?? "";
-      const out = path ? validatePathNoBacksteps(path, `${at}.path`) : [required(`${at}.path`)];
-      return s.nodeAffinity ? out : [...out, required(`${root}.nodeAffinity`, "Local volume requires node affinity")];
+    check: (spec, _, at, root) => {
+      const path = spec.local?.path ?? "";
+      const errors = path ? validatePathNoBacksteps(path, `${at}.path`) : [required(`${at}.path`)];
+      return spec.nodeAffinity
+        ? errors
+        : [...errors, required(`${root}.nodeAffinity`, "Local volume requires node affinity")];
     },
   },
   {
     field: "storageos",
-    check: (s, _, at) => storageos(s.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
+    check: (spec, _, at) => storageos(spec.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
   },
-  { field: "csi", check: (s, _, at) => csi(s.csi as CSIPersistentVolumeSource, at) },
+  { field: "csi", check: (spec, _, at) => csi(spec.csi as CSIPersistentVolumeSource, at) },
 ];
 
 /** JSON names of all sources. */
-export const SOURCE_FIELDS = SOURCES.map((s) => s.field);
+export const SOURCE_FIELDS = SOURCES.map((rule) => rule.field);
 
 /** Validates the volume source of the spec at `root`. The volume's `name` counts toward an iSCSI length limit. */
 export function validateSources(spec: PartialVolumeSpec, name: string, root = "spec"): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let count = 0;
   for (const source of SOURCES) {
     if (!spec[source.field]) continue;
     // Upstream never reports a flex volume as an additional source.
     if (count > 0 && source.field !== "flexVolume")
-      out.push(forbidden(`${root}.${source.extra ?? source.field}`, "may not specify more than 1 volume type"));
+      errors.push(forbidden(`${root}.${source.extra ?? source.field}`, "may not specify more than 1 volume type"));
     else {
       count++;
-      out.push(...source.check(spec, name, `${root}.${source.path ?? source.field}`, root));
+      errors.push(...source.check(spec, name, `${root}.${source.path ?? source.field}`, root));
     }
   }
-  return count === 0 ? [...out, required(root, "must specify a volume type")] : out;
+  return count === 0 ? [...errors, required(root, "must specify a volume type")] : errors;
 }

@@ -48,26 +48,28 @@ const MOUNTABLE: readonly (keyof PersistentVolumeSpec)[] = [
 function validateCapacity(resources: Record<string, string> | undefined): FieldError[] {
   const capacity = resources ?? {};
   const entries = Object.entries(capacity).sort(([a], [b]) => (a < b ? -1 : 1));
-  const out: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
+  const errors: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
   if (capacity.storage === undefined || entries.length > 1) {
     const badValue = resources
       ? Object.fromEntries(entries.map(([name, q]) => [name, canonicalQuantity(String(q))]))
       : null;
-    out.push(notSupported("spec.capacity", badValue, ["storage"]));
+    errors.push(notSupported("spec.capacity", badValue, ["storage"]));
   }
   for (const [name, q] of entries) {
     const path = `spec.capacity[${name}]`;
     const whole = int64Value(String(q), 0);
-    if (whole < 0) out.push(invalid(path, whole, "must be a valid resource quantity"));
+    if (whole < 0) errors.push(invalid(path, whole, "must be a valid resource quantity"));
     if (compareQuantity(String(q), "0") <= 0)
-      out.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
+      errors.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
   }
-  return out;
+  return errors;
 }
 
 const hasInvalidValues = (affinity: VolumeNodeAffinity | undefined): boolean =>
-  (affinity?.required?.nodeSelectorTerms ?? []).some((t) =>
-    (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
+  (affinity?.required?.nodeSelectorTerms ?? []).some((term) =>
+    (term.matchExpressions ?? []).some((requirement) =>
+      (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
+    ),
   );
 
 function validateNodeAffinity(
@@ -80,11 +82,11 @@ function validateNodeAffinity(
 }
 
 function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
-  const out: FieldError[] = modes.length > 0 ? [] : [required(path)];
-  for (const mode of modes) if (!ACCESS_MODES.includes(mode)) out.push(notSupported(path, mode, ACCESS_MODES));
+  const errors: FieldError[] = modes.length > 0 ? [] : [required(path)];
+  for (const mode of modes) if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(path, mode, ACCESS_MODES));
   if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
-    out.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
-  return out;
+    errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
+  return errors;
 }
 
 /**
@@ -123,25 +125,27 @@ const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
 /** Validates a PersistentVolume's spec. `old` is used only to relax rules that the stored volume already violates. */
 function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldError[] {
   const spec = object.spec ?? {};
-  const out = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
-  out.push(...validateCapacity(spec.capacity));
+  const errors = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
+  errors.push(...validateCapacity(spec.capacity));
   const policy = spec.persistentVolumeReclaimPolicy;
   if (policy && !RECLAIM_POLICIES.includes(policy))
-    out.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
-  out.push(
+    errors.push(notSupported("spec.persistentVolumeReclaimPolicy", policy, RECLAIM_POLICIES));
+  errors.push(
     ...validateNodeAffinity(spec.nodeAffinity, old?.spec?.nodeAffinity),
     ...validateSources(spec, object.metadata.name ?? ""),
   );
-  if (recyclesRoot(spec)) out.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
+  if (recyclesRoot(spec)) errors.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
   const className = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
-  if (spec.storageClassName) out.push(...className(spec.storageClassName, "spec.storageClassName"));
+  if (spec.storageClassName) errors.push(...className(spec.storageClassName, "spec.storageClassName"));
   if (typeof spec.volumeMode === "string" && !VOLUME_MODES.includes(spec.volumeMode))
-    out.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
+    errors.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
   const attributes = spec.volumeAttributesClassName ?? null;
-  if (attributes === null) return out;
+  if (attributes === null) return errors;
   const path = "spec.volumeAttributesClassName";
-  out.push(...(attributes === "" ? [required(path, "an empty string is disallowed")] : className(attributes, path)));
-  return spec.csi ? out : [...out, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
+  errors.push(...(attributes === "" ? [required(path, "an empty string is disallowed")] : className(attributes, path)));
+  return spec.csi
+    ? errors
+    : [...errors, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
 }
 
 function validateMountOptions(object: PersistentVolume): FieldError[] {
@@ -191,23 +195,23 @@ export function validatePersistentVolumeUpdate(
     ...validateSpec(object, old),
   ];
   // Upstream validates the object twice during an update, so its errors appear twice.
-  const out = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
+  const errors = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
   const spec = structuredClone(object.spec ?? {});
   // The secret for expansion may be added later, but not changed.
   if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
   if (!internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) {
     const before = goJson(internalSource(old.spec, release), " ");
     const after = goJson(internalSource(spec, release), " ");
-    out.push(
+    errors.push(
       forbidden(
         "spec.persistentvolumesource",
         `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`,
       ),
     );
   }
-  out.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
+  errors.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
   if (old.spec?.nodeAffinity && !sameAffinity(spec.nodeAffinity, old.spec.nodeAffinity))
-    out.push(
+    errors.push(
       invalid(
         "nodeAffinity",
         showInternal("VolumeNodeAffinity", spec.nodeAffinity),
@@ -215,11 +219,11 @@ export function validatePersistentVolumeUpdate(
       ),
     );
   if ((old.spec?.volumeAttributesClassName ?? null) !== null && (spec.volumeAttributesClassName ?? null) === null)
-    out.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
-  return out;
+    errors.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
+  return errors;
 }
 
 export function validatePersistentVolumeStatusUpdate(object: PersistentVolume, old: PersistentVolume): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  return object.metadata.resourceVersion ? out : [...out, required("resourceVersion")];
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  return object.metadata.resourceVersion ? errors : [...errors, required("resourceVersion")];
 }

@@ -35,12 +35,12 @@ const COLUMNS = [
 ];
 
 function warnings(object: PersistentVolumeClaim): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   if (object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined)
-    out.push(
+    result.push(
       `metadata.annotations[${STORAGE_CLASS_ANNOTATION}]: deprecated since v1.8; use "storageClassName" attribute instead`,
     );
-  return [...out, ...claimSpecWarnings(object.spec, "spec")];
+  return [...result, ...claimSpecWarnings(object.spec, "spec")];
 }
 
 export const persistentVolumeClaim: Kind<PersistentVolumeClaim> = {
@@ -78,17 +78,17 @@ export const persistentVolumeClaim: Kind<PersistentVolumeClaim> = {
   warnings,
   returnDeletedObject: true,
   status: statusView({ validateUpdate: validateClaimStatusUpdate }),
-  printer: objectPrinter(COLUMNS, (o) => {
-    const bound = Boolean(o.spec?.volumeName);
+  printer: objectPrinter(COLUMNS, (claim) => {
+    const bound = Boolean(claim.spec?.volumeName);
     return [
-      o.metadata.deletionTimestamp ? "Terminating" : (o.status?.phase ?? ""),
-      o.spec?.volumeName ?? "",
+      claim.metadata.deletionTimestamp ? "Terminating" : (claim.status?.phase ?? ""),
+      claim.spec?.volumeName ?? "",
       // A bound claim without a capacity, for example a Lost one, shows the zero quantity.
-      bound ? String(o.status?.capacity?.storage ?? "0") : "",
-      bound ? accessModesText(o.status?.accessModes) : "",
-      storageClassOf(o),
-      o.spec?.volumeAttributesClassName ?? "<unset>",
-      o.spec?.volumeMode ?? "<unset>",
+      bound ? String(claim.status?.capacity?.storage ?? "0") : "",
+      bound ? accessModesText(claim.status?.accessModes) : "",
+      storageClassOf(claim),
+      claim.spec?.volumeAttributesClassName ?? "<unset>",
+      claim.spec?.volumeMode ?? "<unset>",
     ];
   }),
 };

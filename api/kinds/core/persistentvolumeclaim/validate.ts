@@ -112,7 +112,7 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
       "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
     out.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
   }
-  const size = (o: PersistentVolumeClaim): string => String(o.spec?.resources?.requests?.storage ?? "0");
+  const size = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
   // A smaller request undoes a failed expansion; it cannot be below the volume's capacity.
   if (
     compareQuantity(size(object), size(old)) < 0 &&
@@ -128,32 +128,32 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
 
 /** Validates a resource name in a claim's status. It must be "storage" or a qualified name outside kubernetes.io. */
 function validateResourceKey(name: string, path: string): FieldError[] {
-  const out = validateQualifiedName(name, path);
-  if (out.length === 0 && isNativeResource(name) && name !== "storage")
-    out.push(notSupportedText(path, name, ["storage"]));
-  return out;
+  const errors = validateQualifiedName(name, path);
+  if (errors.length === 0 && isNativeResource(name) && name !== "storage")
+    errors.push(notSupportedText(path, name, ["storage"]));
+  return errors;
 }
 
 const negative = (quantity: string, path: string): FieldError[] =>
   int64Value(quantity, 0) < 0 ? [invalid(path, int64Value(quantity, 0), "must be a valid resource quantity")] : [];
 
 export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  if (!object.metadata.resourceVersion) out.push(required("resourceVersion"));
-  if (!object.spec?.accessModes?.length) out.push(required("Spec.accessModes"));
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  if (!object.metadata.resourceVersion) errors.push(required("resourceVersion"));
+  if (!object.spec?.accessModes?.length) errors.push(required("Spec.accessModes"));
   const status = object.status ?? {};
   for (const [name, quantity] of sortedAmounts(status.capacity))
-    out.push(...negative(quantity, `status.capacity[${name}]`));
+    errors.push(...negative(quantity, `status.capacity[${name}]`));
   const statuses = "status.allocatedResourceStatuses";
   for (const [name, value] of sortedAmounts(status.allocatedResourceStatuses)) {
-    out.push(...validateResourceKey(name, statuses));
-    if (!RESIZE_STATUSES.includes(value)) out.push(notSupported(statuses, name, [...RESIZE_STATUSES].sort()));
+    errors.push(...validateResourceKey(name, statuses));
+    if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statuses, name, [...RESIZE_STATUSES].sort()));
   }
   for (const [name, quantity] of sortedAmounts(status.allocatedResources)) {
     const path = "status.allocatedResources";
     const key = validateResourceKey(name, path);
     const bad = key.length > 0 ? key : negative(quantity, `${path}[${name}]`);
-    out.push(...(bad.length > 0 ? bad : validateAmount("storage", quantity, `${path}[${name}]`)));
+    errors.push(...(bad.length > 0 ? bad : validateAmount("storage", quantity, `${path}[${name}]`)));
   }
-  return out;
+  return errors;
 }

@@ -45,29 +45,29 @@ export function validatePodAnnotations(
   options: PodValidationOptions,
 ): FieldError[] {
   const all = annotations ?? {};
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (MIRROR_POD in all && !spec.nodeName)
-    out.push(
+    errors.push(
       invalid(`${path}[${MIRROR_POD}]`, all[MIRROR_POD], "must set spec.nodeName if mirror pod annotation is set"),
     );
-  if (all[TOLERATIONS]) out.push(...validateTolerationsAnnotation(all[TOLERATIONS], path, options));
+  if (all[TOLERATIONS]) errors.push(...validateTolerationsAnnotation(all[TOLERATIONS], path, options));
   if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(all))
-    out.push(invalid(`${path}[${DELETION_COST}]`, all[DELETION_COST], "must be a 32bit integer"));
-  if (all[SECCOMP_POD] !== undefined) out.push(...validateSeccompValue(all[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
+    errors.push(invalid(`${path}[${DELETION_COST}]`, all[DELETION_COST], "must be a 32bit integer"));
+  if (all[SECCOMP_POD] !== undefined) errors.push(...validateSeccompValue(all[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
   const keys = Object.keys(all).sort();
   for (const key of keys)
-    if (key.startsWith(SECCOMP_CONTAINER_PREFIX)) out.push(...validateSeccompValue(all[key], `${path}.${key}`));
+    if (key.startsWith(SECCOMP_CONTAINER_PREFIX)) errors.push(...validateSeccompValue(all[key], `${path}.${key}`));
   let names: Set<string | undefined> | undefined;
   for (const key of keys) {
     if (!key.startsWith(APPARMOR_PREFIX)) continue;
-    names ??= new Set(visitContainers(spec, "").map(([c]) => c.name));
+    names ??= new Set(visitContainers(spec, "").map(([container]) => container.name));
     const container = key.slice(APPARMOR_PREFIX.length);
     const profile = all[key];
-    if (!names.has(container)) out.push(invalid(`${path}[${key}]`, container, "container not found"));
+    if (!names.has(container)) errors.push(invalid(`${path}[${key}]`, container, "container not found"));
     if (!["", "runtime/default", "unconfined"].includes(profile) && !profile.startsWith("localhost/"))
-      out.push(invalid(`${path}[${key}]`, profile, `invalid AppArmor profile name: ${quote(profile)}`));
+      errors.push(invalid(`${path}[${key}]`, profile, `invalid AppArmor profile name: ${quote(profile)}`));
   }
-  return out;
+  return errors;
 }
 
 /** Source: ValidatePodSpecificAnnotationUpdates: AppArmor and mirror annotations cannot change. */
@@ -78,19 +78,19 @@ export function validatePodAnnotationsUpdate(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (const key of Object.keys(old ?? {}).sort()) {
     if (annotations?.[key] === old?.[key]) continue;
     if (key.startsWith(APPARMOR_PREFIX))
-      out.push(forbidden(`${path}[${key}]`, "may not remove or update AppArmor annotations"));
-    if (key === MIRROR_POD) out.push(forbidden(`${path}[${key}]`, "may not remove or update mirror pod annotation"));
+      errors.push(forbidden(`${path}[${key}]`, "may not remove or update AppArmor annotations"));
+    if (key === MIRROR_POD) errors.push(forbidden(`${path}[${key}]`, "may not remove or update mirror pod annotation"));
   }
   for (const key of Object.keys(annotations ?? {}).sort()) {
     if (old && key in old) continue;
-    if (key.startsWith(APPARMOR_PREFIX)) out.push(forbidden(`${path}[${key}]`, "may not add AppArmor annotations"));
-    if (key === MIRROR_POD) out.push(forbidden(`${path}[${key}]`, "may not add mirror pod annotation"));
+    if (key.startsWith(APPARMOR_PREFIX)) errors.push(forbidden(`${path}[${key}]`, "may not add AppArmor annotations"));
+    if (key === MIRROR_POD) errors.push(forbidden(`${path}[${key}]`, "may not add mirror pod annotation"));
   }
-  return [...out, ...validatePodAnnotations(annotations, spec, path, options)];
+  return [...errors, ...validatePodAnnotations(annotations, spec, path, options)];
 }
 
 /** Checks that a seccomp or AppArmor annotation names the same profile as the corresponding field. */
@@ -118,11 +118,11 @@ function validateProfileMatch(
 
 /** Source: validateSeccompAnnotationsAndFields; `path` is the spec's. */
 export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (!annotations) return out;
+  const errors: FieldError[] = [];
+  if (!annotations) return errors;
   const ofPod = annotations[SECCOMP_POD];
   if (spec.securityContext?.seccompProfile && ofPod !== undefined)
-    out.push(
+    errors.push(
       ...validateProfileMatch(
         ofPod,
         spec.securityContext.seccompProfile,
@@ -130,32 +130,32 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
         "seccomp",
       ),
     );
-  for (const [c, at] of visitContainers(spec, path)) {
-    const annotation = annotations[SECCOMP_CONTAINER_PREFIX + c.name];
-    if (c.securityContext?.seccompProfile && annotation !== undefined)
-      out.push(
+  for (const [container, at] of visitContainers(spec, path)) {
+    const annotation = annotations[SECCOMP_CONTAINER_PREFIX + container.name];
+    if (container.securityContext?.seccompProfile && annotation !== undefined)
+      errors.push(
         ...validateProfileMatch(
           annotation,
-          c.securityContext.seccompProfile,
+          container.securityContext.seccompProfile,
           `${at}.securityContext.seccompProfile`,
           "seccomp",
         ),
       );
   }
-  return out;
+  return errors;
 }
 
 /** Source: validateAppArmorAnnotationsAndFieldsMatchOnCreate; a container without a profile has the pod's. */
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
-  const out: FieldError[] = [];
-  for (const [c, at] of visitContainers(spec, path)) {
-    const profile = c.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
-    const annotation = annotations[APPARMOR_PREFIX + c.name];
+  const errors: FieldError[] = [];
+  for (const [container, at] of visitContainers(spec, path)) {
+    const profile = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
+    const annotation = annotations[APPARMOR_PREFIX + container.name];
     if (profile && annotation !== undefined)
-      out.push(...validateProfileMatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
+      errors.push(...validateProfileMatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
   }
-  return out;
+  return errors;
 }
 
 /**

@@ -32,16 +32,16 @@ export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOpti
 }
 
 function validateReference(ref: TypedObjectReference, path: string, anyGroup: boolean): FieldError[] {
-  const out: FieldError[] = [
+  const errors: FieldError[] = [
     ...(ref.name ? [] : [required(`${path}.name`)]),
     ...(ref.kind ? [] : [required(`${path}.kind`)]),
   ];
   const group = ref.apiGroup ?? "";
   if (group === "" && ref.kind !== "PersistentVolumeClaim")
-    out.push(invalid(path, ref.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
-  if (group !== "" && !anyGroup) out.push(...validateDNS1123Subdomain(group, `${path}.apiGroup`));
-  if (ref.namespace) out.push(...validateDNS1123Label(ref.namespace, `${path}.namespace`));
-  return out;
+    errors.push(invalid(path, ref.kind ?? "", "must be 'PersistentVolumeClaim' when referencing the default apiGroup"));
+  if (group !== "" && !anyGroup) errors.push(...validateDNS1123Subdomain(group, `${path}.apiGroup`));
+  if (ref.namespace) errors.push(...validateDNS1123Label(ref.namespace, `${path}.namespace`));
+  return errors;
 }
 
 /** Whether two data source references are equal. `apiGroup` is a pointer in Go, so "" differs from unset. */
@@ -56,9 +56,9 @@ export function validateClaimSpec(
   options = STRICT,
 ): FieldError[] {
   const modes = spec.accessModes ?? [];
-  const out: FieldError[] =
+  const errors: FieldError[] =
     modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")];
-  out.push(
+  errors.push(
     ...validateLabelSelector(
       spec.selector as LabelSelector,
       { allowInvalidLabelValueInSelector: options.anyLabelValue },
@@ -66,28 +66,29 @@ export function validateClaimSpec(
     ),
   );
   for (const mode of modes)
-    if (!ACCESS_MODES.includes(mode)) out.push(notSupported(`${path}.accessModes`, mode, ACCESS_MODES));
+    if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(`${path}.accessModes`, mode, ACCESS_MODES));
   if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
-    out.push(forbidden(`${path}.accessModes`, "may not use ReadWriteOncePod with other access modes"));
+    errors.push(forbidden(`${path}.accessModes`, "may not use ReadWriteOncePod with other access modes"));
   const storage = spec.resources?.requests?.storage;
   const fieldPath = `${path}.resources[storage]`;
-  if (storage === undefined) out.push(required(fieldPath));
+  if (storage === undefined) errors.push(required(fieldPath));
   else if (compareQuantity(String(storage), "0") <= 0)
-    out.push(invalid(fieldPath, canonicalQuantity(String(storage)), "must be greater than zero"));
-  else out.push(...validateAmount("storage", String(storage), fieldPath));
-  if (spec.storageClassName) out.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
+    errors.push(invalid(fieldPath, canonicalQuantity(String(storage)), "must be greater than zero"));
+  else errors.push(...validateAmount("storage", String(storage), fieldPath));
+  if (spec.storageClassName)
+    errors.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
   if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
-    out.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
+    errors.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
   const { dataSource, dataSourceRef } = spec;
   if (dataSource)
-    out.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
-  if (dataSourceRef) out.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.anyGroup));
+    errors.push(...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.anyGroup));
+  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.anyGroup));
   // Upstream's error has a field.Path as the value, which prints as an empty object.
   if (dataSource && dataSourceRef?.namespace)
-    out.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
+    errors.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
   else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef))
-    out.push(invalid(path, {}, "must match dataSourceRef"));
+    errors.push(invalid(path, {}, "must match dataSourceRef"));
   if (spec.volumeAttributesClassName)
-    out.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
-  return out;
+    errors.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
+  return errors;
 }

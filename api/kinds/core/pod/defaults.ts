@@ -52,20 +52,20 @@ function defaultEnv(env: EnvVar): void {
   if (env.valueFrom?.fileKeyRef) env.valueFrom.fileKeyRef.optional ??= false;
 }
 
-function defaultContainer(c: Mutable<Container>): void {
-  c.imagePullPolicy ||= pullPolicy(c.image);
-  c.terminationMessagePath ||= "/dev/termination-log";
-  c.terminationMessagePolicy ||= "File";
-  for (const port of c.ports ?? []) port.protocol ||= "TCP";
-  for (const env of c.env ?? []) defaultEnv(env);
+function defaultContainer(mutable: Mutable<Container>): void {
+  mutable.imagePullPolicy ||= pullPolicy(mutable.image);
+  mutable.terminationMessagePath ||= "/dev/termination-log";
+  mutable.terminationMessagePolicy ||= "File";
+  for (const port of mutable.ports ?? []) port.protocol ||= "TCP";
+  for (const env of mutable.env ?? []) defaultEnv(env);
   // Resources are a plain struct upstream: a missing value equals an empty one.
-  c.resources ??= {};
-  defaultRequirements(c.resources);
-  defaultProbe(c.livenessProbe);
-  defaultProbe(c.readinessProbe);
-  defaultProbe(c.startupProbe);
-  defaultHTTPGet(c.lifecycle?.postStart?.httpGet);
-  defaultHTTPGet(c.lifecycle?.preStop?.httpGet);
+  mutable.resources ??= {};
+  defaultRequirements(mutable.resources);
+  defaultProbe(mutable.livenessProbe);
+  defaultProbe(mutable.readinessProbe);
+  defaultProbe(mutable.startupProbe);
+  defaultHTTPGet(mutable.lifecycle?.postStart?.httpGet);
+  defaultHTTPGet(mutable.lifecycle?.preStop?.httpGet);
 }
 
 function hasSource(volume: Volume): boolean {
@@ -95,20 +95,20 @@ export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO 
 }
 
 /** A volume without a source becomes an emptyDir. */
-function defaultVolume(v: Mutable<Volume>): void {
-  if (!hasSource(v)) v.emptyDir = {};
-  defaultSharedSources(v);
-  if (v.image) v.image.pullPolicy ||= pullPolicy(v.image.reference);
-  if (v.secret) v.secret.defaultMode ??= 0o644;
-  if (v.downwardAPI) v.downwardAPI.defaultMode ??= 0o644;
-  for (const item of v.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
-  if (v.configMap) v.configMap.defaultMode ??= 0o644;
-  if (v.projected) v.projected.defaultMode ??= 0o644;
-  for (const source of v.projected?.sources ?? []) {
+function defaultVolume(mutable: Mutable<Volume>): void {
+  if (!hasSource(mutable)) mutable.emptyDir = {};
+  defaultSharedSources(mutable);
+  if (mutable.image) mutable.image.pullPolicy ||= pullPolicy(mutable.image.reference);
+  if (mutable.secret) mutable.secret.defaultMode ??= 0o644;
+  if (mutable.downwardAPI) mutable.downwardAPI.defaultMode ??= 0o644;
+  for (const item of mutable.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
+  if (mutable.configMap) mutable.configMap.defaultMode ??= 0o644;
+  if (mutable.projected) mutable.projected.defaultMode ??= 0o644;
+  for (const source of mutable.projected?.sources ?? []) {
     for (const item of source.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
     if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600;
   }
-  const template = v.ephemeral?.volumeClaimTemplate;
+  const template = mutable.ephemeral?.volumeClaimTemplate;
   if (template) {
     template.spec ??= emptyStruct();
     const claim = template.spec;
@@ -128,9 +128,9 @@ function defaultPodSpec(spec: Mutable<PodSpec>): void {
   if (spec.serviceAccountName) spec.serviceAccount = spec.serviceAccountName;
   else delete spec.serviceAccount;
   for (const volume of spec.volumes ?? []) defaultVolume(volume);
-  for (const c of spec.initContainers ?? []) defaultContainer(c);
-  for (const c of spec.containers ?? []) defaultContainer(c);
-  for (const c of spec.ephemeralContainers ?? []) defaultContainer(c);
+  for (const container of spec.initContainers ?? []) defaultContainer(container);
+  for (const container of spec.containers ?? []) defaultContainer(container);
+  for (const container of spec.ephemeralContainers ?? []) defaultContainer(container);
   roundAmounts(spec.overhead as MutableAmounts);
   defaultRequirements(spec.resources);
 }
@@ -153,11 +153,11 @@ export function defaultPodTemplate(template: Mutable<PodTemplateSpec>): void {
 }
 
 /** Defaults missing requests to the limits. Applies to pods but not to templates. */
-function requestsFromLimits(c: Container): void {
-  const limits = c.resources?.limits;
-  if (!c.resources || !limits) return;
-  c.resources.requests ??= {};
-  for (const [name, value] of Object.entries(limits)) c.resources.requests[name] ??= value;
+function requestsFromLimits(container: Container): void {
+  const limits = container.resources?.limits;
+  if (!container.resources || !limits) return;
+  container.resources.requests ??= {};
+  for (const [name, value] of Object.entries(limits)) container.resources.requests[name] ??= value;
 }
 
 /**
@@ -201,22 +201,22 @@ export function defaultPodLevelResources(spec: PodSpec, features: Features): voi
 export function defaultPod(pod: Pod, { features }: Release): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;
-  for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(c);
+  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) requestsFromLimits(container);
   // with the gate, the strategy sets these defaults, after admission
   if (!features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
   spec.enableServiceLinks ??= true;
   if (spec.hostNetwork)
-    for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
-      for (const port of c.ports ?? []) port.hostPort ||= port.containerPort;
+    for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
+      for (const port of container.ports ?? []) port.hostPort ||= port.containerPort;
   defaultPodSpec(spec);
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   dropInitContainerAnnotations(pod.metadata?.annotations);
   const status = pod.status;
   if (!status) return;
   for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
-    for (const c of list ?? []) {
-      roundAmounts(c.allocatedResources as MutableAmounts);
-      defaultRequirements(c.resources);
+    for (const status of list ?? []) {
+      roundAmounts(status.allocatedResources as MutableAmounts);
+      defaultRequirements(status.resources);
     }
   // podIP and podIPs have the same address; podIP wins when they differ.
   if (status.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];

@@ -62,30 +62,31 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   const lines: ComparedLines = { a, b, at: indexLines(b) };
   const matches: DiffMatch[] = [];
   const collect = (alo: number, ahi: number, blo: number, bhi: number): void => {
-    const m = longestMatch(lines, alo, ahi, blo, bhi);
-    if (m.size === 0) return;
-    if (alo < m.a && blo < m.b) collect(alo, m.a, blo, m.b);
-    matches.push(m);
-    if (m.a + m.size < ahi && m.b + m.size < bhi) collect(m.a + m.size, ahi, m.b + m.size, bhi);
+    const match = longestMatch(lines, alo, ahi, blo, bhi);
+    if (match.size === 0) return;
+    if (alo < match.a && blo < match.b) collect(alo, match.a, blo, match.b);
+    matches.push(match);
+    if (match.a + match.size < ahi && match.b + match.size < bhi)
+      collect(match.a + match.size, ahi, match.b + match.size, bhi);
   };
   collect(0, a.length, 0, b.length);
   // Merge adjacent matches. A final empty match acts as a sentinel.
   const merged: DiffMatch[] = [];
-  for (const m of matches) {
+  for (const match of matches) {
     const last = merged[merged.length - 1];
-    if (last && last.a + last.size === m.a && last.b + last.size === m.b)
-      merged[merged.length - 1] = { ...last, size: last.size + m.size };
-    else merged.push(m);
+    if (last && last.a + last.size === match.a && last.b + last.size === match.b)
+      merged[merged.length - 1] = { ...last, size: last.size + match.size };
+    else merged.push(match);
   }
   merged.push({ a: a.length, b: b.length, size: 0 });
   const codes: OpCode[] = [];
   let [i, j] = [0, 0];
-  for (const m of merged) {
-    if (i < m.a && j < m.b) codes.push(["replace", i, m.a, j, m.b]);
-    else if (i < m.a) codes.push(["delete", i, m.a, j, m.b]);
-    else if (j < m.b) codes.push(["insert", i, m.a, j, m.b]);
-    if (m.size > 0) codes.push(["equal", m.a, m.a + m.size, m.b, m.b + m.size]);
-    [i, j] = [m.a + m.size, m.b + m.size];
+  for (const match of merged) {
+    if (i < match.a && j < match.b) codes.push(["replace", i, match.a, j, match.b]);
+    else if (i < match.a) codes.push(["delete", i, match.a, j, match.b]);
+    else if (j < match.b) codes.push(["insert", i, match.a, j, match.b]);
+    if (match.size > 0) codes.push(["equal", match.a, match.a + match.size, match.b, match.b + match.size]);
+    [i, j] = [match.a + match.size, match.b + match.size];
   }
   return codes;
 }
@@ -127,16 +128,16 @@ function range(start: number, stop: number): string {
 export function unifiedDiff(from: string, to: string, context = 3): string {
   const a = from.split("\n");
   const b = to.split("\n");
-  let out = "";
+  let result = "";
   for (const group of groupIntoHunks(opCodes(a, b), context)) {
     const first = group[0];
     const last = group[group.length - 1];
-    out += `@@ -${range(first[1], last[2])} +${range(first[3], last[4])} @@\n`;
+    result += `@@ -${range(first[1], last[2])} +${range(first[3], last[4])} @@\n`;
     for (const [tag, i1, i2, j1, j2] of group) {
-      if (tag === "equal") for (const line of a.slice(i1, i2)) out += ` ${line}\n`;
-      if (tag === "replace" || tag === "delete") for (const line of a.slice(i1, i2)) out += `-${line}\n`;
-      if (tag === "replace" || tag === "insert") for (const line of b.slice(j1, j2)) out += `+${line}\n`;
+      if (tag === "equal") for (const line of a.slice(i1, i2)) result += ` ${line}\n`;
+      if (tag === "replace" || tag === "delete") for (const line of a.slice(i1, i2)) result += `-${line}\n`;
+      if (tag === "replace" || tag === "insert") for (const line of b.slice(j1, j2)) result += `+${line}\n`;
     }
   }
-  return out;
+  return result;
 }

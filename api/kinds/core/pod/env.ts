@@ -106,40 +106,41 @@ function validateDivisor(resource: string, divisor: string | undefined, path: st
 
 /** Validates a reference to a container's resource; volumes must name the container. */
 export function validateResourceFieldSelector(ref: ResourceFieldSelector, path: string, volume: boolean): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const resource = ref.resource ?? "";
-  if (volume && !ref.containerName) out.push(required(`${path}.containerName`));
-  else if (resource === "") out.push(required(`${path}.resource`));
+  if (volume && !ref.containerName) errors.push(required(`${path}.containerName`));
+  else if (resource === "") errors.push(required(`${path}.resource`));
   else if (!CONTAINER_RESOURCES.includes(resource) && !/^(limits|requests)\.hugepages-/.test(resource))
-    out.push(notSupportedText(`${path}.resource`, resource, CONTAINER_RESOURCES));
-  return [...out, ...validateDivisor(resource, ref.divisor, path)];
+    errors.push(notSupportedText(`${path}.resource`, resource, CONTAINER_RESOURCES));
+  return [...errors, ...validateDivisor(resource, ref.divisor, path)];
 }
 
 function validateKeySelector(ref: { name?: string; key?: string }, path: string): FieldError[] {
   const [name, key] = [ref.name ?? "", ref.key ?? ""];
-  const out = validateDNS1123Subdomain(name, `${path}.name`);
-  out.push(...validateRequired(key, isConfigMapKey, `${path}.key`));
-  return out;
+  const errors = validateDNS1123Subdomain(name, `${path}.name`);
+  errors.push(...validateRequired(key, isConfigMapKey, `${path}.key`));
+  return errors;
 }
 
 function validateFileKeyRef(ref: FileKeySelector, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const [key, volume, file] = [ref.key ?? "", ref.volumeName ?? "", ref.path ?? ""];
-  out.push(...validateRequired(key, isRelaxedEnvVarName, `${path}.key`));
-  out.push(...validateRequired(volume, isDNS1123Label, `${path}.volumeName`));
-  if (file === "") out.push(required(`${path}.path`));
-  else out.push(...validatePathNoBacksteps(file, `${path}.path`));
-  return out;
+  errors.push(...validateRequired(key, isRelaxedEnvVarName, `${path}.key`));
+  errors.push(...validateRequired(volume, isDNS1123Label, `${path}.volumeName`));
+  if (file === "") errors.push(required(`${path}.path`));
+  else errors.push(...validatePathNoBacksteps(file, `${path}.path`));
+  return errors;
 }
 
 function validateValueFrom(source: EnvVarSource, value: string | undefined, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (source.fieldRef) out.push(...validateObjectFieldSelector(source.fieldRef, ENV_FIELD_PATHS, `${path}.fieldRef`));
+  const errors: FieldError[] = [];
+  if (source.fieldRef)
+    errors.push(...validateObjectFieldSelector(source.fieldRef, ENV_FIELD_PATHS, `${path}.fieldRef`));
   if (source.resourceFieldRef)
-    out.push(...validateResourceFieldSelector(source.resourceFieldRef, `${path}.resourceFieldRef`, false));
-  if (source.configMapKeyRef) out.push(...validateKeySelector(source.configMapKeyRef, `${path}.configMapKeyRef`));
-  if (source.secretKeyRef) out.push(...validateKeySelector(source.secretKeyRef, `${path}.secretKeyRef`));
-  if (source.fileKeyRef) out.push(...validateFileKeyRef(source.fileKeyRef, `${path}.fileKeyRef`));
+    errors.push(...validateResourceFieldSelector(source.resourceFieldRef, `${path}.resourceFieldRef`, false));
+  if (source.configMapKeyRef) errors.push(...validateKeySelector(source.configMapKeyRef, `${path}.configMapKeyRef`));
+  if (source.secretKeyRef) errors.push(...validateKeySelector(source.secretKeyRef, `${path}.secretKeyRef`));
+  if (source.fileKeyRef) errors.push(...validateFileKeyRef(source.fileKeyRef, `${path}.fileKeyRef`));
   const count = [
     source.fieldRef,
     source.resourceFieldRef,
@@ -148,62 +149,63 @@ function validateValueFrom(source: EnvVarSource, value: string | undefined, path
     source.fileKeyRef,
   ].filter(Boolean).length;
   if (count === 0)
-    out.push(
+    errors.push(
       invalid(
         path,
         "",
         "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
       ),
     );
-  else if (value) out.push(invalid(path, "", "may not be specified when `value` is not empty"));
-  else if (count > 1) out.push(invalid(path, "", "may not have more than one field specified at a time"));
-  return out;
+  else if (value) errors.push(invalid(path, "", "may not be specified when `value` is not empty"));
+  else if (count > 1) errors.push(invalid(path, "", "may not have more than one field specified at a time"));
+  return errors;
 }
 
 export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (const [i, ev] of (vars ?? []).entries()) {
     const name = ev.name ?? "";
-    out.push(...validateRequired(name, isRelaxedEnvVarName, `${path}[${i}].name`));
-    if (ev.valueFrom) out.push(...validateValueFrom(ev.valueFrom, ev.value, `${path}[${i}].valueFrom`));
+    errors.push(...validateRequired(name, isRelaxedEnvVarName, `${path}[${i}].name`));
+    if (ev.valueFrom) errors.push(...validateValueFrom(ev.valueFrom, ev.value, `${path}[${i}].valueFrom`));
   }
-  return out;
+  return errors;
 }
 
 export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, path: string): FieldError[] {
   return (sources ?? []).flatMap((source, i) => {
     const itemPath = `${path}[${i}]`;
-    const out: FieldError[] = source.prefix
+    const errors: FieldError[] = source.prefix
       ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${itemPath}.prefix`, source.prefix, text))
       : [];
     const refs = (["configMapRef", "secretRef"] as const).filter((field) => source[field]);
     for (const field of refs) {
       const name = source[field]?.name ?? "";
-      if (name === "") out.push(required(`${itemPath}.${field}.name`));
+      if (name === "") errors.push(required(`${itemPath}.${field}.name`));
       else
-        for (const text of nameIsDNSSubdomain(name, true)) out.push(invalid(`${itemPath}.${field}.name`, name, text));
+        for (const text of nameIsDNSSubdomain(name, true))
+          errors.push(invalid(`${itemPath}.${field}.name`, name, text));
     }
     // Upstream's error names the list, not the item.
-    if (refs.length === 0) out.push(invalid(path, "", "must specify one of: `configMapRef` or `secretRef`"));
-    else if (refs.length > 1) out.push(invalid(path, "", "may not have more than one field specified at a time"));
-    return out;
+    if (refs.length === 0) errors.push(invalid(path, "", "must specify one of: `configMapRef` or `secretRef`"));
+    else if (refs.length > 1) errors.push(invalid(path, "", "may not have more than one field specified at a time"));
+    return errors;
   });
 }
 
 /** Checks that each `fileKeyRef` refers to an emptyDir volume of the pod. */
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
-  for (const [c, at] of visitContainers(spec, path, (item) => item.env))
-    for (const [i, ev] of c.env?.entries() ?? []) {
+  for (const [container, at] of visitContainers(spec, path, (item) => item.env))
+    for (const [i, ev] of container.env?.entries() ?? []) {
       const ref = ev.valueFrom?.fileKeyRef;
       if (!ref) continue;
-      volumes ??= new Map((spec.volumes ?? []).map((v) => [v.name ?? "", v]));
+      volumes ??= new Map((spec.volumes ?? []).map((volume) => [volume.name ?? "", volume]));
       const field = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`;
       const name = ref.volumeName ?? "";
       const volume = volumes.get(name);
-      if (!volume) out.push(notFound(field, name));
-      else if (!volume.emptyDir) out.push(invalid(field, name, "referenced volume must be of type emptyDir"));
+      if (!volume) errors.push(notFound(field, name));
+      else if (!volume.emptyDir) errors.push(invalid(field, name, "referenced volume must be of type emptyDir"));
     }
-  return out;
+  return errors;
 }

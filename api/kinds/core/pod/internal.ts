@@ -73,19 +73,19 @@ const isSelector = (value: unknown): value is LabelSelector =>
 
 function labelSelector(selector: unknown): unknown {
   if (!isSelector(selector)) return selector;
-  const out: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   if (selector.matchLabels && Object.keys(selector.matchLabels).length > 0)
-    out.matchLabels = sortedMap(selector.matchLabels, (v) => v);
+    result.matchLabels = sortedMap(selector.matchLabels, (value) => value);
   if (selector.matchExpressions?.length)
-    out.matchExpressions = selector.matchExpressions.map((e) => ({
-      key: e.key ?? "",
-      operator: e.operator ?? "",
-      ...(e.values?.length ? { values: e.values } : {}),
+    result.matchExpressions = selector.matchExpressions.map((requirement) => ({
+      key: requirement.key ?? "",
+      operator: requirement.operator ?? "",
+      ...(requirement.values?.length ? { values: requirement.values } : {}),
     }));
-  return out;
+  return result;
 }
 
-const sortedMap = (map: Record<string, unknown>, f: (v: unknown) => unknown): Record<string, unknown> =>
+const sortedMap = (map: Record<string, unknown>, f: (value: unknown) => unknown): Record<string, unknown> =>
   Object.fromEntries(
     Object.keys(map)
       .sort()
@@ -100,7 +100,7 @@ function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unkno
   if (type.startsWith("{}"))
     return value === undefined || value === null
       ? null
-      : sortedMap(structOf(value), (v) => convert(type.slice(2), v, release));
+      : sortedMap(structOf(value), (value) => convert(type.slice(2), value, release));
   if (type.startsWith("?") || type.startsWith("*"))
     return value === undefined || value === null ? null : convert(type.slice(1), value, release);
   switch (type) {
@@ -126,7 +126,7 @@ function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unkno
 
 /** Converts metadata to Go's field order, omitting empty fields. */
 export function internalMetadata(meta: unknown): Record<string, unknown> {
-  const out: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const field of schemaFields(OBJECT_META).keys()) {
     const value = structOf(meta)[field] ?? "";
     const empty =
@@ -134,21 +134,21 @@ export function internalMetadata(meta: unknown): Record<string, unknown> {
       (value === 0 && field === "generation") ||
       (typeof value === "object" && Object.keys(value).length === 0);
     if (empty) continue;
-    if (field === "labels" || field === "annotations") out[field] = sortedMap(structOf(value), (v) => v);
-    else out[field] = field === "deletionTimestamp" ? timeOrNull(String(value)) : value;
+    if (field === "labels" || field === "annotations") result[field] = sortedMap(structOf(value), (value) => value);
+    else result[field] = field === "deletionTimestamp" ? timeOrNull(String(value)) : value;
   }
-  return out;
+  return result;
 }
 
 /** Converts an object to its internal Go struct, with Go's field names and order, and zero values for unset fields. */
 export function internal(type: string, value: unknown, release = DEFAULT_RELEASE): Record<string, unknown> {
   const source = internalStruct(type, value);
-  const out: Record<string, unknown> = {};
+  const result: Record<string, unknown> = {};
   for (const field of fieldsOf(type, release)) {
-    if (field.go === "~") Object.assign(out, internalMetadata(source.metadata));
-    else out[field.go] = convert(field.type, source[field.json], release);
+    if (field.go === "~") Object.assign(result, internalMetadata(source.metadata));
+    else result[field.go] = convert(field.type, source[field.json], release);
   }
-  return out;
+  return result;
 }
 
 /** Formats a value as its internal Go type, for "Invalid value" errors. Pass `release` if the type varies by version. */

@@ -29,10 +29,10 @@ export function isValidDeletionCost(annotations: Readonly<Record<string, string>
 }
 
 const affinityTerms = (affinity: Affinity | undefined) =>
-  [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((a) => [
-    ...(a?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...(a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
-      (t): Partial<PodAffinityTerm> => t.podAffinityTerm ?? {},
+  [affinity?.podAffinity, affinity?.podAntiAffinity].flatMap((affinity) => [
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      (term): Partial<PodAffinityTerm> => term.podAffinityTerm ?? {},
     ),
   ]);
 
@@ -50,7 +50,8 @@ export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" |
 }
 
 const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
-  spec.hostUsers === false && visitContainers(spec, "").some(([c]) => (c.volumeDevices?.length ?? 0) > 0);
+  spec.hostUsers === false &&
+  visitContainers(spec, "").some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
 
 const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
   visitContainers(spec, "").some(
@@ -62,8 +63,9 @@ function usesIndivisibleHugePages(spec: PodSpec): boolean {
   const bad = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
   return (
-    visitContainers(spec, "").some(([c]) => bad(c.resources?.limits) || bad(c.resources?.requests)) ||
-    bad(spec.overhead)
+    visitContainers(spec, "").some(
+      ([container]) => bad(container.resources?.limits) || bad(container.resources?.requests),
+    ) || bad(spec.overhead)
   );
 }
 
@@ -89,31 +91,33 @@ export function podValidationOptions(
       : !resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: terms.some(
-      (t) =>
-        validateLabelSelector(t.labelSelector, strict, "").length +
-          validateLabelSelector(t.namespaceSelector, strict, "").length >
+      (term) =>
+        validateLabelSelector(term.labelSelector, strict, "").length +
+          validateLabelSelector(term.namespaceSelector, strict, "").length >
         0,
     ),
     allowInvalidLabelValueInRequiredNodeAffinity: (
       old?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
-    ).some((t) =>
-      (t.matchExpressions ?? []).some((e) => (e.values ?? []).some((v) => isValidLabelValue(v).length > 0)),
+    ).some((term) =>
+      (term.matchExpressions ?? []).some((requirement) =>
+        (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
+      ),
     ),
     allowInvalidTopologySpreadConstraintLabelSelector: spread.some(
-      (c) => validateLabelSelector(c.labelSelector, strict, "").length > 0,
+      (constraint) => validateLabelSelector(constraint.labelSelector, strict, "").length > 0,
     ),
     allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
-    allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((v) =>
-      (v.projected?.sources ?? []).some((s) => {
-        const path = s.serviceAccountToken?.path ?? "";
+    allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((volume) =>
+      (volume.projected?.sources ?? []).some((projection) => {
+        const path = projection.serviceAccountToken?.path ?? "";
         return (
-          s.serviceAccountToken !== undefined &&
+          projection.serviceAccountToken !== undefined &&
           (path.startsWith("/") || path.split("/").includes("..") || path.startsWith(".."))
         );
       }),
     ),
     allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
-      (s) => hostSysctlConflict(s.name ?? "", old as PodSpec) !== undefined,
+      (sysctl) => hostSysctlConflict(sysctl.name ?? "", old as PodSpec) !== undefined,
     ),
     allowSysAdminWhenPrivilegeEscalationFalse:
       features.SysAdminWithoutEscalationOnUpdate && old !== undefined && usesSysAdminWithoutEscalation(old),
@@ -122,13 +126,16 @@ export function podValidationOptions(
     allowUserNamespacesHostNetworkSupport: old?.hostUsers === false && old.hostNetwork === true,
     allowUserNamespacesWithVolumeDevices: old !== undefined && usesVolumeDevicesWithUserNamespace(old),
     allowTaintTolerationComparisonOperators: (old?.tolerations ?? []).some(
-      (t) => t.operator === "Lt" || t.operator === "Gt",
+      (toleration) => toleration.operator === "Lt" || toleration.operator === "Gt",
     ),
     allowExistingRestartContainerForNonSidecarInitContainer: (old?.initContainers ?? []).some(
-      (c) => !isSidecar(c) && (c.resizePolicy ?? []).some((p) => p.restartPolicy === "RestartContainer"),
+      (container) =>
+        !isSidecar(container) &&
+        (container.resizePolicy ?? []).some((policy) => policy.restartPolicy === "RestartContainer"),
     ),
     oldPodViolatesMatchLabelKeysValidation: spread.some(
-      (c) => validateMatchLabelKeys("", c.matchLabelKeys, undefined, c.labelSelector).length > 0,
+      (constraint) =>
+        validateMatchLabelKeys("", constraint.matchLabelKeys, undefined, constraint.labelSelector).length > 0,
     ),
   };
 }

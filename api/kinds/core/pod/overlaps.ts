@@ -81,24 +81,29 @@ function projectionPaths(source: VolumeProjection): PathAndSource[] {
 }
 
 const isEmpty = (source: VolumeProjection): boolean =>
-  Object.values(source).every((v) => v === undefined || v === null);
+  Object.values(source).every((value) => value === undefined || value === null);
 
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
-  return (volumes ?? []).flatMap((v) => {
+  return (volumes ?? []).flatMap((volume) => {
     const warn = (what: string, bodies: readonly string[]): string[] =>
-      bodies.map((body) => `volume ${quote(v.name ?? "")} (${what}): overlapping paths: ${body}`);
-    const out: string[] = [];
-    if (v.configMap?.items)
-      out.push(...warn(`ConfigMap ${quote(v.configMap.name ?? "")}`, overlaps(itemPaths(v.configMap.items, ""))));
-    if (v.secret?.items)
-      out.push(...warn(`Secret ${quote(v.secret.secretName ?? "")}`, overlaps(itemPaths(v.secret.items, ""))));
-    if (v.downwardAPI?.items) out.push(...warn("DownwardAPI", overlaps(itemPaths(v.downwardAPI.items, ""))));
-    if (v.projected) {
-      const sources = v.projected.sources ?? [];
+      bodies.map((body) => `volume ${quote(volume.name ?? "")} (${what}): overlapping paths: ${body}`);
+    const result: string[] = [];
+    if (volume.configMap?.items)
+      result.push(
+        ...warn(`ConfigMap ${quote(volume.configMap.name ?? "")}`, overlaps(itemPaths(volume.configMap.items, ""))),
+      );
+    if (volume.secret?.items)
+      result.push(
+        ...warn(`Secret ${quote(volume.secret.secretName ?? "")}`, overlaps(itemPaths(volume.secret.items, ""))),
+      );
+    if (volume.downwardAPI?.items)
+      result.push(...warn("DownwardAPI", overlaps(itemPaths(volume.downwardAPI.items, ""))));
+    if (volume.projected) {
+      const sources = volume.projected.sources ?? [];
       for (const source of sources)
-        if (isEmpty(source)) out.push(`volume ${quote(v.name ?? "")} (Projected) has no sources provided`);
-      out.push(...warn("Projected", overlaps(sources.flatMap(projectionPaths))));
+        if (isEmpty(source)) result.push(`volume ${quote(volume.name ?? "")} (Projected) has no sources provided`);
+      result.push(...warn("Projected", overlaps(sources.flatMap(projectionPaths))));
     }
-    return out;
+    return result;
   });
 }

@@ -17,7 +17,8 @@ export function validateLocalDescendingPath(target: string, path: string): Field
  * names.
  */
 export function validateLocalNonReservedPath(target: string, path: string): FieldError[] {
-  const out = validateLocalDescendingPath(target, path);
-  if (target.startsWith("..") && !target.startsWith("../")) out.push(invalid(path, target, "must not start with '..'"));
-  return out;
+  const errors = validateLocalDescendingPath(target, path);
+  if (target.startsWith("..") && !target.startsWith("../"))
+    errors.push(invalid(path, target, "must not start with '..'"));
+  return errors;
 }

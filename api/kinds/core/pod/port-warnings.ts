@@ -4,8 +4,8 @@ import type { ContainerPort, PodSpec } from "../../schema/api/core.v1.js";
 import { visitContainers } from "./visit.js";
 
 /** Formats a port like Go's `%+v`. */
-const goPort = (p: ContainerPort): string =>
-  `{Name:${p.name ?? ""} HostPort:${p.hostPort ?? 0} ContainerPort:${p.containerPort ?? 0} Protocol:${p.protocol ?? ""} HostIP:${p.hostIP ?? ""}}`;
+const goPort = (port: ContainerPort): string =>
+  `{Name:${port.name ?? ""} HostPort:${port.hostPort ?? 0} ContainerPort:${port.containerPort ?? 0} Protocol:${port.protocol ?? ""} HostIP:${port.hostIP ?? ""}}`;
 
 /** Returns the kind of conflict between two ports. */
 function conflict(a: ContainerPort, b: ContainerPort): string {
@@ -50,29 +50,29 @@ class PortIndex {
 const MAX_WARNINGS = 4096;
 
 export function portWarnings(spec: PodSpec, path: string): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   const ports = new PortIndex();
-  const containers = visitContainers(spec, path, (c) => c.ports);
-  for (const [c, cPath] of containers)
-    for (const [i, port] of (c.ports ?? []).entries()) {
+  const containers = visitContainers(spec, path, (container) => container.ports);
+  for (const [container, cPath] of containers)
+    for (const [i, port] of (container.ports ?? []).entries()) {
       const itemPath = `${cPath}.ports[${i}]`;
-      if (port.hostIP && !port.hostPort) out.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
+      if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
       for (const other of ports.findConflicts(port)) {
-        out.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.at}`);
-        if (out.length >= MAX_WARNINGS) return out;
+        result.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.at}`);
+        if (result.length >= MAX_WARNINGS) return result;
       }
       ports.add(itemPath, port);
     }
   const names = new Map<string, string>();
-  for (const [c, cPath] of containers)
-    for (const [i, port] of (c.ports ?? []).entries()) {
+  for (const [container, cPath] of containers)
+    for (const [i, port] of (container.ports ?? []).entries()) {
       if (!port.name) continue;
       const other = names.get(port.name);
       if (other)
-        out.push(
+        result.push(
           `${cPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
         );
       else names.set(port.name, `${cPath}.ports[${i}]`);
     }
-  return out;
+  return result;
 }

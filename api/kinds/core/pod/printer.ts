@@ -43,7 +43,7 @@ class Restarts {
 }
 
 const isTrue = (status: PodStatus, type: string): boolean =>
-  (status.conditions ?? []).some((c) => c.type === type && c.status === "True");
+  (status.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
 function ended(state: NonNullable<ContainerState["terminated"]>): string {
   if (state.reason) return state.reason;
@@ -61,7 +61,7 @@ function initReason(
   sidecars: Restarts,
   ready: { count: number },
 ): string | undefined {
-  const specs = new Map((pod.spec.initContainers ?? []).map((c) => [c.name, c]));
+  const specs = new Map((pod.spec.initContainers ?? []).map((container) => [container.name, container]));
   for (const [i, c] of (status.initContainerStatuses ?? []).entries()) {
     const sidecar = isSidecar(specs.get(c.name));
     all.add(c.restartCount, c.lastState);
@@ -105,7 +105,7 @@ function gates(pod: Pod, status: PodStatus): string {
   const all = pod.spec.readinessGates ?? [];
   if (all.length === 0) return "<none>";
   const met = all.filter(
-    (g) => (status.conditions ?? []).find((c) => c.type === g.conditionType)?.status === "True",
+    (gate) => (status.conditions ?? []).find((condition) => condition.type === gate.conditionType)?.status === "True",
   ).length;
   return `${met}/${all.length}`;
 }
@@ -118,7 +118,11 @@ export function podSummary(
   const status = pod.status ?? {};
   const phase = status.phase ?? "";
   let reason = status.reason || phase;
-  if ((status.conditions ?? []).some((c) => c.type === "PodScheduled" && c.reason === "SchedulingGated"))
+  if (
+    (status.conditions ?? []).some(
+      (condition) => condition.type === "PodScheduled" && condition.reason === "SchedulingGated",
+    )
+  )
     reason = "SchedulingGated";
   const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
   const ready = { count: 0 };

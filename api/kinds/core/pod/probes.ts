@@ -8,15 +8,15 @@ import { validatePortNumOrName } from "../../validation/core.js";
 import { validateNonnegative } from "../../validation/metadata.js";
 
 function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (!http.path) out.push(required(`${path}.path`));
-  out.push(...validatePortNumOrName(http.port ?? 0, `${path}.port`));
+  const errors: FieldError[] = [];
+  if (!http.path) errors.push(required(`${path}.path`));
+  errors.push(...validatePortNumOrName(http.port ?? 0, `${path}.port`));
   if (http.scheme !== "HTTP" && http.scheme !== "HTTPS")
-    out.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
+    errors.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
   for (const header of http.httpHeaders ?? [])
     for (const text of isHTTPHeaderName(header.name ?? ""))
-      out.push(invalid(`${path}.httpHeaders`, header.name ?? "", text));
-  return out;
+      errors.push(invalid(`${path}.httpHeaders`, header.name ?? "", text));
+  return errors;
 }
 
 /**
@@ -56,7 +56,7 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
   if (!probe) return [];
   const fieldPath = `${path}.${kind}`;
   // Probes have no sleep handler, so they need no grace period.
-  const out = validateHandler(probe, undefined, fieldPath);
+  const errors = validateHandler(probe, undefined, fieldPath);
   for (const field of [
     "initialDelaySeconds",
     "timeoutSeconds",
@@ -64,16 +64,16 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
     "successThreshold",
     "failureThreshold",
   ] as const)
-    out.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
+    errors.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
   const grace = probe.terminationGracePeriodSeconds;
   if (grace !== undefined && grace <= 0)
-    out.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
+    errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
   if (kind === "readinessProbe") {
     if (grace !== undefined)
-      out.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
+      errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
   } else if ((probe.successThreshold ?? 0) !== 1)
-    out.push(invalid(`${fieldPath}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
-  return out;
+    errors.push(invalid(`${fieldPath}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
+  return errors;
 }
 
 export function validateLifecycle(

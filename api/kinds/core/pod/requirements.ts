@@ -24,18 +24,18 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
 export function aggregateContainers(
   spec: PodSpec,
   field: ResourceField,
-  resourcesOf: (c: Container) => SomeList = (c) => c.resources?.[field],
+  resourcesOf: (container: Container) => SomeList = (container) => container.resources?.[field],
 ): ResourceList {
   let total: ResourceList = {};
-  for (const c of spec.containers ?? []) total = addLists(total, resourcesOf(c));
+  for (const container of spec.containers ?? []) total = addLists(total, resourcesOf(container));
   let sidecars: ResourceList = {};
   let init: ResourceList = {};
-  for (const c of spec.initContainers ?? []) {
-    if (isSidecar(c)) {
-      total = addLists(total, resourcesOf(c));
-      sidecars = addLists(sidecars, resourcesOf(c));
+  for (const container of spec.initContainers ?? []) {
+    if (isSidecar(container)) {
+      total = addLists(total, resourcesOf(container));
+      sidecars = addLists(sidecars, resourcesOf(container));
       init = maxLists(init, sidecars);
-    } else init = maxLists(init, addLists(resourcesOf(c), sidecars));
+    } else init = maxLists(init, addLists(resourcesOf(container), sidecars));
   }
   return maxLists(total, init);
 }
@@ -44,14 +44,18 @@ export function aggregateContainers(
  * During an in-place resize a container counts with the maximum of its desired, allocated and actual resources.
  * Source: determineEffectiveRequests, determineEffectiveLimits.
  */
-function resourcesDuringResize(status: PodStatus | undefined, field: ResourceField): (c: Container) => SomeList {
+function resourcesDuringResize(
+  status: PodStatus | undefined,
+  field: ResourceField,
+): (container: Container) => SomeList {
   const reported = new Map<string, ContainerStatus>();
   for (const s of status?.containerStatuses ?? []) reported.set(s.name ?? "", s);
   for (const s of status?.initContainerStatuses ?? []) reported.set(s.name ?? "", s);
-  const infeasible = status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
-  return (c) => {
-    const desired = c.resources?.[field];
-    const containerStatus = reported.get(c.name ?? "");
+  const infeasible =
+    status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
+  return (container) => {
+    const desired = container.resources?.[field];
+    const containerStatus = reported.get(container.name ?? "");
     if (!containerStatus?.resources) return desired;
     const actual = containerStatus.resources[field];
     if (field === "limits") return infeasible ? actual : maxLists(desired, actual);
@@ -65,9 +69,15 @@ function resourcesDuringResize(status: PodStatus | undefined, field: ResourceFie
  * AggregateContainerRequests.
  */
 const exceptInitContainers =
-  (spec: PodSpec, field: ResourceField, resourcesOf: (c: Container) => SomeList): ((c: Container) => SomeList) =>
-  (c) =>
-    (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : resourcesOf(c);
+  (
+    spec: PodSpec,
+    field: ResourceField,
+    resourcesOf: (container: Container) => SomeList,
+  ): ((container: Container) => SomeList) =>
+  (container) =>
+    (spec.initContainers ?? []).includes(container) && !isSidecar(container)
+      ? container.resources?.[field]
+      : resourcesOf(container);
 
 /**
  * Returns the pod's requests or limits: pod-level values replace those of containers, and overhead is added.

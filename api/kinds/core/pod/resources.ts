@@ -74,8 +74,10 @@ const isPositive = (quantity: string): boolean => compareQuantity(quantity, "0")
  * Source: Quantity.RoundUp.
  */
 export function roundUpAmount(text: string, scale: number): string {
-  const q = parseQuantity(text);
-  return q.scale >= scale ? text : formatQuantity({ unscaled: inUnits(q, scale), scale, format: q.format });
+  const quantity = parseQuantity(text);
+  return quantity.scale >= scale
+    ? text
+    : formatQuantity({ unscaled: inUnits(quantity, scale), scale, format: quantity.format });
 }
 
 /** Rounds quantities up to thousandths, the stored precision, in place. Source: SetDefaults_ResourceList. */
@@ -105,34 +107,35 @@ export function isHugePageDivisible(name: string, quantity: string): boolean {
 
 /** Source: validateResourceName. */
 export function validateResourceName(name: string, path: string): FieldError[] {
-  const out = isQualifiedName(name).map((text) => invalid(path, typed(name), text));
-  if (out.length === 0 && !name.includes("/") && !isStandardResource(name))
-    out.push(invalid(path, typed(name), "must be a standard resource type or fully qualified"));
-  return out;
+  const errors = isQualifiedName(name).map((text) => invalid(path, typed(name), text));
+  if (errors.length === 0 && !name.includes("/") && !isStandardResource(name))
+    errors.push(invalid(path, typed(name), "must be a standard resource type or fully qualified"));
+  return errors;
 }
 
 /** Validates the name of a resource that a container requests. */
 export function validateContainerResourceName(name: string, path: string): FieldError[] {
-  const out = validateResourceName(name, path);
+  const errors = validateResourceName(name, path);
   if (!name.includes("/")) {
-    if (!isContainerResource(name)) out.push(invalid(path, typed(name), "must be a standard resource for containers"));
+    if (!isContainerResource(name))
+      errors.push(invalid(path, typed(name), "must be a standard resource for containers"));
   } else if (!isNativeResource(name) && !isExtendedResource(name))
-    out.push(invalid(path, typed(name), "doesn't follow extended resource name standard"));
-  return out;
+    errors.push(invalid(path, typed(name), "doesn't follow extended resource name standard"));
+  return errors;
 }
 
 function validatePodResourceName(name: string, path: string): FieldError[] {
-  const out = validateResourceName(name, path);
-  if (out.length > 0 || isPodLevelResource(name)) return out;
+  const errors = validateResourceName(name, path);
+  if (errors.length > 0 || isPodLevelResource(name)) return errors;
   return [notSupported(path, name, ["cpu", "hugepages-", "memory"])];
 }
 
 /** Source: ValidateResourceQuantityValue: not negative, and a whole number for countable resources. */
 export function validateAmount(name: string, quantity: string, path: string): FieldError[] {
-  const out = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
+  const errors = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
   if (isIntegerResource(name) && !isWholeAmount(quantity))
-    out.push(invalid(path, canonicalQuantity(quantity), "must be an integer"));
-  return out;
+    errors.push(invalid(path, canonicalQuantity(quantity), "must be an integer"));
+  return errors;
 }
 
 function validateClaimNames(
@@ -140,46 +143,49 @@ function validateClaimNames(
   podClaims: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, claim] of (claims ?? []).entries()) {
     const itemPath = `${path}[${i}]`;
     const name = claim.name ?? "";
     if (name === "") {
-      out.push(required(itemPath));
+      errors.push(required(itemPath));
       continue;
     }
-    if (seen.has(name)) out.push(duplicate(itemPath, name));
+    if (seen.has(name)) errors.push(duplicate(itemPath, name));
     else {
       const key = claim.request ? `${name}/${claim.request}` : name;
-      if (claim.request) out.push(...validateDNS1123Label(claim.request, `${itemPath}.request`));
-      if (seen.has(key)) out.push(duplicate(itemPath, key));
+      if (claim.request) errors.push(...validateDNS1123Label(claim.request, `${itemPath}.request`));
+      if (seen.has(key)) errors.push(duplicate(itemPath, key));
       else if (!claim.request)
-        for (const other of seen) if (other.startsWith(`${name}/`)) out.push(duplicate(itemPath, name));
+        for (const other of seen) if (other.startsWith(`${name}/`)) errors.push(duplicate(itemPath, name));
       seen.add(key);
     }
     if (!podClaims.has(name)) {
       const which = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
       const error = notFound(itemPath, name);
-      out.push({ ...error, message: `${error.message}: must be one of the names in pod.spec.resourceClaims${which}` });
+      errors.push({
+        ...error,
+        message: `${error.message}: must be one of the names in pod.spec.resourceClaims${which}`,
+      });
     }
   }
-  return out;
+  return errors;
 }
 
 function validateRequirements(
-  rr: ResourceRequirements,
+  resources: ResourceRequirements,
   nameRule: (name: string, path: string) => FieldError[],
   podClaims: ReadonlySet<string>,
   path: string,
   allowIndivisible: boolean,
 ): FieldError[] {
-  const out: FieldError[] = [];
-  if (!rr.limits && !rr.requests && !rr.claims) return out;
-  const limits = (rr.limits ?? {}) as ResourceAmounts;
+  const errors: FieldError[] = [];
+  if (!resources.limits && !resources.requests && !resources.claims) return errors;
+  const limits = (resources.limits ?? {}) as ResourceAmounts;
   const hugePages = (name: string, quantity: string, at: string): void => {
     if (isHugePageName(name) && !allowIndivisible && !isHugePageDivisible(name, quantity))
-      out.push(
+      errors.push(
         invalid(
           at,
           canonicalQuantity(quantity),
@@ -189,38 +195,40 @@ function validateRequirements(
   };
   for (const [name, quantity] of entries(limits)) {
     const itemPath = `${path}.limits[${name}]`;
-    out.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    errors.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
     hugePages(name, quantity, itemPath);
   }
-  for (const [name, quantity] of entries(rr.requests as ResourceAmounts)) {
+  for (const [name, quantity] of entries(resources.requests as ResourceAmounts)) {
     const itemPath = `${path}.requests[${name}]`;
-    out.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    errors.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
     const limit = amountOf(limits, name);
     if (limit !== undefined) {
       const order = compareQuantity(quantity, limit);
       const printed = `${name} limit of ${canonicalQuantity(limit)}`;
       if (order !== 0 && !isOvercommitAllowed(name))
-        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${printed}`));
+        errors.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${printed}`));
       else if (order > 0)
-        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${printed}`));
+        errors.push(
+          invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${printed}`),
+        );
     } else if (!isOvercommitAllowed(name))
-      out.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
+      errors.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
     hugePages(name, quantity, itemPath);
   }
-  const names = [...Object.keys(limits), ...Object.keys(rr.requests ?? {})];
+  const names = [...Object.keys(limits), ...Object.keys(resources.requests ?? {})];
   if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
-    out.push(forbidden(path, "HugePages require cpu or memory"));
-  return [...out, ...validateClaimNames(rr.claims, podClaims, `${path}.claims`)];
+    errors.push(forbidden(path, "HugePages require cpu or memory"));
+  return [...errors, ...validateClaimNames(resources.claims, podClaims, `${path}.claims`)];
 }
 
 export const validateContainerResources = (
-  rr: ResourceRequirements | undefined,
+  resources: ResourceRequirements | undefined,
   podClaims: ReadonlySet<string>,
   path: string,
   options: Pick<PodValidationOptions, "allowIndivisibleHugePagesValues">,
 ): FieldError[] =>
   validateRequirements(
-    rr ?? {},
+    resources ?? {},
     validateContainerResourceName,
     podClaims,
     path,
@@ -250,19 +258,25 @@ export function validatePodResources(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const rr = spec.resources;
-  if (!rr) return [];
+  const resources = spec.resources;
+  if (!resources) return [];
   if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
-  const out: FieldError[] = rr.claims
+  const errors: FieldError[] = resources.claims
     ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")]
     : [];
-  out.push(
-    ...validateRequirements(rr, validatePodResourceName, podClaims, path, options.allowIndivisibleHugePagesValues),
+  errors.push(
+    ...validateRequirements(
+      resources,
+      validatePodResourceName,
+      podClaims,
+      path,
+      options.allowIndivisibleHugePagesValues,
+    ),
   );
   for (const [name, sum] of entries(aggregateContainers(spec, "requests"))) {
-    const amount = amountOf(rr.requests as ResourceAmounts, name);
+    const amount = amountOf(resources.requests as ResourceAmounts, name);
     if (amount !== undefined && compareQuantity(sum, amount) > 0)
-      out.push(
+      errors.push(
         invalid(
           `${path}.requests[${name}]`,
           canonicalQuantity(amount),
@@ -271,9 +285,9 @@ export function validatePodResources(
       );
   }
   for (const [name, sum] of entries(aggregateContainers(spec, "limits"))) {
-    const amount = amountOf(rr.limits as ResourceAmounts, name);
+    const amount = amountOf(resources.limits as ResourceAmounts, name);
     if (isHugePageName(name) && amount !== undefined && compareQuantity(sum, amount) > 0)
-      out.push(
+      errors.push(
         invalid(
           `${path}.limits[${name}]`,
           canonicalQuantity(amount),
@@ -281,11 +295,11 @@ export function validatePodResources(
         ),
       );
   }
-  for (const [i, c] of (spec.containers ?? []).entries())
-    for (const [name, limit] of entries(c.resources?.limits as ResourceAmounts)) {
-      const amount = amountOf(rr.limits as ResourceAmounts, name);
+  for (const [i, container] of (spec.containers ?? []).entries())
+    for (const [name, limit] of entries(container.resources?.limits as ResourceAmounts)) {
+      const amount = amountOf(resources.limits as ResourceAmounts, name);
       if (amount !== undefined && compareQuantity(limit, amount) > 0)
-        out.push(
+        errors.push(
           invalid(
             `${path}.containers[${i}][${name}].limits`,
             canonicalQuantity(limit),
@@ -293,7 +307,7 @@ export function validatePodResources(
           ),
         );
     }
-  return out;
+  return errors;
 }
 
 type QOSClass = "BestEffort" | "Burstable" | "Guaranteed";
@@ -332,13 +346,13 @@ function qosOfSums(spec: PodSpec): QOSClass {
     limits = addLists(limits, compute(spec.resources.limits as ResourceAmounts));
     if (Object.keys(spec.resources.limits ?? {}).length > 0 && Object.keys(limits).length < 2) guaranteed = false;
   } else
-    for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-      if (c.resources?.requests) requests = addLists(requests, compute(c.resources.requests));
-      if (!c.resources?.limits) {
+    for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
+      if (container.resources?.requests) requests = addLists(requests, compute(container.resources.requests));
+      if (!container.resources?.limits) {
         guaranteed = false;
         continue;
       }
-      const amount = compute(c.resources.limits);
+      const amount = compute(container.resources.limits);
       limits = addLists(limits, amount);
       if (Object.keys(amount).length < 2) guaranteed = false;
     }

@@ -34,61 +34,62 @@ import type { PodValidationOptions } from "./options.js";
 const OUT_OF_RANGE = "must be in the range 1-100";
 
 function validateNodeSelectorRequirement(
-  rq: NodeSelectorRequirement,
+  requirement: NodeSelectorRequirement,
   allowInvalidValues: boolean,
   path: string,
 ): FieldError[] {
-  const out: FieldError[] = [];
-  const values = rq.values ?? [];
-  switch (rq.operator) {
+  const errors: FieldError[] = [];
+  const values = requirement.values ?? [];
+  switch (requirement.operator) {
     case "In":
     case "NotIn":
       if (values.length === 0)
-        out.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+        errors.push(required(`${path}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case "Exists":
     case "DoesNotExist":
       if (values.length > 0)
-        out.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+        errors.push(forbidden(`${path}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
       break;
     case "Gt":
     case "Lt":
       if (values.length !== 1)
-        out.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
+        errors.push(required(`${path}.values`, "must be specified single value when `operator` is 'Lt' or 'Gt'"));
       break;
     default:
-      out.push(invalid(`${path}.operator`, typed(rq.operator), "not a valid selector operator"));
+      errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
-  out.push(...validateLabelName(rq.key ?? "", `${path}.key`));
+  errors.push(...validateLabelName(requirement.key ?? "", `${path}.key`));
   if (!allowInvalidValues)
     for (const [i, value] of values.entries())
-      for (const text of isValidLabelValue(value)) out.push(invalid(`${path}.values[${i}]`, value, text));
-  return out;
+      for (const text of isValidLabelValue(value)) errors.push(invalid(`${path}.values[${i}]`, value, text));
+  return errors;
 }
 
-function validateNodeFieldSelectorRequirement(rq: NodeSelectorRequirement, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (rq.operator === "In" || rq.operator === "NotIn") {
-    if (rq.values?.length !== 1)
-      out.push(
+function validateNodeFieldSelectorRequirement(requirement: NodeSelectorRequirement, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  if (requirement.operator === "In" || requirement.operator === "NotIn") {
+    if (requirement.values?.length !== 1)
+      errors.push(
         required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
       );
-  } else out.push(invalid(`${path}.operator`, typed(rq.operator), "not a valid selector operator"));
-  if (rq.key !== "metadata.name") out.push(invalid(`${path}.key`, rq.key ?? "", "not a valid field selector key"));
+  } else errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
+  if (requirement.key !== "metadata.name")
+    errors.push(invalid(`${path}.key`, requirement.key ?? "", "not a valid field selector key"));
   else
-    for (const [i, value] of (rq.values ?? []).entries())
-      out.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
-  return out;
+    for (const [i, value] of (requirement.values ?? []).entries())
+      errors.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
+  return errors;
 }
 
 /** Validates a node selector term. `allowInvalidValues` skips the check of label values. */
 function validateNodeSelectorTerm(term: NodeSelectorTerm, allowInvalidValues: boolean, path: string): FieldError[] {
   return [
-    ...(term.matchExpressions ?? []).flatMap((rq, i) =>
-      validateNodeSelectorRequirement(rq, allowInvalidValues, `${path}.matchExpressions[${i}]`),
+    ...(term.matchExpressions ?? []).flatMap((requirement, i) =>
+      validateNodeSelectorRequirement(requirement, allowInvalidValues, `${path}.matchExpressions[${i}]`),
     ),
-    ...(term.matchFields ?? []).flatMap((rq, i) =>
-      validateNodeFieldSelectorRequirement(rq, `${path}.matchFields[${i}]`),
+    ...(term.matchFields ?? []).flatMap((requirement, i) =>
+      validateNodeFieldSelectorRequirement(requirement, `${path}.matchFields[${i}]`),
     ),
   ];
 }
@@ -103,10 +104,10 @@ export function validateNodeSelector(selector: NodeSelector, allowInvalidValues:
 }
 
 function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const needed = na.requiredDuringSchedulingIgnoredDuringExecution;
   if (needed)
-    out.push(
+    errors.push(
       ...validateNodeSelector(
         needed,
         options.allowInvalidLabelValueInRequiredNodeAffinity,
@@ -116,10 +117,10 @@ function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, p
   for (const [i, term] of (na.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = term.weight ?? 0;
-    if (weight <= 0 || weight > 100) out.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
-    out.push(...validateNodeSelectorTerm(term.preference ?? {}, true, `${itemPath}.preference`));
+    if (weight <= 0 || weight > 100) errors.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
+    errors.push(...validateNodeSelectorTerm(term.preference ?? {}, true, `${itemPath}.preference`));
   }
-  return out;
+  return errors;
 }
 
 function validateLabelKeys(
@@ -142,7 +143,7 @@ export function validateMatchLabelKeys(
   mismatch: readonly string[] | undefined,
   selector: LabelSelector | undefined,
 ): FieldError[] {
-  const out = [
+  const errors = [
     ...validateLabelKeys(`${path}.matchLabelKeys`, match, selector),
     ...validateLabelKeys(`${path}.mismatchLabelKeys`, mismatch, selector),
   ];
@@ -152,15 +153,15 @@ export function validateMatchLabelKeys(
     for (const { key } of selector.matchExpressions ?? []) {
       const i = indexes.get(key);
       if (i !== undefined && seen.has(key))
-        out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
+        errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
       seen.add(key);
     }
   }
   const mismatchKeys = new Set(mismatch);
   for (const [i, key] of (match ?? []).entries())
     if (mismatchKeys.has(key))
-      out.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
-  return out;
+      errors.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
+  return errors;
 }
 
 /**
@@ -173,42 +174,43 @@ function validateMatchLabelKeysInTopologySpread(
   selector: LabelSelector | undefined,
 ): FieldError[] {
   if (!keys?.length) return [];
-  const out: FieldError[] = selector ? [] : [forbidden(path, "must not be specified when labelSelector is not set")];
+  const errors: FieldError[] = selector ? [] : [forbidden(path, "must not be specified when labelSelector is not set")];
   const inSelector = new Set([
     ...Object.keys(selector?.matchLabels ?? {}),
-    ...(selector?.matchExpressions ?? []).map((e) => e.key),
+    ...(selector?.matchExpressions ?? []).map((requirement) => requirement.key),
   ]);
   for (const [i, key] of keys.entries()) {
-    out.push(...validateLabelName(key, `${path}[${i}]`));
-    if (inSelector.has(key)) out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
+    errors.push(...validateLabelName(key, `${path}[${i}]`));
+    if (inSelector.has(key))
+      errors.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
   }
-  return out;
+  return errors;
 }
 
 function validatePodAffinityTerm(term: PodAffinityTerm, options: PodValidationOptions, path: string): FieldError[] {
   const selectorOptions = { allowInvalidLabelValueInSelector: options.allowInvalidLabelValueInSelector };
-  const out = [
+  const errors = [
     ...validateLabelSelector(term.labelSelector as LabelSelector, selectorOptions, `${path}.labelSelector`),
     ...validateLabelSelector(term.namespaceSelector as LabelSelector, selectorOptions, `${path}.namespaceSelector`),
   ];
-  for (const name of term.namespaces ?? []) out.push(...validateDNS1123Label(name, `${path}.namespace`));
-  out.push(
+  for (const name of term.namespaces ?? []) errors.push(...validateDNS1123Label(name, `${path}.namespace`));
+  errors.push(
     ...validateMatchLabelKeys(path, term.matchLabelKeys, term.mismatchLabelKeys, term.labelSelector as LabelSelector),
   );
   const key = term.topologyKey ?? "";
-  if (key === "") out.push(required(`${path}.topologyKey`, "can not be empty"));
-  return [...out, ...validateLabelName(key, `${path}.topologyKey`)];
+  if (key === "") errors.push(required(`${path}.topologyKey`, "can not be empty"));
+  return [...errors, ...validateLabelName(key, `${path}.topologyKey`)];
 }
 
 function validatePodAffinity(affinity: PodAffinity, options: PodValidationOptions, path: string): FieldError[] {
-  const out = (affinity.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term, i) =>
+  const errors = (affinity.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term, i) =>
     validatePodAffinityTerm(term, options, `${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}]`),
   );
   for (const [i, weighted] of (affinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
     const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = weighted.weight ?? 0;
-    if (weight <= 0 || weight > 100) out.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
-    out.push(
+    if (weight <= 0 || weight > 100) errors.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
+    errors.push(
       ...validatePodAffinityTerm(
         weighted.podAffinityTerm ?? ({} as PodAffinityTerm),
         options,
@@ -216,7 +218,7 @@ function validatePodAffinity(affinity: PodAffinity, options: PodValidationOption
       ),
     );
   }
-  return out;
+  return errors;
 }
 
 export function validateAffinity(
@@ -239,13 +241,13 @@ const TAINT_EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** Validates the value of an Lt or Gt toleration: a canonical decimal that fits in an int64. */
 function validateDecimalInteger(value: string): string[] {
-  const out: string[] = [];
-  if (value === "") out.push("must be non-empty");
-  else if (!/^(0|-?[1-9]\d*)$/.test(value)) out.push("must be a valid decimal integer in canonical form");
-  if (!/^[+-]?\d+$/.test(value)) out.push(`strconv.ParseInt: parsing ${quote(value)}: invalid syntax`);
+  const result: string[] = [];
+  if (value === "") result.push("must be non-empty");
+  else if (!/^(0|-?[1-9]\d*)$/.test(value)) result.push("must be a valid decimal integer in canonical form");
+  if (!/^[+-]?\d+$/.test(value)) result.push(`strconv.ParseInt: parsing ${quote(value)}: invalid syntax`);
   else if (BigInt.asIntN(64, BigInt(value)) !== BigInt(value))
-    out.push(`strconv.ParseInt: parsing ${quote(value)}: value out of range`);
-  return out;
+    result.push(`strconv.ParseInt: parsing ${quote(value)}: value out of range`);
+  return result;
 }
 
 /** Source: ValidateTolerations; RuntimeClass uses this too. */
@@ -254,45 +256,51 @@ export function validateTolerations(
   path: string,
   options: Pick<PodValidationOptions, "allowTaintTolerationComparisonOperators">,
 ): FieldError[] {
-  return (tolerations ?? []).flatMap((t, i) => {
-    const out: FieldError[] = [];
+  return (tolerations ?? []).flatMap((toleration, i) => {
+    const errors: FieldError[] = [];
     const itemPath = `${path}[${i}]`;
-    const [key, operator, value, effect] = [t.key ?? "", t.operator ?? "", t.value ?? "", t.effect ?? ""];
-    if (key) out.push(...validateLabelName(key, `${itemPath}.key`));
+    const [key, operator, value, effect] = [
+      toleration.key ?? "",
+      toleration.operator ?? "",
+      toleration.value ?? "",
+      toleration.effect ?? "",
+    ];
+    if (key) errors.push(...validateLabelName(key, `${itemPath}.key`));
     else if (operator !== "Exists")
-      out.push(
+      errors.push(
         invalid(
           `${itemPath}.operator`,
           typed(operator),
           'operator must be Exists when `key` is empty, which means "match all values and all keys"',
         ),
       );
-    if (t.tolerationSeconds !== undefined && effect !== "NoExecute")
-      out.push(
+    if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute")
+      errors.push(
         invalid(`${itemPath}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
       );
     switch (operator) {
       case "Equal":
       case "": {
         const messages = isValidLabelValue(value);
-        if (messages.length > 0) out.push(invalid(`${itemPath}.operator`, value, messages.join(";")));
+        if (messages.length > 0) errors.push(invalid(`${itemPath}.operator`, value, messages.join(";")));
         break;
       }
       case "Exists":
-        if (value) out.push(invalid(`${itemPath}.operator`, value, "value must be empty when `operator` is 'Exists'"));
+        if (value)
+          errors.push(invalid(`${itemPath}.operator`, value, "value must be empty when `operator` is 'Exists'"));
         break;
       case "Lt":
       case "Gt":
         if (!options.allowTaintTolerationComparisonOperators)
-          out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
-        else for (const text of validateDecimalInteger(value)) out.push(invalid(`${itemPath}.value`, value, text));
+          errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
+        else for (const text of validateDecimalInteger(value)) errors.push(invalid(`${itemPath}.value`, value, text));
         break;
       default:
-        out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));
+        errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));
     }
     if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
-      out.push(notSupported(`${itemPath}.effect`, effect, TAINT_EFFECTS));
-    return out;
+      errors.push(notSupported(`${itemPath}.effect`, effect, TAINT_EFFECTS));
+    return errors;
   });
 }
 
@@ -308,7 +316,7 @@ export function validateOnlyAddedTolerations(
   options: PodValidationOptions,
 ): FieldError[] {
   const present = new Set((next ?? []).map(tolerationText));
-  if ((old ?? []).some((o) => !present.has(tolerationText(o))))
+  if ((old ?? []).some((toleration) => !present.has(tolerationText(toleration))))
     return [forbidden(path, "existing toleration can not be modified except its tolerationSeconds")];
   return validateTolerations(next, path, options);
 }
@@ -324,39 +332,48 @@ export function validateTopologySpreadConstraints(
 ): FieldError[] {
   // Search in reverse, because upstream reports the first of two duplicate constraints.
   const isRepeated = repeats(
-    (constraints ?? []).map((c) => JSON.stringify([c.topologyKey ?? "", c.whenUnsatisfiable ?? ""])).reverse(),
+    (constraints ?? [])
+      .map((constraint) => JSON.stringify([constraint.topologyKey ?? "", constraint.whenUnsatisfiable ?? ""]))
+      .reverse(),
   ).toReversed();
-  return (constraints ?? []).flatMap((c, i) => {
+  return (constraints ?? []).flatMap((constraint, i) => {
     const itemPath = `${path}[${i}]`;
-    const out: FieldError[] = [];
-    const [topologyKey, action, maxSkew] = [c.topologyKey ?? "", c.whenUnsatisfiable ?? "", c.maxSkew ?? 0];
-    if (maxSkew <= 0) out.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
-    if (topologyKey === "") out.push(required(`${itemPath}.topologyKey`, "can not be empty"));
+    const errors: FieldError[] = [];
+    const [topologyKey, action, maxSkew] = [
+      constraint.topologyKey ?? "",
+      constraint.whenUnsatisfiable ?? "",
+      constraint.maxSkew ?? 0,
+    ];
+    if (maxSkew <= 0) errors.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
+    if (topologyKey === "") errors.push(required(`${itemPath}.topologyKey`, "can not be empty"));
     if (!SPREAD_ACTIONS.includes(action))
-      out.push(notSupported(`${itemPath}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
+      errors.push(notSupported(`${itemPath}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
     if (isRepeated[i])
-      out.push(duplicate(`${itemPath}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
-    if (c.minDomains !== undefined) {
-      if (c.minDomains <= 0) out.push(invalid(`${itemPath}.minDomains`, c.minDomains, NOT_POSITIVE));
+      errors.push(duplicate(`${itemPath}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
+    if (constraint.minDomains !== undefined) {
+      if (constraint.minDomains <= 0)
+        errors.push(invalid(`${itemPath}.minDomains`, constraint.minDomains, NOT_POSITIVE));
       if (action !== "DoNotSchedule")
-        out.push(
+        errors.push(
           invalid(
             `${itemPath}.minDomains`,
-            c.minDomains,
+            constraint.minDomains,
             `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`,
           ),
         );
     }
     for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const)
-      if (c[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(c[field]))
-        out.push(notSupported(`${itemPath}.${field}`, c[field], NODE_INCLUSION_POLICIES));
-    const selector = c.labelSelector;
+      if (constraint[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(constraint[field]))
+        errors.push(notSupported(`${itemPath}.${field}`, constraint[field], NODE_INCLUSION_POLICIES));
+    const selector = constraint.labelSelector;
     if (options.oldPodViolatesMatchLabelKeysValidation)
-      out.push(...validateMatchLabelKeysInTopologySpread(`${itemPath}.matchLabelKeys`, c.matchLabelKeys, selector));
-    else out.push(...validateMatchLabelKeys(itemPath, c.matchLabelKeys, undefined, selector));
+      errors.push(
+        ...validateMatchLabelKeysInTopologySpread(`${itemPath}.matchLabelKeys`, constraint.matchLabelKeys, selector),
+      );
+    else errors.push(...validateMatchLabelKeys(itemPath, constraint.matchLabelKeys, undefined, selector));
     if (!options.allowInvalidTopologySpreadConstraintLabelSelector)
-      out.push(...validateLabelSelector(selector, {}, `${itemPath}.labelSelector`));
-    return out;
+      errors.push(...validateLabelSelector(selector, {}, `${itemPath}.labelSelector`));
+    return errors;
   });
 }
 
@@ -364,10 +381,10 @@ export function validateSchedulingGates(gates: PodSpec["schedulingGates"], path:
   const seen = new Set<string>();
   return (gates ?? []).flatMap((gate, i) => {
     const name = gate.name ?? "";
-    const out = validateQualifiedName(name, `${path}[${i}]`);
-    if (seen.has(name)) out.push(duplicate(`${path}[${i}]`, name));
+    const errors = validateQualifiedName(name, `${path}[${i}]`);
+    if (seen.has(name)) errors.push(duplicate(`${path}[${i}]`, name));
     seen.add(name);
-    return out;
+    return errors;
   });
 }
 
@@ -377,7 +394,7 @@ export function validateOnlyDeletedSchedulingGates(
   old: PodSpec["schedulingGates"],
   path: string,
 ): FieldError[] {
-  const oldNames = new Set((old ?? []).map((g) => g.name ?? ""));
+  const oldNames = new Set((old ?? []).map((gate) => gate.name ?? ""));
   const added = new Map<string, number>();
   for (const [i, gate] of (next ?? []).entries()) if (!oldNames.has(gate.name ?? "")) added.set(gate.name ?? "", i);
   return [...added].map(([name, i]) =>

@@ -36,49 +36,49 @@ const validateId = (path: string, value: number | undefined, rule: (n: number) =
 
 function validateSeccompProfile(profile: SeccompProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const type = profile.type ?? "";
-  if (type === "") out.push(required(`${path}.type`, "type is required when seccompProfile is set"));
-  else if (!PROFILE_TYPES.includes(type)) out.push(notSupported(`${path}.type`, type, PROFILE_TYPES));
+  if (type === "") errors.push(required(`${path}.type`, "type is required when seccompProfile is set"));
+  else if (!PROFILE_TYPES.includes(type)) errors.push(notSupported(`${path}.type`, type, PROFILE_TYPES));
   const fieldPath = `${path}.localhostProfile`;
   if (type === "Localhost") {
     if (profile.localhostProfile === undefined)
-      out.push(required(fieldPath, "must be set when seccomp type is Localhost"));
-    else out.push(...validateLocalDescendingPath(profile.localhostProfile, fieldPath));
+      errors.push(required(fieldPath, "must be set when seccomp type is Localhost"));
+    else errors.push(...validateLocalDescendingPath(profile.localhostProfile, fieldPath));
   } else if (profile.localhostProfile !== undefined)
-    out.push(
+    errors.push(
       invalid(fieldPath, showInternal("SeccompProfile", profile), "can only be set when seccomp type is Localhost"),
     );
-  return out;
+  return errors;
 }
 
 /** Source: ValidateAppArmorProfileField, which also validates the annotation's profile before it becomes a field. */
 export function validateAppArmorProfile(profile: AppArmorProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const fieldPath = `${path}.localhostProfile`;
   const local = profile.localhostProfile;
   switch (profile.type ?? "") {
     case "Localhost":
-      if (local === undefined) out.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
+      if (local === undefined) errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
       else {
-        if (local.trim() !== local) out.push(invalid(fieldPath, local, "must not be padded with whitespace"));
-        else if (local === "") out.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
-        if (byteLength(local) > 4095) out.push(tooLong(fieldPath, 4095));
+        if (local.trim() !== local) errors.push(invalid(fieldPath, local, "must not be padded with whitespace"));
+        else if (local === "") errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
+        if (byteLength(local) > 4095) errors.push(tooLong(fieldPath, 4095));
       }
       break;
     case "RuntimeDefault":
     case "Unconfined":
       if (local !== undefined)
-        out.push(invalid(fieldPath, typed(local), "can only be set when AppArmor type is Localhost"));
+        errors.push(invalid(fieldPath, typed(local), "can only be set when AppArmor type is Localhost"));
       break;
     case "":
-      out.push(required(`${path}.type`, "type is required when appArmorProfile is set"));
+      errors.push(required(`${path}.type`, "type is required when appArmorProfile is set"));
       break;
     default:
-      out.push(notSupported(`${path}.type`, profile.type, PROFILE_TYPES));
+      errors.push(notSupported(`${path}.type`, profile.type, PROFILE_TYPES));
   }
-  return out;
+  return errors;
 }
 
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
@@ -92,32 +92,32 @@ function validateWindowsUserName(name: string): string[] {
   const parts = name.split("\\");
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
   const [domain, user] = parts.length === 2 ? (parts as [string, string]) : [undefined, parts[0]];
-  const out: string[] = [];
-  if (byteLength(domain ?? "") >= 256) out.push("runAsUserName's Domain length must be under 256 characters");
+  const result: string[] = [];
+  if (byteLength(domain ?? "") >= 256) result.push("runAsUserName's Domain length must be under 256 characters");
   if (domain !== undefined && !NETBIOS.test(domain) && !WINDOWS_DNS.test(domain))
-    out.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
-  if (user === "") out.push("runAsUserName's User cannot be empty");
-  else if (byteLength(user) > 104) out.push("runAsUserName's User length must not be longer than 104 characters");
-  if (/^[. ]+$/.test(user)) out.push("runAsUserName's User cannot contain only periods or spaces");
+    result.push("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
+  if (user === "") result.push("runAsUserName's User cannot be empty");
+  else if (byteLength(user) > 104) result.push("runAsUserName's User length must not be longer than 104 characters");
+  if (/^[. ]+$/.test(user)) result.push("runAsUserName's User cannot contain only periods or spaces");
   if (/["/\\:;|=,+*?<>@[\]]/.test(user))
-    out.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
-  return out;
+    result.push("runAsUserName's User cannot contain the following characters: \"/\\:;|=,+*?<>@[]");
+  return result;
 }
 
 function validateWindowsOptions(options: WindowsSecurityContextOptions | undefined, path: string): FieldError[] {
   if (!options) return [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
   if (specName !== undefined)
     for (const text of isDNS1123Subdomain(specName))
-      out.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), text));
+      errors.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), text));
   if (spec === "")
-    out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
+    errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
   else if (spec !== undefined && byteLength(spec) > 65536)
-    out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
+    errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
   if (user !== undefined)
-    for (const text of validateWindowsUserName(user)) out.push(invalid(`${path}.runAsUserName`, typed(user), text));
-  return out;
+    for (const text of validateWindowsUserName(user)) errors.push(invalid(`${path}.runAsUserName`, typed(user), text));
+  return errors;
 }
 
 /**
@@ -131,24 +131,24 @@ export function validateSecurityContext(
   options: PodValidationOptions,
 ): FieldError[] {
   if (!sc) return [];
-  const out = [
+  const errors = [
     ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
     ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
   ];
   if (sc.procMount !== undefined) {
     if (!["Default", "Unmasked"].includes(sc.procMount))
-      out.push(notSupported(`${path}.procMount`, sc.procMount, ["Default", "Unmasked"]));
+      errors.push(notSupported(`${path}.procMount`, sc.procMount, ["Default", "Unmasked"]));
     if (hostUsers && sc.procMount === "Unmasked")
-      out.push(invalid(`${path}.procMount`, sc.procMount, "`hostUsers` must be false to use `Unmasked`"));
+      errors.push(invalid(`${path}.procMount`, sc.procMount, "`hostUsers` must be false to use `Unmasked`"));
   }
-  out.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
+  errors.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
   if (sc.allowPrivilegeEscalation === false) {
     const badValue = showInternal("SecurityContext", sc);
     if (sc.privileged)
-      out.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
+      errors.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
     for (const cap of sc.capabilities?.add ?? [])
       if (cap === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
-        out.push(
+        errors.push(
           invalid(
             path,
             badValue,
@@ -156,24 +156,24 @@ export function validateSecurityContext(
           ),
         );
   }
-  out.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
-  return [...out, ...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`)];
+  errors.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
+  return [...errors, ...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`)];
 }
 
 function validateSysctls(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, sysctl] of (spec.securityContext?.sysctls ?? []).entries()) {
     const fieldPath = `${path}[${i}].name`;
     const name = sysctl.name ?? "";
-    if (name === "") out.push(required(fieldPath));
-    else if (name.length > 253 || !SYSCTL.test(name)) out.push(invalid(fieldPath, name, SYSCTL_TEXT));
-    else if (seen.has(name)) out.push(duplicate(fieldPath, name));
+    if (name === "") errors.push(required(fieldPath));
+    else if (name.length > 253 || !SYSCTL.test(name)) errors.push(invalid(fieldPath, name, SYSCTL_TEXT));
+    else if (seen.has(name)) errors.push(duplicate(fieldPath, name));
     const conflict = options.allowNamespacedSysctlsForHostNetAndHostIPC ? undefined : hostSysctlConflict(name, spec);
-    if (conflict) out.push(invalid(fieldPath, name, `may not be specified when '${conflict}' is true`));
+    if (conflict) errors.push(invalid(fieldPath, name, `may not be specified when '${conflict}' is true`));
     seen.add(name);
   }
-  return out;
+  return errors;
 }
 
 export const validateShareProcessNamespace = (spec: PodSpec, path: string): FieldError[] =>
@@ -184,7 +184,7 @@ export const validateShareProcessNamespace = (spec: PodSpec, path: string): Fiel
 /** Validates the pod's security context together with the host namespaces, which are in the spec. */
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   const sc = spec.securityContext ?? {};
-  const out = [
+  const errors = [
     ...validateId(`${path}.fsGroup`, sc.fsGroup, isValidGroupID),
     ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
     ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
@@ -192,8 +192,8 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
       validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
     ),
   ];
-  if (!options.features.InternalTypesMatchV1) out.push(...validateShareProcessNamespace(spec, path));
-  out.push(...validateSysctls(spec, `${path}.sysctls`, options));
+  if (!options.features.InternalTypesMatchV1) errors.push(...validateShareProcessNamespace(spec, path));
+  errors.push(...validateSysctls(spec, `${path}.sysctls`, options));
   const oneOf = (
     field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
     supported: readonly string[],
@@ -201,13 +201,13 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
     sc[field] === undefined || supported.includes(sc[field])
       ? []
       : [notSupported(`${path}.${field}`, sc[field], supported)];
-  out.push(...oneOf("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
-  out.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
-  out.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
-  out.push(...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`));
-  out.push(...oneOf("supplementalGroupsPolicy", ["Merge", "Strict"]));
+  errors.push(...oneOf("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
+  errors.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
+  errors.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
+  errors.push(...validateAppArmorProfile(sc.appArmorProfile, `${path}.appArmorProfile`));
+  errors.push(...oneOf("supplementalGroupsPolicy", ["Merge", "Strict"]));
   return [
-    ...out,
+    ...errors,
     ...oneOf(
       "seLinuxChangePolicy",
       options.allowOnlyRecursiveSELinuxChangePolicy ? ["Recursive"] : ["MountOption", "Recursive"],
@@ -217,14 +217,18 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
 
 /** Checks that a Windows HostProcess pod has only HostProcess containers and uses the host network. */
 export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;
-  const containers = visitContainers(spec, path, (c) => ofPod !== undefined || c.securityContext?.windowsOptions);
+  const containers = visitContainers(
+    spec,
+    path,
+    (container) => ofPod !== undefined || container.securityContext?.windowsOptions,
+  );
   let count = 0;
-  for (const [c, at] of containers) {
-    const ofContainer = c.securityContext?.windowsOptions?.hostProcess;
+  for (const [container, at] of containers) {
+    const ofContainer = container.securityContext?.windowsOptions?.hostProcess;
     if (ofPod !== undefined && ofContainer !== undefined && ofPod !== ofContainer)
-      out.push(
+      errors.push(
         invalid(
           `${at}.securityContext.windowsOptions.hostProcess`,
           ofContainer,
@@ -233,9 +237,9 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
       );
     if (ofContainer ?? ofPod) count++;
   }
-  if (count === 0) return out;
+  if (count === 0) return errors;
   if (count !== visitContainers(spec, path).length)
-    out.push(
+    errors.push(
       invalid(
         path,
         "",
@@ -243,25 +247,25 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
       ),
     );
   if (!spec.hostNetwork)
-    out.push(
+    errors.push(
       invalid(`${path}.hostNetwork`, false, "hostNetwork must be true if pod contains any hostProcess containers"),
     );
-  return out;
+  return errors;
 }
 
 /** A pod with its own user namespace cannot use the host's namespaces. */
 export function validateHostUsers(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (spec.hostUsers !== false) return [];
   const text = "when `hostUsers` is false";
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (spec.hostNetwork && !options.allowUserNamespacesHostNetworkSupport)
-    out.push(forbidden(`${path}.hostNetwork`, text));
-  if (spec.hostPID) out.push(forbidden(`${path}.HostPID`, text));
-  if (spec.hostIPC) out.push(forbidden(`${path}.HostIPC`, text));
+    errors.push(forbidden(`${path}.hostNetwork`, text));
+  if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, text));
+  if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, text));
   if (!options.allowUserNamespacesWithVolumeDevices)
-    for (const [c, at] of visitContainers(spec, path))
-      if (c.volumeDevices?.length) out.push(forbidden(`${at}.volumeDevices`, text));
-  return out;
+    for (const [container, at] of visitContainers(spec, path))
+      if (container.volumeDevices?.length) errors.push(forbidden(`${at}.volumeDevices`, text));
+  return errors;
 }
 
 const NOT_ON_WINDOWS = "cannot be set for a windows pod";
@@ -302,13 +306,16 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
   if (name === "") return [required(`${path}.os.name`)];
   if (name === "linux") {
     const text = "windows options cannot be set for a linux pod";
-    const out = spec.securityContext?.windowsOptions ? [forbidden(`${path}.securityContext.windowsOptions`, text)] : [];
-    for (const [c, at] of visitContainers(spec, path))
-      if (c.securityContext?.windowsOptions) out.push(forbidden(`${at}.securityContext.windowsOptions`, text));
-    return out;
+    const errors = spec.securityContext?.windowsOptions
+      ? [forbidden(`${path}.securityContext.windowsOptions`, text)]
+      : [];
+    for (const [container, at] of visitContainers(spec, path))
+      if (container.securityContext?.windowsOptions)
+        errors.push(forbidden(`${at}.securityContext.windowsOptions`, text));
+    return errors;
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const rank = (field: string): number => Number(!field.startsWith("securityContext."));
   const fields = features.InternalTypesMatchV1
     ? POD_FIELDS_NOT_ON_WINDOWS.toSorted((a, b) => rank(a) - rank(b))
@@ -328,11 +335,11 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
         : key === "sysctls"
           ? Array.isArray(value) && value.length > 0
           : value !== undefined && value !== null;
-    if (set) out.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
+    if (set) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
   }
-  for (const [c, at] of visitContainers(spec, path))
+  for (const [container, at] of visitContainers(spec, path))
     for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS)
-      if (c.securityContext?.[field] !== undefined)
-        out.push(forbidden(`${at}.securityContext.${field}`, NOT_ON_WINDOWS));
-  return out;
+      if (container.securityContext?.[field] !== undefined)
+        errors.push(forbidden(`${at}.securityContext.${field}`, NOT_ON_WINDOWS));
+  return errors;
 }

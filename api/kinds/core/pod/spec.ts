@@ -62,15 +62,15 @@ function validateResourceClaims(
     if (meta?.annotations && MIRROR_POD in meta.annotations)
       return [forbidden(EMPTY_PATH, "static pods do not support resource claims")];
     const itemPath = `${path}[${i}]`;
-    const out: FieldError[] = [];
-    if (!claim.name) out.push(required(`${itemPath}.name`));
-    else if (seen.has(claim.name)) out.push(duplicate(`${itemPath}.name`, claim.name));
-    else out.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
+    const errors: FieldError[] = [];
+    if (!claim.name) errors.push(required(`${itemPath}.name`));
+    else if (seen.has(claim.name)) errors.push(duplicate(`${itemPath}.name`, claim.name));
+    else errors.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
     seen.add(claim.name ?? "");
     const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
     const badValue = showInternal("PodResourceClaim", claim);
     if (direct !== undefined && template !== undefined)
-      out.push(
+      errors.push(
         invalid(
           itemPath,
           badValue,
@@ -78,11 +78,11 @@ function validateResourceClaims(
         ),
       );
     if (direct === undefined && template === undefined)
-      out.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
-    if (direct !== undefined) out.push(...validateDNS1123Subdomain(direct, `${itemPath}.resourceClaimName`));
+      errors.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
+    if (direct !== undefined) errors.push(...validateDNS1123Subdomain(direct, `${itemPath}.resourceClaimName`));
     if (template !== undefined)
-      out.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
-    return out;
+      errors.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
+    return errors;
   });
 }
 
@@ -94,14 +94,15 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
   }
   if (!config) return [];
   const { nameservers = [], searches = [], options = [] } = config;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (nameservers.length > 3)
-    out.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
+    errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
   for (const [i, ns] of nameservers.entries())
-    out.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, ns, true));
-  if (searches.length > 32) out.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
+    errors.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, ns, true));
+  if (searches.length > 32)
+    errors.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
   if (byteLength(searches.join(" ")) > 2048)
-    out.push(
+    errors.push(
       invalid(
         `${path}.searches`,
         searches,
@@ -111,18 +112,19 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
   for (const [i, search] of searches.entries()) {
     if (search === ".") continue;
     const bare = search.endsWith(".") ? search.slice(0, -1) : search;
-    for (const text of isDNS1123SubdomainWithUnderscore(bare)) out.push(invalid(`${path}.searches[${i}]`, bare, text));
+    for (const text of isDNS1123SubdomainWithUnderscore(bare))
+      errors.push(invalid(`${path}.searches[${i}]`, bare, text));
   }
   for (const [i, option] of options.entries())
-    if (!option.name) out.push(required(`${path}.options[${i}]`, "must not be empty"));
-  return out;
+    if (!option.name) errors.push(required(`${path}.options[${i}]`, "must not be empty"));
+  return errors;
 }
 
 /** With the host's network, container ports must equal host ports. Templates may omit host ports. */
 function validateHostNetworkPorts(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   if (!spec.hostNetwork) return [];
-  return (spec.containers ?? []).flatMap((c, i) =>
-    (c.ports ?? []).flatMap((port, j) => {
+  return (spec.containers ?? []).flatMap((container, i) =>
+    (container.ports ?? []).flatMap((port, j) => {
       const hostPort = port.hostPort ?? 0;
       return (options.resourceIsPod || hostPort !== 0) && hostPort !== (port.containerPort ?? 0)
         ? [
@@ -157,9 +159,9 @@ export function validatePodSpec(
   options: PodValidationOptions,
 ): FieldError[] {
   const [volumes, volumeErrors] = validateVolumes(spec.volumes, meta, `${path}.volumes`, options);
-  const claims = new Set((spec.resourceClaims ?? []).map((c) => c.name).filter(Boolean));
+  const claims = new Set((spec.resourceClaims ?? []).map((claim) => claim.name).filter(Boolean));
   const ctx: ContainerContext = { spec, volumes, claims, options };
-  const out: FieldError[] = [
+  const errors: FieldError[] = [
     ...(spec.terminationGracePeriodSeconds === undefined ? [required(`${path}.terminationGracePeriodSeconds`)] : []),
     ...volumeErrors,
     ...validateResourceClaims(spec.resourceClaims, meta, `${path}.resourceClaims`),
@@ -188,29 +190,29 @@ export function validatePodSpec(
   ];
   const deadline = spec.activeDeadlineSeconds;
   if (deadline !== undefined && (deadline < 1 || deadline > MAX_INT32))
-    out.push(invalid(`${path}.activeDeadlineSeconds`, deadline, inclusiveRange(1, MAX_INT32)));
-  if (spec.hostname) out.push(...validateDNS1123Label(spec.hostname, `${path}.hostname`));
-  if (spec.subdomain) out.push(...validateDNS1123Label(spec.subdomain, `${path}.subdomain`));
-  out.push(...validateTolerations(spec.tolerations, `${path}.tolerations`, options));
+    errors.push(invalid(`${path}.activeDeadlineSeconds`, deadline, inclusiveRange(1, MAX_INT32)));
+  if (spec.hostname) errors.push(...validateDNS1123Label(spec.hostname, `${path}.hostname`));
+  if (spec.subdomain) errors.push(...validateDNS1123Label(spec.subdomain, `${path}.subdomain`));
+  errors.push(...validateTolerations(spec.tolerations, `${path}.tolerations`, options));
   for (const [i, alias] of (spec.hostAliases ?? []).entries()) {
-    out.push(...isValidIPForLegacyField(`${path}.hostAliases[${i}].ip`, alias.ip ?? "", true));
+    errors.push(...isValidIPForLegacyField(`${path}.hostAliases[${i}].ip`, alias.ip ?? "", true));
     for (const [j, host] of (alias.hostnames ?? []).entries())
-      out.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
+      errors.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
   }
-  out.push(...named(spec.priorityClassName, `${path}.priorityClassName`));
+  errors.push(...named(spec.priorityClassName, `${path}.priorityClassName`));
   const runtimeClass = spec.runtimeClassName;
-  if (runtimeClass !== undefined) out.push(...validateDNS1123Subdomain(runtimeClass, `${path}.runtimeClassName`));
+  if (runtimeClass !== undefined) errors.push(...validateDNS1123Subdomain(runtimeClass, `${path}.runtimeClassName`));
   if (spec.preemptionPolicy !== undefined)
-    out.push(...validateOneOf(spec.preemptionPolicy, ["PreemptLowerPriority", "Never"], `${path}.preemptionPolicy`));
-  out.push(
+    errors.push(...validateOneOf(spec.preemptionPolicy, ["PreemptLowerPriority", "Never"], `${path}.preemptionPolicy`));
+  errors.push(
     ...validateOverhead(
       spec.overhead as Record<string, string>,
       `${path}.overhead`,
       options.allowIndivisibleHugePagesValues,
     ),
   );
-  out.push(...validateOS(spec, path, options.features));
-  return [...out, ...validateFileKeyRefVolumes(spec, path)];
+  errors.push(...validateOS(spec, path, options.features));
+  return [...errors, ...validateFileKeyRefVolumes(spec, path)];
 }
 
 /** Validates a pod template's labels, annotations and spec; ephemeral containers are not allowed in it. */

@@ -45,10 +45,11 @@ import { podValidationOptions } from "./options.js";
 function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
   const byType = new Map<string, (number | undefined)[]>();
-  for (const c of old.conditions ?? []) byType.set(c.type, [...(byType.get(c.type) ?? []), c.observedGeneration]);
-  for (const c of status.conditions ?? []) {
-    const before = byType.get(c.type)?.shift();
-    if (!c.observedGeneration && before) c.observedGeneration = before;
+  for (const condition of old.conditions ?? [])
+    byType.set(condition.type, [...(byType.get(condition.type) ?? []), condition.observedGeneration]);
+  for (const condition of status.conditions ?? []) {
+    const before = byType.get(condition.type)?.shift();
+    if (!condition.observedGeneration && before) condition.observedGeneration = before;
   }
 }
 
@@ -79,14 +80,14 @@ function policyRestarts(policy: string | undefined, exitCode: number): boolean |
  * Whether a container restarts after an exit code. Consults its restart rules, then its restart policy, then the pod's
  * policy. Source: pkg/api/v1/pod ContainerShouldRestart.
  */
-function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
-  if (c.restartPolicy !== undefined) {
-    const rule = (c.restartPolicyRules ?? []).find(({ exitCodes }) => {
+function restartsAfter(container: Container, spec: PodSpec, exitCode: number): boolean {
+  if (container.restartPolicy !== undefined) {
+    const rule = (container.restartPolicyRules ?? []).find(({ exitCodes }) => {
       const hit = (exitCodes?.values ?? []).includes(exitCode);
       return exitCodes?.operator === "In" ? hit : exitCodes?.operator === "NotIn" && !hit;
     });
     if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
-    const containerRestarts = policyRestarts(c.restartPolicy, exitCode);
+    const containerRestarts = policyRestarts(container.restartPolicy, exitCode);
     if (containerRestarts !== undefined) return containerRestarts;
   }
   return policyRestarts(spec.restartPolicy, exitCode) ?? true;
@@ -97,8 +98,8 @@ function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
  * AllContainersCouldRestart.
  */
 export const couldRestartAll = (spec: PodSpec): boolean =>
-  [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some((c) =>
-    c.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
+  [...(spec.initContainers ?? []), ...(spec.containers ?? [])].some((container) =>
+    container.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
   );
 
 /** A terminated container stays terminated, unless its restart policy lets it start again. */
@@ -112,13 +113,15 @@ function validateTransitions(
   if (spec && couldRestartAll(spec)) return [];
   return (old ?? []).flatMap((before, i) => {
     const terminated = before.state?.terminated;
-    const notTerminated = (next ?? []).filter((s) => (s.name ?? "") === (before.name ?? "") && !s.state?.terminated);
+    const notTerminated = (next ?? []).filter(
+      (status) => (status.name ?? "") === (before.name ?? "") && !status.state?.terminated,
+    );
     if (!terminated || notTerminated.length === 0) return [];
     const error = forbidden(`${path}[${i}].state`, "may not be transitioned to non-terminated state");
     // Ephemeral containers never restart. Upstream reports one error per non-terminated status with the container's
     // name.
     if (!spec) return notTerminated.map(() => error);
-    const container = containers?.find((c) => (c.name ?? "") === (before.name ?? ""));
+    const container = containers?.find((container) => (container.name ?? "") === (before.name ?? ""));
     return container && restartsAfter(container, spec, terminated.exitCode ?? 0) ? [] : [error];
   });
 }
@@ -130,16 +133,17 @@ function validateIPs(
   type: string,
 ): FieldError[] {
   const known = (old ?? []).map((o) => o.ip ?? "");
-  const out = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, known));
+  const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, known));
   if (ips && ips.length > 1) {
     const all = ips.map((ip) => ip.ip ?? "");
     const bad = all.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
-    if (bad >= 0) out.push(internal(path, `failed to check for dual stack with error:invalid IP[${bad}]: ${all[bad]}`));
+    if (bad >= 0)
+      errors.push(internal(path, `failed to check for dual stack with error:invalid IP[${bad}]: ${all[bad]}`));
     const dual = bad < 0 && all.some(isIPv4String) && all.some(isIPv6String);
     if (!dual || ips.length > 2)
-      out.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
+      errors.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
   }
-  return out;
+  return errors;
 }
 
 function validateUsers(
@@ -188,101 +192,114 @@ function validateAllocated(
   podStatus: PodStatus,
   features: Features,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const claimFormat = features.CorrectedValidationErrors
     ? "as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty"
     : "in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
   for (const [i, status] of (statuses ?? []).entries())
     for (const [j, allocated] of (status.allocatedResourcesStatus ?? []).entries()) {
       const itemPath = `${path}[${i}].allocatedResourcesStatus[${j}]`;
-      const container = containers?.find((c) => (c.name ?? "") === (status.name ?? ""));
+      const container = containers?.find((container) => (container.name ?? "") === (status.name ?? ""));
       const name = allocated.name ?? "";
       if (container) {
         const claim = name.startsWith("claim:");
         const known = claim
           ? (container.resources?.claims ?? []).some(
-              (c) => name === `claim:${c.name}${c.request ? `/${c.request}` : ""}`,
+              (claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ""}`,
             ) ||
             (features.RelaxedPodStatusValidation && isExtendedResourceRequest(name, container, podStatus))
           : Object.keys(container.resources?.requests ?? {}).includes(name);
         const text = claim
           ? `must match one of the container's resource claims ${claimFormat}`
           : "must match one of the container's resource requests";
-        if (!known) out.push(invalid(`${itemPath}.name`, typed(name), text));
+        if (!known) errors.push(invalid(`${itemPath}.name`, typed(name), text));
       }
       const seen = new Set<string>();
-      for (const [k, r] of (allocated.resources ?? []).entries()) {
+      for (const [k, health] of (allocated.resources ?? []).entries()) {
         const item = `${itemPath}.resources[${k}]`;
-        if (!HEALTH.includes(r.health ?? "")) out.push(notSupported(`${item}.health`, r.health ?? "", HEALTH));
-        if (r.message === "") out.push(required(`${item}.message`, "must be non-empty if specified"));
-        else if (r.message !== undefined && byteLength(r.message) > 1024) out.push(tooLong(`${item}.message`, 1024));
-        if (seen.has(r.resourceID ?? "")) out.push(duplicate(`${item}.resourceID`, typed(r.resourceID)));
-        seen.add(r.resourceID ?? "");
+        if (!HEALTH.includes(health.health ?? ""))
+          errors.push(notSupported(`${item}.health`, health.health ?? "", HEALTH));
+        if (health.message === "") errors.push(required(`${item}.message`, "must be non-empty if specified"));
+        else if (health.message !== undefined && byteLength(health.message) > 1024)
+          errors.push(tooLong(`${item}.message`, 1024));
+        if (seen.has(health.resourceID ?? "")) errors.push(duplicate(`${item}.resourceID`, typed(health.resourceID)));
+        seen.add(health.resourceID ?? "");
       }
     }
-  return out;
+  return errors;
 }
 
 function validateConditions(status: PodStatus): FieldError[] {
-  return (status.conditions ?? []).flatMap((c, i) => [
-    ...((c.observedGeneration ?? 0) < 0
-      ? [invalid(`status.conditions[${i}].observedGeneration`, c.observedGeneration, "must be a non-negative integer")]
+  return (status.conditions ?? []).flatMap((condition, i) => [
+    ...((condition.observedGeneration ?? 0) < 0
+      ? [
+          invalid(
+            `status.conditions[${i}].observedGeneration`,
+            condition.observedGeneration,
+            "must be a non-negative integer",
+          ),
+        ]
       : []),
-    ...(["PodScheduled", "Ready", "Initialized"].includes(c.type)
+    ...(["PodScheduled", "Ready", "Initialized"].includes(condition.type)
       ? []
-      : validateQualifiedName(c.type ?? "", `status.conditions[${i}].Type`)),
+      : validateQualifiedName(condition.type ?? "", `status.conditions[${i}].Type`)),
   ]);
 }
 
 function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, s] of (status.resourceClaimStatuses ?? []).entries()) {
     const itemPath = `status.resourceClaimStatuses[${i}]`;
-    if (!(pod.spec.resourceClaims ?? []).some((c) => (c.name ?? "") === (s.name ?? "")))
-      out.push(invalid(`${itemPath}.name`, s.name ?? "", "must match the name of an entry in `spec.resourceClaims`"));
-    if (seen.has(s.name ?? "")) out.push(duplicate(`${itemPath}.name`, s.name ?? ""));
+    if (!(pod.spec.resourceClaims ?? []).some((claim) => (claim.name ?? "") === (s.name ?? "")))
+      errors.push(
+        invalid(`${itemPath}.name`, s.name ?? "", "must match the name of an entry in `spec.resourceClaims`"),
+      );
+    if (seen.has(s.name ?? "")) errors.push(duplicate(`${itemPath}.name`, s.name ?? ""));
     seen.add(s.name ?? "");
     if (s.resourceClaimName !== undefined)
       for (const text of nameIsDNSSubdomain(s.resourceClaimName, false))
-        out.push(invalid(`${itemPath}.resourceClaimName`, typed(s.resourceClaimName), text));
+        errors.push(invalid(`${itemPath}.resourceClaimName`, typed(s.resourceClaimName), text));
   }
   const extended = status.extendedResourceClaimStatus;
-  if (!extended) return out;
+  if (!extended) return errors;
   const path = "status.extendedResourceClaimStatus";
   const mappings = extended.requestMappings ?? [];
-  if (mappings.length === 0) out.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
+  if (mappings.length === 0)
+    errors.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
   const triples = new Set<string>();
-  for (const [i, m] of mappings.entries()) {
+  for (const [i, request] of mappings.entries()) {
     const itemPath = `${path}.requestMappings[${i}]`;
-    const c = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
-      (x) => (x.name ?? "") === (m.containerName ?? ""),
+    const container = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
+      (x) => (x.name ?? "") === (request.containerName ?? ""),
     );
-    if (!c)
-      out.push(
+    if (!container)
+      errors.push(
         invalid(
           `${itemPath}.containerName`,
-          m.containerName ?? "",
+          request.containerName ?? "",
           "must match the name of an entry in spec.initContainers.name or spec.containers.name",
         ),
       );
-    else if (!Object.keys(c.resources?.requests ?? {}).includes(m.resourceName ?? ""))
-      out.push(
+    else if (!Object.keys(container.resources?.requests ?? {}).includes(request.resourceName ?? ""))
+      errors.push(
         invalid(
           `${itemPath}.resourceName`,
-          m.resourceName ?? "",
+          request.resourceName ?? "",
           "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
         ),
       );
-    out.push(...validateDNS1123Label(m.requestName ?? "", `${path}.requestName`));
-    const triple = [m.containerName, m.resourceName, m.requestName].map((part) => part ?? "").join("/");
+    errors.push(...validateDNS1123Label(request.requestName ?? "", `${path}.requestName`));
+    const triple = [request.containerName, request.resourceName, request.requestName]
+      .map((part) => part ?? "")
+      .join("/");
     if (triples.has(triple))
       for (const field of ["containerName", "resourceName", "requestName"] as const)
-        out.push(duplicate(`${itemPath}.${field}`, m[field] ?? ""));
+        errors.push(duplicate(`${itemPath}.${field}`, request[field] ?? ""));
     triples.add(triple);
   }
-  out.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
-  return out;
+  errors.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
+  return errors;
 }
 
 function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
@@ -291,7 +308,7 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
   const status = pod.status ?? {};
   const before = old.status ?? {};
   const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAnnotationsUpdate(
       pod.metadata.annotations,
@@ -304,13 +321,13 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
   ];
   const nominated = status.nominatedNodeName ?? "";
   if (nominated && nominated !== (before.nominatedNodeName ?? "")) {
-    out.push(...validateDNS1123Subdomain(nominated, "status.nominatedNodeName"));
+    errors.push(...validateDNS1123Subdomain(nominated, "status.nominatedNodeName"));
     if (old.spec.nodeName)
-      out.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
+      errors.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
   }
   if ((status.observedGeneration ?? 0) < 0)
-    out.push(invalid("status.observedGeneration", status.observedGeneration, "must be a non-negative integer"));
-  out.push(
+    errors.push(invalid("status.observedGeneration", status.observedGeneration, "must be a non-negative integer"));
+  errors.push(
     ...validateImmutableType(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass"),
     ...validateTransitions(
       status.containerStatuses,
@@ -337,7 +354,7 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
     ...validateIPs(status.podIPs, before.podIPs, "status.podIPs", "PodIP"),
   );
   if (features.InternalTypesMatchV1 && status.podIPs?.length && !status.podIP)
-    out.push(
+    errors.push(
       invalid(
         "status.podIPs",
         showInternal("[]PodIP", status.podIPs),
@@ -346,12 +363,12 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
     );
   const hostIP = status.hostIPs?.[0]?.ip ?? "";
   if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP)
-    out.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
-  out.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
+    errors.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
+  errors.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
   const windows = pod.spec.os?.name === "windows";
   for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
-    out.push(...validateUsers(status[field], `status.${field}`, windows, features));
-  out.push(
+    errors.push(...validateUsers(status[field], `status.${field}`, windows, features));
+  errors.push(
     ...validateAllocated(status.containerStatuses, "status.containerStatuses", pod.spec.containers, status, features),
     ...validateAllocated(
       status.initContainerStatuses,
@@ -363,13 +380,13 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
   );
   for (const [i, c] of (status.ephemeralContainerStatuses ?? []).entries())
     if (c.allocatedResourcesStatus?.length)
-      out.push(
+      errors.push(
         forbidden(
           `status.ephemeralContainerStatuses[${i}].allocatedResourcesStatus`,
           "must not be specified in container status",
         ),
       );
-  return out;
+  return errors;
 }
 
 export const podStatusView = statusView<Pod>({

@@ -38,14 +38,14 @@ function applyAppArmorAnnotations(
   warn?: PrepareContext["warn"],
 ): void {
   if (!annotations || pod.spec.os?.name === "windows") return;
-  for (const [c] of visitContainers(pod.spec, "")) {
-    const key = APPARMOR_PREFIX + c.name;
+  for (const [container] of visitContainers(pod.spec, "")) {
+    const key = APPARMOR_PREFIX + container.name;
     const annotation = annotations[key];
-    if (annotation === undefined || c.securityContext?.appArmorProfile) continue;
+    if (annotation === undefined || container.securityContext?.appArmorProfile) continue;
     const profile = appArmorFromAnnotation(annotation);
     const isUsable = profile !== undefined && validateAppArmorProfile(profile, "").length === 0;
     if (isUsable && internalEqual("*AppArmorProfile", profile, pod.spec.securityContext?.appArmorProfile)) continue;
-    if (isUsable) c.securityContext = { ...c.securityContext, appArmorProfile: profile };
+    if (isUsable) container.securityContext = { ...container.securityContext, appArmorProfile: profile };
     warn?.(`metadata.annotations[${key}]: deprecated since v1.30; use the "appArmorProfile" field instead`);
   }
 }
@@ -70,13 +70,13 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
       },
     ] as unknown as NonNullable<typeof pod.status.conditions>;
   for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
-    for (const t of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(t.podAffinityTerm ?? {}, pod.metadata.labels);
-    for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(t, pod.metadata.labels);
+    for (const term of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+      mergeLabelKeys(term.podAffinityTerm ?? {}, pod.metadata.labels);
+    for (const term of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+      mergeLabelKeys(term, pod.metadata.labels);
   }
   if (features.MatchLabelKeysInPodTopologySpreadSelectorMerge)
-    for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, pod.metadata.labels);
+    for (const constraint of spec.topologySpreadConstraints ?? []) mergeLabelKeys(constraint, pod.metadata.labels);
   applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
 }
 

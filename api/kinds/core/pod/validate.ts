@@ -31,7 +31,7 @@ const MAX_INT32 = 2147483647;
 function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError[] {
   const meta = pod.metadata;
   const spec = pod.spec;
-  const out = [
+  const errors = [
     ...validatePodAnnotations(meta.annotations, spec, "metadata.annotations", options),
     ...validatePodSpec(spec, meta, "spec", options),
   ];
@@ -39,29 +39,29 @@ function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError
     for (const [i, volume] of (spec.volumes ?? []).entries())
       for (const [j, source] of (volume.projected?.sources ?? []).entries())
         if (source.serviceAccountToken)
-          out.push(
+          errors.push(
             forbidden(
               `spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`,
               "must not be specified when serviceAccountName is not set",
             ),
           );
   for (const field of ["containers", "initContainers"] as const)
-    for (const [i, c] of (spec[field] ?? []).entries())
-      for (const error of validateImageSpaces(c, `spec.${field}[${i}]`)) out.push(error);
-  return out;
+    for (const [i, container] of (spec[field] ?? []).entries())
+      for (const error of validateImageSpaces(container, `spec.${field}[${i}]`)) errors.push(error);
+  return errors;
 }
 
 export const validatePod = (pod: Pod, release: Release): FieldError[] => getCachedChecks(release).create(pod, release);
 
 function validateNewPod(pod: Pod, release: Release): FieldError[] {
   const spec = pod.spec;
-  const out = validatePodContent(pod, podValidationOptions(release, true));
-  if (spec.ephemeralContainers?.length) out.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
+  const errors = validatePodContent(pod, podValidationOptions(release, true));
+  if (spec.ephemeralContainers?.length) errors.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
   if (spec.nodeName && spec.schedulingGates?.length)
-    out.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
+    errors.push(forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared"));
   const annotations = pod.metadata.annotations;
   return [
-    ...out,
+    ...errors,
     ...validateSeccompMatch(annotations, spec, "spec"),
     ...validateAppArmorMatch(annotations, spec, "spec"),
   ];
@@ -81,8 +81,8 @@ function validateContainerUpdates(
   if ((next?.length ?? 0) !== (old?.length ?? 0))
     return [[forbidden(path, "pod updates may not add or remove containers")], true];
   return [
-    (next ?? []).flatMap((c, i) =>
-      c.image ? validateImageSpaces(c, `${path}[${i}]`) : [required(`${path}[${i}].image`)],
+    (next ?? []).flatMap((container, i) =>
+      container.image ? validateImageSpaces(container, `${path}[${i}]`) : [required(`${path}[${i}].image`)],
     ),
     false,
   ];
@@ -128,11 +128,11 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
  * `munged`, so that the general comparison ignores them.
  */
 function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (!internalEqual(STRING_MAP, munged.nodeSelector, old.nodeSelector)) {
     const selector = munged.nodeSelector ?? {};
     if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => selector[key] !== value))
-      out.push(
+      errors.push(
         invalid(
           "spec.nodeSelector",
           showInternal(STRING_MAP, munged.nodeSelector),
@@ -144,13 +144,13 @@ function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   const before = old.affinity?.nodeAffinity;
   const after = munged.affinity?.nodeAffinity;
   if (!internalEqual("*NodeAffinity", before, after)) {
-    out.push(...validateNodeAffinityMutation(after, before));
+    errors.push(...validateNodeAffinityMutation(after, before));
     if (!munged.affinity) munged.affinity = { nodeAffinity: before };
     else if (!old.affinity && !munged.affinity.podAffinity && !munged.affinity.podAntiAffinity)
       munged.affinity = undefined;
     else munged.affinity = { ...munged.affinity, nodeAffinity: before };
   }
-  return out;
+  return errors;
 }
 
 export function validatePodUpdate(object: Pod, old: Pod, release: Release): FieldError[] {
@@ -167,7 +167,7 @@ export function validatePodUpdate(object: Pod, old: Pod, release: Release): Fiel
 function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
   const old = oldObject;
   const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAgain(pod, options),
     ...validatePodAnnotationsUpdate(
@@ -180,24 +180,28 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
   ];
   for (const field of ["containers", "initContainers"] as const) {
     const [found, stop] = validateContainerUpdates(pod.spec[field], old.spec[field], `spec.${field}`);
-    out.push(...found);
-    if (stop) return out;
+    errors.push(...found);
+    if (stop) return errors;
   }
   const [deadline, oldDeadline] = [pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds];
   if (deadline !== undefined) {
     const path = "spec.activeDeadlineSeconds";
-    if (deadline < 0 || deadline > MAX_INT32) return [...out, invalid(path, deadline, inclusiveRange(0, MAX_INT32))];
+    if (deadline < 0 || deadline > MAX_INT32) return [...errors, invalid(path, deadline, inclusiveRange(0, MAX_INT32))];
     if (oldDeadline !== undefined && oldDeadline < deadline)
-      return [...out, invalid(path, deadline, "must be less than or equal to previous value")];
+      return [...errors, invalid(path, deadline, "must be less than or equal to previous value")];
   } else if (oldDeadline !== undefined)
-    out.push(invalid("spec.activeDeadlineSeconds", undefined, "must not update from a positive integer to nil value"));
-  out.push(
+    errors.push(
+      invalid("spec.activeDeadlineSeconds", undefined, "must not update from a positive integer to nil value"),
+    );
+  errors.push(
     ...validateOnlyAddedTolerations(pod.spec.tolerations, old.spec.tolerations, "spec.tolerations", options),
     ...validateOnlyDeletedSchedulingGates(pod.spec.schedulingGates, old.spec.schedulingGates, "spec.schedulingGates"),
   );
-  if (internalEqual("PodSpec", pod.spec, old.spec)) return out;
+  if (internalEqual("PodSpec", pod.spec, old.spec)) return errors;
   const keepImages = (next: readonly Container[] | undefined, stored: readonly Container[] | undefined) =>
-    next?.length ? (next.map((c, i) => ({ ...c, image: stored?.[i]?.image })) as Container[]) : undefined;
+    next?.length
+      ? (next.map((container, i) => ({ ...container, image: stored?.[i]?.image })) as Container[])
+      : undefined;
   const munged: PodSpec = {
     ...pod.spec,
     containers: keepImages(pod.spec.containers, old.spec.containers) as Container[],
@@ -208,15 +212,15 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
   };
   if ((old.spec.terminationGracePeriodSeconds ?? 0) < 0 && munged.terminationGracePeriodSeconds === 1)
     munged.terminationGracePeriodSeconds = old.spec.terminationGracePeriodSeconds;
-  if (old.spec.schedulingGates?.length) out.push(...validateGatedChanges(munged, old.spec));
+  if (old.spec.schedulingGates?.length) errors.push(...validateGatedChanges(munged, old.spec));
   if (!internalEqual("PodSpec", munged, old.spec))
-    out.push(
+    errors.push(
       forbidden(
         "spec",
         `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, munged, release)}`,
       ),
     );
-  return out;
+  return errors;
 }
 
 /** Each release has its own caches, because a spec may be valid in only some. */

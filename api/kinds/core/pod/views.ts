@@ -34,7 +34,7 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
     const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
     if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
       return [forbidden(EMPTY_PATH, "static pods do not support ephemeral containers")];
-    const out = [
+    const errors = [
       ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
       ...validatePodAgain(pod, options),
       ...validatePodAnnotationsUpdate(
@@ -46,19 +46,21 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
       ),
     ];
     for (const before of old.spec.ephemeralContainers ?? []) {
-      const after = (pod.spec.ephemeralContainers ?? []).findLast((c) => c.name === before.name);
+      const after = (pod.spec.ephemeralContainers ?? []).findLast((container) => container.name === before.name);
       const name = quote(before.name ?? "");
       if (!after)
-        out.push(forbidden("spec.ephemeralContainers", `existing ephemeral containers ${name} may not be removed\n`));
+        errors.push(
+          forbidden("spec.ephemeralContainers", `existing ephemeral containers ${name} may not be removed\n`),
+        );
       else if (!internalEqual("EphemeralContainer", before, after))
-        out.push(
+        errors.push(
           forbidden(
             "spec.ephemeralContainers",
             `existing ephemeral containers ${name} may not be changed\n${internalDiff("EphemeralContainer", before, after, release)}`,
           ),
         );
     }
-    return out;
+    return errors;
   },
 };
 
@@ -70,9 +72,9 @@ function applyResize(
   next: readonly Container[] | undefined,
   old: readonly Container[] | undefined,
 ): Container[] | undefined {
-  if ((next ?? []).some((c, i) => c.name !== old?.[i]?.name)) return undefined;
-  return old?.map((c, i) => {
-    const { resources, resizePolicy, ...rest } = c;
+  if ((next ?? []).some((container, i) => container.name !== old?.[i]?.name)) return undefined;
+  return old?.map((container, i) => {
+    const { resources, resizePolicy, ...rest } = container;
     const requested = next?.[i];
     return {
       ...rest,
@@ -139,8 +141,8 @@ function validateOrder(pod: Pod, old: Pod): FieldError[] {
     const [next, before] = [pod.spec[field] ?? [], old.spec[field] ?? []];
     if (next.length !== before.length)
       return [forbidden(`spec.${field}`, `${field} may not be added or removed on resize`)];
-    return before.flatMap((c, i) =>
-      next[i]?.name === c.name
+    return before.flatMap((container, i) =>
+      next[i]?.name === container.name
         ? []
         : [forbidden(`spec.${field}[${i}].name`, `${field} may not be renamed or reordered on resize`)],
     );
@@ -150,15 +152,15 @@ function validateOrder(pod: Pod, old: Pod): FieldError[] {
 function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
   const [next, before] = [pod.spec.resources, old.spec.resources];
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (const field of ["requests", "limits"] as const)
     if (before && removed(next?.[field], before[field]))
-      out.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
+      errors.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
   const munged = { ...mungedRequirements(next, before), claims: next?.claims };
   const empty = Object.keys(munged.limits ?? {}).length + Object.keys(munged.requests ?? {}).length === 0;
   if (!internalEqual("*ResourceRequirements", before === undefined && empty ? undefined : munged, before))
-    out.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
-  return out;
+    errors.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
+  return errors;
 }
 
 function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
@@ -167,46 +169,47 @@ function validateResize(pod: Pod, oldObject: Pod, release: Release): FieldError[
   if (MIRROR_POD in (oldObject.metadata.annotations ?? {}))
     return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
     ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, oldObject.metadata)),
   ];
   if ((old.status?.qosClass || podQOS(old.spec, features)) !== podQOS(pod.spec, features))
-    out.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
-  const running = (old.status?.containerStatuses ?? []).find((c) => c.state?.running);
-  if (running && !running.resources) out.push(forbidden("spec", "Pod running on node without support for resize"));
+    errors.push(invalid("spec", pod.status?.qosClass ?? "", "Pod QOS Class may not change as a result of resizing"));
+  const running = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
+  if (running && !running.resources) errors.push(forbidden("spec", "Pod running on node without support for resize"));
   const sized = (spec: PodSpec): boolean =>
     Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
-  if (sized(old.spec) || sized(pod.spec)) out.push(...validatePodLevel(pod, old));
+  if (sized(old.spec) || sized(pod.spec)) errors.push(...validatePodLevel(pod, old));
   const order = validateOrder(pod, old);
-  if (order.length > 0) return [...out, ...order];
+  if (order.length > 0) return [...errors, ...order];
   for (const field of ["initContainers", "containers"] as const)
     for (const [i, before] of (old.spec[field] ?? []).entries()) {
       const next = pod.spec[field]?.[i]?.resources;
       for (const list of ["requests", "limits"] as const)
         if (removed(next?.[list], before.resources?.[list]))
-          out.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
+          errors.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
     }
-  for (const [i, c] of (pod.spec.containers ?? []).entries()) {
+  for (const [i, container] of (pod.spec.containers ?? []).entries()) {
     const before = old.spec.containers[i];
-    if (!isOnlyResized(c, before, features)) out.push(forbidden("spec", "only cpu and memory resources are mutable"));
+    if (!isOnlyResized(container, before, features))
+      errors.push(forbidden("spec", "only cpu and memory resources are mutable"));
   }
-  for (const [i, c] of (pod.spec.initContainers ?? []).entries()) {
+  for (const [i, container] of (pod.spec.initContainers ?? []).entries()) {
     const before = old.spec.initContainers?.[i];
     const itemPath = `spec.initContainers[${i}]`;
-    if (!isOnlyResized(c, before, features))
-      out.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
-    if (!isSidecar(c) && !internalEqual("Container", c, before))
-      for (const policy of c.resizePolicy ?? [])
+    if (!isOnlyResized(container, before, features))
+      errors.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
+    if (!isSidecar(container) && !internalEqual("Container", container, before))
+      for (const policy of container.resizePolicy ?? [])
         if (policy.restartPolicy === "RestartContainer")
-          out.push(
+          errors.push(
             forbidden(
               itemPath,
               "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
             ),
           );
   }
-  return out;
+  return errors;
 }
 
 export const resizeView: ViewSubresource<Pod> = {

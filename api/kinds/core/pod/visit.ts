@@ -12,11 +12,13 @@ export function visitContainers(
   has?: (container: Container) => unknown,
 ): [container: Container, path: string][] {
   const at = path === "" ? "" : `${path}.`;
-  const out: [Container, string][] = [];
+  const result: [Container, string][] = [];
   for (const list of LISTS)
-    for (const [i, c] of spec[list]?.entries() ?? []) if (!has || has(c)) out.push([c, `${at}${list}[${i}]`]);
-  return out;
+    for (const [i, container] of spec[list]?.entries() ?? [])
+      if (!has || has(container)) result.push([container, `${at}${list}[${i}]`]);
+  return result;
 }
 
 /** Whether an init container runs beside the others for the pod's whole life. */
-export const isSidecar = (c: Pick<Container, "restartPolicy"> | undefined): boolean => c?.restartPolicy === "Always";
+export const isSidecar = (pick: Pick<Container, "restartPolicy"> | undefined): boolean =>
+  pick?.restartPolicy === "Always";

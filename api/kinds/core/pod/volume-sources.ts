@@ -64,40 +64,40 @@ function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
 
 const HOST_PORTS = "must be a host:port pair or multiple pairs separated by commas";
 
-function validateQuobyte(q: QuobyteVolumeSource, path: string): FieldError[] {
-  const out: FieldError[] = [];
-  if (!q.registry) out.push(required(`${path}.registry`, HOST_PORTS));
-  else if (byteLength(q.tenant ?? "") >= 65)
-    out.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
+function validateQuobyte(source: QuobyteVolumeSource, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  if (!source.registry) errors.push(required(`${path}.registry`, HOST_PORTS));
+  else if (byteLength(source.tenant ?? "") >= 65)
+    errors.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
   else
-    for (const pair of q.registry.split(","))
+    for (const pair of source.registry.split(","))
       if (!/^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/.test(pair))
-        out.push(invalid(`${path}.registry`, q.registry, HOST_PORTS));
-  return [...out, ...requireField(q.volume, `${path}.volume`)];
+        errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS));
+  return [...errors, ...requireField(source.volume, `${path}.volume`)];
 }
 
 function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldError[] {
-  const out = [...requireField(disk.diskName, `${path}.diskName`), ...requireField(disk.diskURI, `${path}.diskURI`)];
+  const errors = [...requireField(disk.diskName, `${path}.diskName`), ...requireField(disk.diskURI, `${path}.diskURI`)];
   const uri = disk.diskURI ?? "";
   const modes = ["None", "ReadOnly", "ReadWrite"];
   const kinds = ["Dedicated", "Managed", "Shared"];
   if (disk.cachingMode !== undefined && !modes.includes(disk.cachingMode))
-    out.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
-  if (disk.kind === undefined) return out;
-  if (!kinds.includes(disk.kind)) out.push(notSupported(`${path}.kind`, disk.kind, kinds));
+    errors.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
+  if (disk.kind === undefined) return errors;
+  if (!kinds.includes(disk.kind)) errors.push(notSupported(`${path}.kind`, disk.kind, kinds));
   if (disk.kind === "Managed" && !uri.startsWith("/subscriptions/"))
-    out.push(
+    errors.push(
       notSupportedText(`${path}.diskURI`, uri, [
         "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}",
       ]),
     );
   if (disk.kind !== "Managed" && !uri.startsWith("https://"))
-    out.push(
+    errors.push(
       notSupportedText(`${path}.diskURI`, uri, [
         "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
       ]),
     );
-  return out;
+  return errors;
 }
 
 /** Options of flex volumes may not use the namespaces kubernetes.io and k8s.io. */
@@ -119,8 +119,8 @@ export function validateCSIDriverName(name: string | undefined, path: string): F
 
 /** Validators for volume sources, keyed by JSON field name. */
 export const PLAIN_SOURCES = {
-  hostPath: (v, at) => {
-    const source = v.hostPath;
+  hostPath: (volume, at) => {
+    const source = volume.hostPath;
     if (!source?.path) return [required(`${at}.path`)];
     const type = source.type;
     return [
@@ -130,33 +130,33 @@ export const PLAIN_SOURCES = {
         : []),
     ];
   },
-  gitRepo: (v, at) => [
-    ...requireField(v.gitRepo?.repository, `${at}.repository`),
-    ...validateLocalDescendingPath(v.gitRepo?.directory ?? "", `${at}.directory`),
+  gitRepo: (volume, at) => [
+    ...requireField(volume.gitRepo?.repository, `${at}.repository`),
+    ...validateLocalDescendingPath(volume.gitRepo?.directory ?? "", `${at}.directory`),
   ],
-  gcePersistentDisk: (v, at) => [
-    ...requireField(v.gcePersistentDisk?.pdName, `${at}.pdName`),
-    ...partition(v.gcePersistentDisk?.partition, `${at}.partition`),
+  gcePersistentDisk: (volume, at) => [
+    ...requireField(volume.gcePersistentDisk?.pdName, `${at}.pdName`),
+    ...partition(volume.gcePersistentDisk?.partition, `${at}.partition`),
   ],
-  awsElasticBlockStore: (v, at) => [
-    ...requireField(v.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
-    ...partition(v.awsElasticBlockStore?.partition, `${at}.partition`),
+  awsElasticBlockStore: (volume, at) => [
+    ...requireField(volume.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
+    ...partition(volume.awsElasticBlockStore?.partition, `${at}.partition`),
   ],
-  nfs: (v, at) => {
-    const path = v.nfs?.path ?? "";
+  nfs: (volume, at) => {
+    const path = volume.nfs?.path ?? "";
     return [
-      ...requireField(v.nfs?.server, `${at}.server`),
+      ...requireField(volume.nfs?.server, `${at}.server`),
       ...requireField(path, `${at}.path`),
       ...(path.startsWith("/") ? [] : [invalid(`${at}.path`, path, "must be an absolute path")]),
     ];
   },
-  iscsi: (v, at) => validateISCSI(v.iscsi as ISCSIVolumeSource, at),
-  glusterfs: (v, at) => [
-    ...requireField(v.glusterfs?.endpoints, `${at}.endpoints`),
-    ...requireField(v.glusterfs?.path, `${at}.path`),
+  iscsi: (volume, at) => validateISCSI(volume.iscsi as ISCSIVolumeSource, at),
+  glusterfs: (volume, at) => [
+    ...requireField(volume.glusterfs?.endpoints, `${at}.endpoints`),
+    ...requireField(volume.glusterfs?.path, `${at}.path`),
   ],
-  flocker: (v, at) => {
-    const { datasetName: name = "", datasetUUID: uuid = "" } = v.flocker ?? {};
+  flocker: (volume, at) => {
+    const { datasetName: name = "", datasetUUID: uuid = "" } = volume.flocker ?? {};
     return [
       ...(name || uuid ? [] : [required(at, "one of datasetName and datasetUUID is required")]),
       ...(name && uuid
@@ -165,63 +165,63 @@ export const PLAIN_SOURCES = {
       ...(name.includes("/") ? [invalid(`${at}.datasetName`, name, "must not contain '/'")] : []),
     ];
   },
-  rbd: (v, at) => [
-    ...requireField(v.rbd?.monitors?.length, `${at}.monitors`),
-    ...requireField(v.rbd?.image, `${at}.image`),
+  rbd: (volume, at) => [
+    ...requireField(volume.rbd?.monitors?.length, `${at}.monitors`),
+    ...requireField(volume.rbd?.image, `${at}.image`),
   ],
-  cinder: (v, at) => [
-    ...requireField(v.cinder?.volumeID, `${at}.volumeID`),
-    ...(v.cinder?.secretRef ? requireField(v.cinder.secretRef.name, `${at}.secretRef.name`) : []),
+  cinder: (volume, at) => [
+    ...requireField(volume.cinder?.volumeID, `${at}.volumeID`),
+    ...(volume.cinder?.secretRef ? requireField(volume.cinder.secretRef.name, `${at}.secretRef.name`) : []),
   ],
-  cephfs: (v, at) => requireField(v.cephfs?.monitors?.length, `${at}.monitors`),
-  quobyte: (v, at) => validateQuobyte(v.quobyte as QuobyteVolumeSource, at),
-  fc: (v, at) => {
-    const { targetWWNs = [], wwids = [], lun } = v.fc ?? {};
-    const out: FieldError[] = [];
+  cephfs: (volume, at) => requireField(volume.cephfs?.monitors?.length, `${at}.monitors`),
+  quobyte: (volume, at) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, at),
+  fc: (volume, at) => {
+    const { targetWWNs = [], wwids = [], lun } = volume.fc ?? {};
+    const errors: FieldError[] = [];
     const wwns = targetWWNs ?? [];
     const ids = wwids ?? [];
     if (wwns.length === 0 && ids.length === 0)
-      out.push(required(`${at}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
+      errors.push(required(`${at}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
     if (wwns.length > 0 && ids.length > 0)
-      out.push(invalid(`${at}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"));
+      errors.push(invalid(`${at}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"));
     if (wwns.length > 0 && lun === undefined)
-      out.push(required(`${at}.lun`, "lun is required if targetWWNs is specified"));
+      errors.push(required(`${at}.lun`, "lun is required if targetWWNs is specified"));
     else if (wwns.length > 0 && lun !== undefined && (lun < 0 || lun > 255))
-      out.push(invalid(`${at}.lun`, lun, inclusiveRange(0, 255)));
-    return out;
+      errors.push(invalid(`${at}.lun`, lun, inclusiveRange(0, 255)));
+    return errors;
   },
-  flexVolume: (v, at) => [
-    ...requireField(v.flexVolume?.driver, `${at}.driver`),
-    ...validateFlexOptions(v.flexVolume?.options, at),
+  flexVolume: (volume, at) => [
+    ...requireField(volume.flexVolume?.driver, `${at}.driver`),
+    ...validateFlexOptions(volume.flexVolume?.options, at),
   ],
-  azureFile: (v, at) => [
-    ...requireField(v.azureFile?.secretName, `${at}.secretName`),
-    ...requireField(v.azureFile?.shareName, `${at}.shareName`),
+  azureFile: (volume, at) => [
+    ...requireField(volume.azureFile?.secretName, `${at}.secretName`),
+    ...requireField(volume.azureFile?.shareName, `${at}.shareName`),
   ],
-  vsphereVolume: (v, at) => requireField(v.vsphereVolume?.volumePath, `${at}.volumePath`),
-  photonPersistentDisk: (v, at) => requireField(v.photonPersistentDisk?.pdID, `${at}.pdID`),
-  portworxVolume: (v, at) => requireField(v.portworxVolume?.volumeID, `${at}.volumeID`),
-  azureDisk: (v, at) => validateAzureDisk(v.azureDisk as AzureDiskVolumeSource, at),
-  storageos: (v, at) => {
-    const { volumeName = "", volumeNamespace = "", secretRef } = v.storageos ?? {};
+  vsphereVolume: (volume, at) => requireField(volume.vsphereVolume?.volumePath, `${at}.volumePath`),
+  photonPersistentDisk: (volume, at) => requireField(volume.photonPersistentDisk?.pdID, `${at}.pdID`),
+  portworxVolume: (volume, at) => requireField(volume.portworxVolume?.volumeID, `${at}.volumeID`),
+  azureDisk: (volume, at) => validateAzureDisk(volume.azureDisk as AzureDiskVolumeSource, at),
+  storageos: (volume, at) => {
+    const { volumeName = "", volumeNamespace = "", secretRef } = volume.storageos ?? {};
     return [
       ...validateRequired(volumeName, isDNS1123Label, `${at}.volumeName`),
       ...(volumeNamespace ? validateDNS1123Label(volumeNamespace, `${at}.volumeNamespace`) : []),
       ...(secretRef ? requireField(secretRef.name, `${at}.secretRef.name`) : []),
     ];
   },
-  scaleIO: (v, at) => [
-    ...requireField(v.scaleIO?.gateway, `${at}.gateway`),
-    ...requireField(v.scaleIO?.system, `${at}.system`),
-    ...requireField(v.scaleIO?.volumeName, `${at}.volumeName`),
+  scaleIO: (volume, at) => [
+    ...requireField(volume.scaleIO?.gateway, `${at}.gateway`),
+    ...requireField(volume.scaleIO?.system, `${at}.system`),
+    ...requireField(volume.scaleIO?.volumeName, `${at}.volumeName`),
   ],
-  csi: (v, at) => {
-    const out = validateCSIDriverName(v.csi?.driver, `${at}.driver`);
-    const ref = v.csi?.nodePublishSecretRef;
-    if (!ref) return out;
+  csi: (volume, at) => {
+    const errors = validateCSIDriverName(volume.csi?.driver, `${at}.driver`);
+    const ref = volume.csi?.nodePublishSecretRef;
+    if (!ref) return errors;
     // Upstream omits the reference's own field from the path of a missing name.
-    if (!ref.name) out.push(required(`${at}.nodePublishSecretRef.name`));
-    else out.push(...validateDNS1123Subdomain(ref.name, `${at}.name`));
-    return out;
+    if (!ref.name) errors.push(required(`${at}.nodePublishSecretRef.name`));
+    else errors.push(...validateDNS1123Subdomain(ref.name, `${at}.name`));
+    return errors;
   },
 } satisfies Record<string, VolumeSourceCheck>;

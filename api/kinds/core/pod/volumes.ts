@@ -42,16 +42,16 @@ const validateItems = (items: readonly KeyToPath[] | undefined, path: string): F
   (items ?? []).flatMap((item, i) => validateKeyToPath(item, `${path}.items[${i}]`));
 
 function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldError[] {
-  const out: FieldError[] = file.path ? [] : [required(`${path}.path`)];
-  out.push(...validateLocalNonReservedPath(file.path ?? "", `${path}.path`));
+  const errors: FieldError[] = file.path ? [] : [required(`${path}.path`)];
+  errors.push(...validateLocalNonReservedPath(file.path ?? "", `${path}.path`));
   if (file.fieldRef) {
-    out.push(...validateObjectFieldSelector(file.fieldRef, VOLUME_FIELD_PATHS, `${path}.fieldRef`));
+    errors.push(...validateObjectFieldSelector(file.fieldRef, VOLUME_FIELD_PATHS, `${path}.fieldRef`));
     if (file.resourceFieldRef)
-      out.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
+      errors.push(invalid(path, "resource", "fieldRef and resourceFieldRef can not be specified simultaneously"));
   } else if (file.resourceFieldRef)
-    out.push(...validateResourceFieldSelector(file.resourceFieldRef, `${path}.resourceFieldRef`, true));
-  else out.push(required(path, "one of fieldRef and resourceFieldRef is required"));
-  return [...out, ...validateMode(file.mode, `${path}.mode`)];
+    errors.push(...validateResourceFieldSelector(file.resourceFieldRef, `${path}.resourceFieldRef`, true));
+  else errors.push(required(path, "one of fieldRef and resourceFieldRef is required"));
+  return [...errors, ...validateMode(file.mode, `${path}.mode`)];
 }
 
 /** Validates a projected volume, whose sources must write distinct files. */
@@ -60,7 +60,7 @@ function validateProjected(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const out = validateMode(projected.defaultMode, `${path}.defaultMode`);
+  const errors = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
   const reserve = (file: string, badValue = file): FieldError[] => {
     if (paths.has(file)) return [invalid(path, badValue, "conflicting duplicate paths")];
@@ -74,17 +74,17 @@ function validateProjected(
       const named = source[field];
       if (!named) continue;
       count++;
-      if (!named.name) out.push(required(`${itemPath}.${field}.name`));
+      if (!named.name) errors.push(required(`${itemPath}.${field}.name`));
       for (const [j, item] of (named.items ?? []).entries()) {
-        out.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
-        if (item.path) out.push(...reserve(item.path, named.name ?? ""));
+        errors.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
+        if (item.path) errors.push(...reserve(item.path, named.name ?? ""));
       }
     }
     if (source.downwardAPI) {
       count++;
       for (const file of source.downwardAPI.items ?? []) {
-        out.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
-        if (file.path) out.push(...reserve(file.path));
+        errors.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
+        if (file.path) errors.push(...reserve(file.path));
       }
     }
     const token = source.serviceAccountToken;
@@ -92,32 +92,35 @@ function validateProjected(
       count++;
       const seconds = token.expirationSeconds ?? 0;
       const field = `${itemPath}.serviceAccountToken.expirationSeconds`;
-      if (seconds < 600) out.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
-      if (seconds > 2 ** 32) out.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
+      if (seconds < 600) errors.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
+      if (seconds > 2 ** 32)
+        errors.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
       // Upstream's error has the volume's path here, not the source's.
-      if (!token.path) out.push(required(`${path}.path`));
+      if (!token.path) errors.push(required(`${path}.path`));
       else if (!options.allowNonLocalProjectedTokenPath)
-        out.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
+        errors.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
     }
     if (source.clusterTrustBundle) {
       count++;
-      out.push(...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reserve));
+      errors.push(
+        ...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reserve),
+      );
     }
     if (source.podCertificate) {
       count++;
-      out.push(...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reserve));
+      errors.push(...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reserve));
     }
-    if (count > 1) out.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
+    if (count > 1) errors.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
   }
-  return out;
+  return errors;
 }
 
 function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldError[] {
   const template = source.volumeClaimTemplate;
   const fieldPath = `${path}.volumeClaimTemplate`;
   if (!template) return [required(fieldPath)];
-  const out = validateTemplateObjectMeta(template.metadata, `${fieldPath}.metadata`);
-  return [...out, ...validateClaimSpec(template.spec ?? {}, `${fieldPath}.spec`)];
+  const errors = validateTemplateObjectMeta(template.metadata, `${fieldPath}.metadata`);
+  return [...errors, ...validateClaimSpec(template.spec ?? {}, `${fieldPath}.spec`)];
 }
 
 /**
@@ -135,8 +138,8 @@ type SourceRule = readonly [
 const SOURCES: readonly SourceRule[] = [
   [
     "emptyDir",
-    (v, at) =>
-      v.emptyDir?.sizeLimit && isNegativeAmount(v.emptyDir.sizeLimit)
+    (volume, at) =>
+      volume.emptyDir?.sizeLimit && isNegativeAmount(volume.emptyDir.sizeLimit)
         ? [forbidden(`${at}.sizeLimit`, "SizeLimit field must be a valid resource quantity")]
         : [],
   ],
@@ -146,26 +149,29 @@ const SOURCES: readonly SourceRule[] = [
   ["awsElasticBlockStore", PLAIN_SOURCES.awsElasticBlockStore],
   [
     "secret",
-    (v, at) => [
-      ...(v.secret?.secretName ? [] : [required(`${at}.secretName`)]),
-      ...validateMode(v.secret?.defaultMode, `${at}.defaultMode`),
-      ...validateItems(v.secret?.items, at),
+    (volume, at) => [
+      ...(volume.secret?.secretName ? [] : [required(`${at}.secretName`)]),
+      ...validateMode(volume.secret?.defaultMode, `${at}.defaultMode`),
+      ...validateItems(volume.secret?.items, at),
     ],
   ],
   ["nfs", PLAIN_SOURCES.nfs],
   ["iscsi", PLAIN_SOURCES.iscsi],
   ["glusterfs", PLAIN_SOURCES.glusterfs],
   ["flocker", PLAIN_SOURCES.flocker],
-  ["persistentVolumeClaim", (v, at) => (v.persistentVolumeClaim?.claimName ? [] : [required(`${at}.claimName`)])],
+  [
+    "persistentVolumeClaim",
+    (volume, at) => (volume.persistentVolumeClaim?.claimName ? [] : [required(`${at}.claimName`)]),
+  ],
   ["rbd", PLAIN_SOURCES.rbd],
   ["cinder", PLAIN_SOURCES.cinder],
   ["cephfs", PLAIN_SOURCES.cephfs, "cephfs", "cephFS"],
   ["quobyte", PLAIN_SOURCES.quobyte],
   [
     "downwardAPI",
-    (v, at) => [
-      ...validateMode(v.downwardAPI?.defaultMode, `${at}.defaultMode`),
-      ...(v.downwardAPI?.items ?? []).flatMap((file) => validateDownwardFile(file, at)),
+    (volume, at) => [
+      ...validateMode(volume.downwardAPI?.defaultMode, `${at}.defaultMode`),
+      ...(volume.downwardAPI?.items ?? []).flatMap((file) => validateDownwardFile(file, at)),
     ],
     "downwardAPI",
     "downwarAPI",
@@ -174,10 +180,10 @@ const SOURCES: readonly SourceRule[] = [
   ["flexVolume", PLAIN_SOURCES.flexVolume],
   [
     "configMap",
-    (v, at) => [
-      ...(v.configMap?.name ? [] : [required(`${at}.name`)]),
-      ...validateMode(v.configMap?.defaultMode, `${at}.defaultMode`),
-      ...validateItems(v.configMap?.items, at),
+    (volume, at) => [
+      ...(volume.configMap?.name ? [] : [required(`${at}.name`)]),
+      ...validateMode(volume.configMap?.defaultMode, `${at}.defaultMode`),
+      ...validateItems(volume.configMap?.items, at),
     ],
   ],
   ["azureFile", PLAIN_SOURCES.azureFile],
@@ -186,15 +192,15 @@ const SOURCES: readonly SourceRule[] = [
   ["portworxVolume", PLAIN_SOURCES.portworxVolume],
   ["azureDisk", PLAIN_SOURCES.azureDisk],
   ["storageos", PLAIN_SOURCES.storageos],
-  ["projected", (v, at, options) => validateProjected(v.projected as ProjectedVolumeSource, at, options)],
+  ["projected", (volume, at, options) => validateProjected(volume.projected as ProjectedVolumeSource, at, options)],
   ["scaleIO", PLAIN_SOURCES.scaleIO],
   ["csi", PLAIN_SOURCES.csi],
-  ["ephemeral", (v, at) => validateEphemeral(v.ephemeral as EphemeralVolumeSource, at)],
+  ["ephemeral", (volume, at) => validateEphemeral(volume.ephemeral as EphemeralVolumeSource, at)],
   [
     "image",
-    (v, at, options) => [
-      ...(!options.allowEmptyImageVolumeReference && !v.image?.reference ? [required(`${at}.reference`)] : []),
-      ...validatePullPolicy(v.image?.pullPolicy, `${at}.pullPolicy`),
+    (volume, at, options) => [
+      ...(!options.allowEmptyImageVolumeReference && !volume.image?.reference ? [required(`${at}.reference`)] : []),
+      ...validatePullPolicy(volume.image?.pullPolicy, `${at}.pullPolicy`),
     ],
   ],
 ];
@@ -212,18 +218,18 @@ function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
 }
 
 function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let count = 0;
   const name = volume.name ?? "";
   for (const [field, check, at = field, forbiddenAt = at] of sourcesOf(volume)) {
-    if (count > 0) out.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
-    else out.push(...check(volume, `${path}.${at}`, options));
+    if (count > 0) errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
+    else errors.push(...check(volume, `${path}.${at}`, options));
     if (
       field === "iscsi" &&
       volume.iscsi?.initiatorName !== undefined &&
       `${name}:${volume.iscsi.targetPortal ?? ""}`.length > 64
     )
-      out.push(
+      errors.push(
         invalid(
           `${path}.name`,
           name,
@@ -233,11 +239,11 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
     if (field === "ephemeral" && count === 0 && podName && name) {
       const claim = `${podName}-${name}`;
       for (const text of nameIsDNSSubdomain(claim, false))
-        out.push(invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${text}`));
+        errors.push(invalid(`${path}.name`, name, `PVC name ${quote(claim)}: ${text}`));
     }
     count++;
   }
-  return count === 0 ? [required(path, "must specify a volume type")] : out;
+  return count === 0 ? [required(path, "must specify a volume type")] : errors;
 }
 
 /**
@@ -253,7 +259,9 @@ export function validateVolumes(
   const passed = new Map<string, Volume>();
   const podName = meta?.name ?? "";
   const ephemeralClaimNames = new Set(
-    podName ? (volumes ?? []).filter((v) => v.ephemeral).map((v) => `${podName}-${v.name ?? ""}`) : [],
+    podName
+      ? (volumes ?? []).filter((volume) => volume.ephemeral).map((volume) => `${podName}-${volume.name ?? ""}`)
+      : [],
   );
   for (const [i, volume] of (volumes ?? []).entries()) {
     const itemPath = `${path}[${i}]`;

@@ -55,47 +55,50 @@ export const claimSpecWarnings = (
 ];
 
 function schedulingWarnings(spec: PodSpec, path: string): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   for (const key of Object.keys(spec.nodeSelector ?? {}).sort()) {
     const message = deprecatedNodeLabel(key);
-    if (message) out.push(`${path}.nodeSelector[${key}]: ${message}`);
+    if (message) result.push(`${path}.nodeSelector[${key}]: ${message}`);
   }
   const affinity = spec.affinity?.nodeAffinity;
   const fieldPath = `${path}.affinity.nodeAffinity`;
   for (const [i, term] of (affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).entries())
-    out.push(
+    result.push(
       ...warningsForNodeSelectorTerm(
         term,
         `${fieldPath}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`,
       ),
     );
   for (const [i, term] of (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries())
-    out.push(
+    result.push(
       ...warningsForNodeSelectorTerm(
         term.preference,
         `${fieldPath}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`,
         true,
       ),
     );
-  for (const [i, c] of (spec.topologySpreadConstraints ?? []).entries()) {
-    const message = deprecatedNodeLabel(c.topologyKey);
-    if (message) out.push(`${path}.topologySpreadConstraints[${i}].topologyKey: ${c.topologyKey} is ${message}`);
-    if (!c.labelSelector)
-      out.push(
+  for (const [i, constraint] of (spec.topologySpreadConstraints ?? []).entries()) {
+    const message = deprecatedNodeLabel(constraint.topologyKey);
+    if (message)
+      result.push(`${path}.topologySpreadConstraints[${i}].topologyKey: ${constraint.topologyKey} is ${message}`);
+    if (!constraint.labelSelector)
+      result.push(
         `${path}.topologySpreadConstraints[${i}].labelSelector: a null labelSelector results in matching no pod`,
       );
   }
-  return out;
+  return result;
 }
 
 function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): string[] {
   const message = "a null labelSelector results in matching no pod";
   return [
-    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
-      t.labelSelector ? [] : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${message}`],
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term, i) =>
+      term.labelSelector
+        ? []
+        : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${message}`],
     ),
-    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
-      t.podAffinityTerm?.labelSelector
+    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((term, i) =>
+      term.podAffinityTerm?.labelSelector
         ? []
         : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${message}`],
     ),
@@ -118,15 +121,17 @@ function repeated<T>(
 }
 
 function hiddenVariables(env: readonly EnvVar[], at: string): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   const names = new Set<string>();
   for (const [i, { name: rawName, value, valueFrom }] of env.entries()) {
     const name = rawName ?? "";
     if (names.has(name) && (valueFrom || value === `$(${name})` || !value?.includes(`$(${name})`)))
-      out.push(`${at}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`);
+      result.push(
+        `${at}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`,
+      );
     names.add(name);
   }
-  return out;
+  return result;
 }
 
 function containerWarnings(
@@ -136,86 +141,93 @@ function containerWarnings(
   metaPath: string,
   template: boolean,
 ): string[] {
-  const out: string[] = [];
+  const result: string[] = [];
   const podProfile = spec.securityContext?.appArmorProfile;
   const bytes = ["memory", "ephemeral-storage"];
-  const has = (c: Container): unknown => meta.annotations || c.env || c.resources?.limits || c.resources?.requests;
-  for (const [c, at] of visitContainers(spec, path, has)) {
-    const seccomp = SECCOMP_CONTAINER_PREFIX + c.name;
-    if (!c.securityContext?.seccompProfile && meta.annotations?.[seccomp] !== undefined)
-      out.push(`${metaPath}.annotations[${seccomp}]: non-functional in v1.27+; use the "seccompProfile" field instead`);
-    const armor = meta.annotations?.[APPARMOR_PREFIX + c.name];
-    if (template && !c.securityContext?.appArmorProfile && armor !== undefined)
+  const has = (container: Container): unknown =>
+    meta.annotations || container.env || container.resources?.limits || container.resources?.requests;
+  for (const [container, at] of visitContainers(spec, path, has)) {
+    const seccomp = SECCOMP_CONTAINER_PREFIX + container.name;
+    if (!container.securityContext?.seccompProfile && meta.annotations?.[seccomp] !== undefined)
+      result.push(
+        `${metaPath}.annotations[${seccomp}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
+      );
+    const armor = meta.annotations?.[APPARMOR_PREFIX + container.name];
+    if (template && !container.securityContext?.appArmorProfile && armor !== undefined)
       if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(armor)))
-        out.push(
-          `${metaPath}.annotations[${APPARMOR_PREFIX + c.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
+        result.push(
+          `${metaPath}.annotations[${APPARMOR_PREFIX + container.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
         );
-    if (c.resources?.limits || c.resources?.requests)
+    if (container.resources?.limits || container.resources?.requests)
       for (const name of bytes)
-        out.push(
-          ...fractionalBytes(c.resources.limits as Record<string, string>, [name], `${at}.resources.limits`),
-          ...fractionalBytes(c.resources.requests as Record<string, string>, [name], `${at}.resources.requests`),
+        result.push(
+          ...fractionalBytes(container.resources.limits as Record<string, string>, [name], `${at}.resources.limits`),
+          ...fractionalBytes(
+            container.resources.requests as Record<string, string>,
+            [name],
+            `${at}.resources.requests`,
+          ),
         );
-    if (c.env) out.push(...hiddenVariables(c.env, at));
+    if (container.env) result.push(...hiddenVariables(container.env, at));
   }
-  return out;
+  return result;
 }
 
 /** Returns a pod spec's warnings. `root` is the template's path with a trailing dot, or "" for a pod. */
 function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   const path = `${root}spec`;
   const metaPath = `${root}metadata`;
-  const out = schedulingWarnings(spec, path);
+  const result = schedulingWarnings(spec, path);
   for (const [key, message] of DEPRECATED_ANNOTATIONS)
-    if (meta.annotations?.[key] !== undefined) out.push(`${metaPath}.annotations[${key}]: ${message}`);
-  for (const [i, v] of (spec.volumes ?? []).entries()) {
+    if (meta.annotations?.[key] !== undefined) result.push(`${metaPath}.annotations[${key}]: ${message}`);
+  for (const [i, volume] of (spec.volumes ?? []).entries()) {
     for (const [field, name, message] of DEPRECATED_VOLUMES)
-      if (v[field]) out.push(`${path}.volumes[${i}].${name}: ${message}`);
-    if (v.ephemeral)
-      out.push(
+      if (volume[field]) result.push(`${path}.volumes[${i}].${name}: ${message}`);
+    if (volume.ephemeral)
+      result.push(
         ...claimSpecWarnings(
-          v.ephemeral.volumeClaimTemplate?.spec,
+          volume.ephemeral.volumeClaimTemplate?.spec,
           `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`,
         ),
       );
     for (const field of ["cephfs", "rbd"] as const)
-      if (v[field]) out.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
+      if (volume[field]) result.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
   }
-  out.push(
+  result.push(
     ...overlappingPathWarnings(spec.volumes),
     ...repeated(
       spec.hostAliases,
-      (a) => a.ip ?? "",
+      (alias) => alias.ip ?? "",
       (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`,
     ),
     ...repeated(
       spec.imagePullSecrets,
-      (s) => s.name ?? "",
+      (reference) => reference.name ?? "",
       (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
     ),
-    ...(spec.imagePullSecrets ?? []).flatMap((s, i) =>
-      s.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
+    ...(spec.imagePullSecrets ?? []).flatMap((reference, i) =>
+      reference.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
     ),
     ...fractionalBytes(spec.overhead as Record<string, string>, ["memory", "ephemeral-storage"], `${path}.overhead`),
   );
   if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
-    out.push(
+    result.push(
       `${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
     );
-  out.push(...containerWarnings(spec, meta, path, metaPath, root !== ""), ...portWarnings(spec, path));
+  result.push(...containerWarnings(spec, meta, path, metaPath, root !== ""), ...portWarnings(spec, path));
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0)
-    out.push(
+    result.push(
       `${path}.terminationGracePeriodSeconds: must be >= 0; negative values are invalid and will be treated as 1`,
     );
-  out.push(
+  result.push(
     ...podAffinityWarnings(spec.affinity?.podAffinity, `${path}.affinity.podAffinity`),
     ...podAffinityWarnings(spec.affinity?.podAntiAffinity, `${path}.affinity.podAntiAffinity`),
   );
   for (const [i, ns] of (spec.dnsConfig?.nameservers ?? []).entries())
-    out.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
+    result.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, ns));
   for (const [i, alias] of (spec.hostAliases ?? []).entries())
-    out.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
-  return out;
+    result.push(...warningsForIP(`${path}.hostAliases[${i}].ip`, alias.ip ?? ""));
+  return result;
 }
 
 /** Returns the warnings for a new pod. Updates get none, because they mostly come from controllers. */

@@ -112,12 +112,12 @@ export function validateReplicaCounters(
   readyName: string,
 ): FieldError[] {
   const n = (field: ReplicaCounter): number => Number(status[field] ?? 0);
-  const out = fields.flatMap((field) =>
+  const errors = fields.flatMap((field) =>
     n(field) > n("replicas") ? [invalid(`status.${field}`, n(field), "cannot be greater than status.replicas")] : [],
   );
   if (n("availableReplicas") > n("readyReplicas"))
-    out.push(invalid("status.availableReplicas", n("availableReplicas"), `cannot be greater than ${readyName}`));
-  return out;
+    errors.push(invalid("status.availableReplicas", n("availableReplicas"), `cannot be greater than ${readyName}`));
+  return errors;
 }
 
 /** Checks that collisionCount does not decrease. It is an input to the hash in generated names. */

@@ -85,14 +85,14 @@ function defaults(object: ReplicationController): void {
 function validate(object: ReplicationController, release: Release, old?: ReplicationController): FieldError[] {
   const spec = object.spec ?? {};
   const selector = selectorFromSet(spec.selector);
-  const out = [
+  const errors = [
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...(selector.empty ? [required("spec.selector")] : []),
     ...validateNonnegative(spec.replicas ?? 0, "spec.replicas"),
   ];
-  if (!spec.template) return [...out, required("spec.template")];
+  if (!spec.template) return [...errors, required("spec.template")];
   return [
-    ...out,
+    ...errors,
     ...validateTemplateLabels(spec.template, selector, "spec.template"),
     ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(release, old?.spec?.template)),
     ...validateLongRunningTemplate(spec.template, "ReplicationController", "spec.template"),
@@ -157,11 +157,11 @@ export const replicationController: Kind<ReplicationController> = {
     ...workloadScale,
     getSelector: (object) => selectorFromSet(object.spec?.selector).toString(),
   },
-  printer: objectPrinter(COLUMNS, (o) => [
-    o.spec?.replicas ?? 0,
-    o.status?.replicas ?? 0,
-    o.status?.readyReplicas ?? 0,
-    ...containerCells(o.spec?.template?.spec),
-    formatLabels(o.spec?.selector),
+  printer: objectPrinter(COLUMNS, (controller) => [
+    controller.spec?.replicas ?? 0,
+    controller.status?.replicas ?? 0,
+    controller.status?.readyReplicas ?? 0,
+    ...containerCells(controller.spec?.template?.spec),
+    formatLabels(controller.spec?.selector),
   ]),
 };

@@ -65,5 +65,5 @@ export const resourceQuota: Kind<ResourceQuota> = {
   warnings,
   returnDeletedObject: true,
   status: statusView({ validateUpdate: validateResourceQuotaStatusUpdate }),
-  printer: objectPrinter(COLUMNS, (o) => [...usage(o)]),
+  printer: objectPrinter(COLUMNS, (quota) => [...usage(quota)]),
 };

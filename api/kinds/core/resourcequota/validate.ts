@@ -35,10 +35,10 @@ function scopeCovers(scope: string, name: string): boolean {
 function validateList(list: WritableResourceList | undefined, path: string): FieldError[] {
   return sortedAmounts(list).flatMap(([name, quantity]) => {
     const itemPath = `${path}[${name}]`;
-    const out = validateResourceName(name, itemPath);
+    const errors = validateResourceName(name, itemPath);
     if (!name.includes("/") && !isQuotaResource(name))
-      out.push(invalid(itemPath, typed(name), "must be a standard resource for quota"));
-    return [...out, ...validateAmount(name, quantity, itemPath)];
+      errors.push(invalid(itemPath, typed(name), "must be a standard resource for quota"));
+    return [...errors, ...validateAmount(name, quantity, itemPath)];
   });
 }
 
@@ -67,10 +67,10 @@ const printSelector = (selector: ScopeSelector): PrintedValue =>
   new PrintedValue(
     goJson({
       MatchExpressions:
-        selector.matchExpressions?.map((e) => ({
-          ScopeName: e.scopeName ?? "",
-          Operator: e.operator ?? "",
-          Values: e.values ?? null,
+        selector.matchExpressions?.map((requirement) => ({
+          ScopeName: requirement.scopeName ?? "",
+          Operator: requirement.operator ?? "",
+          Values: requirement.values ?? null,
         })) ?? null,
     }),
   );
@@ -79,11 +79,11 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
   const selector = spec.scopeSelector;
   if (!selector) return [];
   const path = "spec.scopeSelector.matchExpressions";
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const requirements = selector.matchExpressions ?? [];
   for (const { scopeName, operator, values = [] } of requirements) {
-    if (!SCOPES.includes(scopeName)) out.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
-    out.push(
+    if (!SCOPES.includes(scopeName)) errors.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
+    errors.push(
       ...times(
         uncovered(scopeName, spec.hard),
         invalid(path, printSelector(selector), "unsupported scope applied to resource"),
@@ -92,11 +92,11 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
     if (EXISTS_ONLY.includes(scopeName) && operator !== "Exists") {
       const text =
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
-      out.push(invalid(`${path}.operator`, operator, text));
+      errors.push(invalid(`${path}.operator`, operator, text));
     }
     if (operator === "In" || operator === "NotIn") {
       if (values.length === 0)
-        out.push(
+        errors.push(
           required(
             `${path}.values`,
             "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
@@ -104,17 +104,17 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
         );
     } else if (operator === "Exists" || operator === "DoesNotExist") {
       if (values.length > 0)
-        out.push(
+        errors.push(
           invalid(
             `${path}.values`,
             values,
             "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
           ),
         );
-    } else out.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
+    } else errors.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
   }
-  const clash = conflicts(requirements.map((r) => r.scopeName));
-  return [...out, ...times(clash, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
+  const clash = conflicts(requirements.map((requirement) => requirement.scopeName));
+  return [...errors, ...times(clash, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
 }
 
 const validateSpec = (spec: PartialQuotaSpec): FieldError[] => [
@@ -133,15 +133,15 @@ export const validateResourceQuota = (object: ResourceQuota): FieldError[] => [
 ];
 
 export function validateResourceQuotaUpdate(object: ResourceQuota, old: ResourceQuota): FieldError[] {
-  const out = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {})];
-  const set = (o: ResourceQuota): string => goJson([...new Set<string>(o.spec?.scopes ?? [])].sort());
+  const errors = [...validateKubeObjectMetaUpdate(object.metadata, old.metadata), ...validateSpec(object.spec ?? {})];
+  const set = (quota: ResourceQuota): string => goJson([...new Set<string>(quota.spec?.scopes ?? [])].sort());
   if (set(object) !== set(old))
-    out.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
-  return out;
+    errors.push(invalid("spec.scopes", new PrintedValue(showValue(object.spec?.scopes ?? null)), FIELD_IS_IMMUTABLE));
+  return errors;
 }
 
 export function validateResourceQuotaStatusUpdate(object: ResourceQuota, old: ResourceQuota): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  if (!object.metadata.resourceVersion) out.push(required("resourceVersion"));
-  return [...out, ...validateStatus(object)];
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  if (!object.metadata.resourceVersion) errors.push(required("resourceVersion"));
+  return [...errors, ...validateStatus(object)];
 }

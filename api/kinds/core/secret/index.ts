@@ -44,6 +44,6 @@ export const secret: Kind<Secret> = {
   validateUpdate: validateSecretUpdate,
   warnings: (object) =>
     object.type === "kubernetes.io/tls" ? tlsKeyPairWarnings(object.data?.["tls.crt"], object.data?.["tls.key"]) : [],
-  selectable: { type: (o) => o.type ?? "" },
-  printer: objectPrinter(COLUMNS, (o) => [o.type ?? "", Object.keys(o.data ?? {}).length]),
+  selectable: { type: (secret) => secret.type ?? "" },
+  printer: objectPrinter(COLUMNS, (secret) => [secret.type ?? "", Object.keys(secret.data ?? {}).length]),
 };

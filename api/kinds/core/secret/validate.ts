@@ -43,15 +43,15 @@ function validateType(object: Secret): FieldError[] {
 }
 
 export function validateSecret(object: Secret): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   let size = 0;
   const data: Readonly<Record<string, string>> = object.data ?? {};
   for (const key of Object.keys(data)) {
-    for (const text of isConfigMapKey(key)) out.push(invalid(`data[${key}]`, key, text));
+    for (const text of isConfigMapKey(key)) errors.push(invalid(`data[${key}]`, key, text));
     size += Buffer.byteLength(data[key] ?? "", "base64");
   }
-  if (size > MAX_DATA_BYTES) out.push(tooLong("data", MAX_DATA_BYTES));
-  return [...out, ...validateType(object)];
+  if (size > MAX_DATA_BYTES) errors.push(tooLong("data", MAX_DATA_BYTES));
+  return [...errors, ...validateType(object)];
 }
 
 export function validateSecretUpdate(object: Secret, old: Secret): FieldError[] {

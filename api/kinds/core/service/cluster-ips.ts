@@ -93,12 +93,12 @@ export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialS
     return before.flatMap((ip, i) =>
       ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, IMMUTABLE_MESSAGE)],
     );
-  const out: FieldError[] = [];
-  if (after.length === 0) out.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
+  const errors: FieldError[] = [];
+  if (after.length === 0) errors.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
-    out.push(invalid("spec.clusterIPs[0]", after, IMMUTABLE_MESSAGE));
-  if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "clusterIP"));
-  return out;
+    errors.push(invalid("spec.clusterIPs[0]", after, IMMUTABLE_MESSAGE));
+  if (before.length > after.length && after.length === 1) errors.push(...releasedSecondary(spec, "clusterIP"));
+  return errors;
 }
 
 export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialServiceSpec): FieldError[] {
@@ -109,12 +109,12 @@ export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialS
     return before.flatMap((family, i) =>
       family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, IMMUTABLE_MESSAGE)],
     );
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (before.length > after.length && !spec.clusterIPs?.length)
-    out.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
+    errors.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
   // Upstream's error shows clusterIPs as the value by mistake.
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
-    out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, IMMUTABLE_MESSAGE));
-  if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "ipFamily"));
-  return out;
+    errors.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, IMMUTABLE_MESSAGE));
+  if (before.length > after.length && after.length === 1) errors.push(...releasedSecondary(spec, "ipFamily"));
+  return errors;
 }

@@ -63,12 +63,12 @@ export function initIPFamilies(
   const fields = validateClusterIPFields(spec, before);
   if (fields.length > 0) return fields;
 
-  const out: FieldError[] = before ? releaseSecondary(spec, before) : [];
+  const errors: FieldError[] = before ? releaseSecondary(spec, before) : [];
   if (spec.ipFamilyPolicy === "SingleStack") {
     const text = (what: string): string =>
       `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
-    if (spec.clusterIPs?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
-    if (spec.ipFamilies?.length === 2) out.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
+    if (spec.clusterIPs?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("cluster IPs")));
+    if (spec.ipFamilies?.length === 2) errors.push(invalid(POLICY, spec.ipFamilyPolicy, text("IP families")));
   }
   const families = [...(spec.ipFamilies ?? [])];
   for (const [i, ip] of (spec.clusterIPs ?? []).entries()) {
@@ -76,9 +76,9 @@ export function initIPFamilies(
     if (i < families.length) continue;
     const family = familyOf(ip);
     if (configured.includes(family)) families.push(family);
-    else out.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
+    else errors.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
   }
-  if (out.length > 0) return out;
+  if (errors.length > 0) return errors;
 
   if (headlessWithoutSelector) {
     // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not
@@ -89,11 +89,11 @@ export function initIPFamilies(
     return [];
   }
   if (spec.ipFamilyPolicy === "RequireDualStack" && configured.length < 2)
-    out.push(invalid(POLICY, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
+    errors.push(invalid(POLICY, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
   for (const [i, family] of families.entries())
     if (!configured.includes(family))
-      out.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
-  if (out.length > 0) return out;
+      errors.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
+  if (errors.length > 0) return errors;
   if (families.length === 0) families.push(configured[0]);
   if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2)
     families.push(otherFamily(families[0]));

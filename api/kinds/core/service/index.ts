@@ -36,7 +36,10 @@ export const service: Kind<Service> = {
   warnings: serviceWarnings,
   allowCreateOnUpdate: true,
   returnDeletedObject: true,
-  selectable: { "spec.clusterIP": (o) => o.spec?.clusterIP ?? "", "spec.type": (o) => o.spec?.type ?? "" },
+  selectable: {
+    "spec.clusterIP": (service) => service.spec?.clusterIP ?? "",
+    "spec.type": (service) => service.spec?.type ?? "",
+  },
   status: statusView({
     validateUpdate: validateServiceStatusUpdate,
     warningsOnUpdate: (object) =>

@@ -55,13 +55,16 @@ function externalIP(object: Service): string {
 
 const ports = (list: readonly ServicePort[]): string =>
   list
-    .map((p) => `${p.port ?? 0}${p.nodePort && p.nodePort > 0 ? `:${p.nodePort}` : ""}/${p.protocol ?? ""}`)
+    .map(
+      (port) =>
+        `${port.port ?? 0}${port.nodePort && port.nodePort > 0 ? `:${port.nodePort}` : ""}/${port.protocol ?? ""}`,
+    )
     .join(",");
 
-export const servicePrinter = objectPrinter<Service>(COLUMNS, (o) => [
-  o.spec?.type ?? "",
-  o.spec?.clusterIPs?.[0] ?? "<none>",
-  externalIP(o),
-  ports(o.spec?.ports ?? []) || "<none>",
-  formatLabels(o.spec?.selector),
+export const servicePrinter = objectPrinter<Service>(COLUMNS, (service) => [
+  service.spec?.type ?? "",
+  service.spec?.clusterIPs?.[0] ?? "<none>",
+  externalIP(service),
+  ports(service.spec?.ports ?? []) || "<none>",
+  formatLabels(service.spec?.selector),
 ]);

@@ -47,9 +47,11 @@ export function patchAllocatedValues(object: Service, old: Service): void {
     if (!spec.clusterIPs?.length && before.clusterIPs?.length) spec.clusterIPs = [...before.clusterIPs];
   }
   if (needsNodePort(before) && needsNodePort(spec)) {
-    const inUse = new Set(portsOf(spec).map((p) => p.nodePort));
-    const used = new Set(portsOf(before).flatMap((p) => (p.nodePort && inUse.has(p.nodePort) ? [p.nodePort] : [])));
-    const byName = new Map(portsOf(before).map((p) => [p.name ?? "", p.nodePort ?? 0]));
+    const inUse = new Set(portsOf(spec).map((port) => port.nodePort));
+    const used = new Set(
+      portsOf(before).flatMap((port) => (port.nodePort && inUse.has(port.nodePort) ? [port.nodePort] : [])),
+    );
+    const byName = new Map(portsOf(before).map((port) => [port.name ?? "", port.nodePort ?? 0]));
     for (const port of portsOf(spec)) {
       const previous = byName.get(port.name ?? "");
       if (!port.nodePort && previous && !used.has(previous)) port.nodePort = previous;
@@ -82,8 +84,8 @@ export function dropTypeDependentFields(object: Service, old: Service): void {
     if ((before.ipFamilyPolicy ?? "") === (spec.ipFamilyPolicy ?? "")) delete spec.ipFamilyPolicy;
   }
   if (wantsNodePorts(before) && !wantsNodePorts(spec)) {
-    const previous = new Set(portsOf(before).map((p) => p.nodePort));
-    if (portsOf(spec).every((p) => !p.nodePort || previous.has(p.nodePort)))
+    const previous = new Set(portsOf(before).map((port) => port.nodePort));
+    if (portsOf(spec).every((port) => !port.nodePort || previous.has(port.nodePort)))
       for (const port of portsOf(spec)) delete port.nodePort;
   }
   if (

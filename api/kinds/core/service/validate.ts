@@ -45,35 +45,39 @@ const TOPOLOGY_MODE = "service.kubernetes.io/topology-mode";
 const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 const ONLY_LOAD_BALANCER = "may only be used when `type` is 'LoadBalancer'";
 
-const isSet = (v: unknown): boolean => v !== undefined && v !== null;
+const isSet = (value: unknown): boolean => value !== undefined && value !== null;
 
 function validateType(spec: PartialServiceSpec): FieldError[] {
-  const out: FieldError[] = [];
-  if (portsOf(spec).length === 0 && !isHeadless(spec) && spec.type !== "ExternalName") out.push(required("spec.ports"));
+  const errors: FieldError[] = [];
+  if (portsOf(spec).length === 0 && !isHeadless(spec) && spec.type !== "ExternalName")
+    errors.push(required("spec.ports"));
   if ((spec.type === "LoadBalancer" || spec.type === "NodePort") && isHeadless(spec))
-    out.push(invalid("spec.clusterIPs[0]", "None", `may not be set to 'None' for ${spec.type} services`));
-  if (spec.type !== "ExternalName") return out;
-  if (spec.clusterIPs?.length) out.push(forbidden("spec.clusterIPs", "may not be set for ExternalName services"));
-  if (spec.ipFamilies?.length) out.push(forbidden("spec.ipFamilies", "may not be set for ExternalName services"));
+    errors.push(invalid("spec.clusterIPs[0]", "None", `may not be set to 'None' for ${spec.type} services`));
+  if (spec.type !== "ExternalName") return errors;
+  if (spec.clusterIPs?.length) errors.push(forbidden("spec.clusterIPs", "may not be set for ExternalName services"));
+  if (spec.ipFamilies?.length) errors.push(forbidden("spec.ipFamilies", "may not be set for ExternalName services"));
   if (isSet(spec.ipFamilyPolicy))
-    out.push(forbidden("spec.ipFamilyPolicy", "may not be set for ExternalName services"));
+    errors.push(forbidden("spec.ipFamilyPolicy", "may not be set for ExternalName services"));
   // A trailing dot marks the name as fully qualified.
   const cname = (spec.externalName ?? "").replace(/\.$/, "");
-  return [...out, ...(cname ? validateDNS1123Subdomain(cname, "spec.externalName") : [required("spec.externalName")])];
+  return [
+    ...errors,
+    ...(cname ? validateDNS1123Subdomain(cname, "spec.externalName") : [required("spec.externalName")]),
+  ];
 }
 
 function validatePort(port: ServicePort, requireName: boolean, names: Set<string>, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (port.name) {
-    out.push(...validateDNS1123Label(port.name, `${path}.name`));
-    if (names.has(port.name)) out.push(duplicate(`${path}.name`, port.name));
+    errors.push(...validateDNS1123Label(port.name, `${path}.name`));
+    if (names.has(port.name)) errors.push(duplicate(`${path}.name`, port.name));
     names.add(port.name);
-  } else if (requireName) out.push(required(`${path}.name`));
-  for (const text of isValidPortNum(port.port ?? 0)) out.push(invalid(`${path}.port`, port.port ?? 0, text));
-  out.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
-  out.push(...validatePortNumOrName(port.targetPort ?? 0, `${path}.targetPort`));
-  if (isSet(port.appProtocol)) out.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
-  return out;
+  } else if (requireName) errors.push(required(`${path}.name`));
+  for (const text of isValidPortNum(port.port ?? 0)) errors.push(invalid(`${path}.port`, port.port ?? 0, text));
+  errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
+  errors.push(...validatePortNumOrName(port.targetPort ?? 0, `${path}.targetPort`));
+  if (isSet(port.appProtocol)) errors.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
+  return errors;
 }
 
 function validateAffinity(spec: PartialServiceSpec): FieldError[] {
@@ -102,61 +106,63 @@ const printPort = (port: ServicePort): PrintedValue =>
   );
 
 function validatePortSet(spec: PartialServiceSpec): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const ports = portsOf(spec);
   if (spec.type === "ClusterIP")
-    for (const [i, p] of ports.entries())
-      if (p.nodePort) out.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
+    for (const [i, port] of ports.entries())
+      if (port.nodePort)
+        errors.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
   const nodePorts = new Set<string>();
-  for (const [i, p] of ports.entries()) {
-    if (!p.nodePort) continue;
-    const key = `${p.protocol}/${p.nodePort}`;
-    if (nodePorts.has(key)) out.push(duplicate(`spec.ports[${i}].nodePort`, p.nodePort));
+  for (const [i, port] of ports.entries()) {
+    if (!port.nodePort) continue;
+    const key = `${port.protocol}/${port.nodePort}`;
+    if (nodePorts.has(key)) errors.push(duplicate(`spec.ports[${i}].nodePort`, port.nodePort));
     nodePorts.add(key);
   }
   const seen = new Set<string>();
-  for (const [i, p] of ports.entries()) {
-    const key = `${p.protocol}/${p.port}`;
-    if (seen.has(key)) out.push(duplicate(`spec.ports[${i}]`, printPort(p)));
+  for (const [i, port] of ports.entries()) {
+    const key = `${port.protocol}/${port.port}`;
+    if (seen.has(key)) errors.push(duplicate(`spec.ports[${i}]`, printPort(port)));
     seen.add(key);
   }
-  return out;
+  return errors;
 }
 
 /** Validates load balancer source ranges in the spec or in the legacy annotation. Both may contain spaces. */
 function validateSourceRanges(object: Service, spec: PartialServiceSpec, old: Service | undefined): FieldError[] {
   const ranges = spec.loadBalancerSourceRanges ?? [];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (ranges.length > 0) {
     const path = "spec.LoadBalancerSourceRanges";
-    if (spec.type !== "LoadBalancer") out.push(forbidden(path, ONLY_LOAD_BALANCER));
+    if (spec.type !== "LoadBalancer") errors.push(forbidden(path, ONLY_LOAD_BALANCER));
     const existing = (old?.spec?.loadBalancerSourceRanges ?? []).map((s: string) => s.trim());
     for (const [i, range] of ranges.entries())
-      out.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), true, existing));
-    return out;
+      errors.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), true, existing));
+    return errors;
   }
   const annotation = object.metadata.annotations?.[SOURCE_RANGES];
-  if (annotation === undefined) return out;
+  if (annotation === undefined) return errors;
   const path = `metadata.annotations[${SOURCE_RANGES}]`;
-  if (spec.type !== "LoadBalancer") out.push(forbidden(path, ONLY_LOAD_BALANCER));
-  if (old && old.metadata.annotations?.[SOURCE_RANGES] === annotation) return out;
+  if (spec.type !== "LoadBalancer") errors.push(forbidden(path, ONLY_LOAD_BALANCER));
+  if (old && old.metadata.annotations?.[SOURCE_RANGES] === annotation) return errors;
   if (annotation.trim() !== "")
-    for (const range of annotation.trim().split(",")) out.push(...isValidCIDRForLegacyField(path, range.trim(), true));
-  return out;
+    for (const range of annotation.trim().split(","))
+      errors.push(...isValidCIDRForLegacyField(path, range.trim(), true));
+  return errors;
 }
 
 function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServiceSpec): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const path = "spec.loadBalancerClass";
   if (
     old?.type === "LoadBalancer" &&
     spec.type === "LoadBalancer" &&
     (old.loadBalancerClass ?? null) !== (spec.loadBalancerClass ?? null)
   )
-    out.push(invalid(path, spec.loadBalancerClass && typed(spec.loadBalancerClass), "may not change once set"));
-  if (!isSet(spec.loadBalancerClass)) return out;
+    errors.push(invalid(path, spec.loadBalancerClass && typed(spec.loadBalancerClass), "may not change once set"));
+  if (!isSet(spec.loadBalancerClass)) return errors;
   return [
-    ...out,
+    ...errors,
     ...(spec.type === "LoadBalancer"
       ? validateQualifiedName(spec.loadBalancerClass as string, path)
       : [forbidden(path, ONLY_LOAD_BALANCER)]),
@@ -164,31 +170,31 @@ function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServic
 }
 
 function validateTraffic(spec: PartialServiceSpec): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const policy = spec.externalTrafficPolicy ?? "";
   const external = "spec.externalTrafficPolicy";
   if (!externallyAccessible(spec)) {
-    if (policy) out.push(invalid(external, typed(policy), "may only be set for externally-accessible services"));
-  } else out.push(...validateOneOf(policy, TRAFFIC_POLICIES, external));
+    if (policy) errors.push(invalid(external, typed(policy), "may only be set for externally-accessible services"));
+  } else errors.push(...validateOneOf(policy, TRAFFIC_POLICIES, external));
 
   const check = spec.healthCheckNodePort ?? 0;
   const port = "spec.healthCheckNodePort";
   if (!needsHealthCheckNodePort(spec)) {
     if (check !== 0)
-      out.push(
+      errors.push(
         invalid(port, check, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'"),
       );
-  } else if (check === 0) out.push(required(port));
-  else for (const text of isValidPortNum(check)) out.push(invalid(port, check, text));
+  } else if (check === 0) errors.push(required(port));
+  else for (const text of isValidPortNum(check)) errors.push(invalid(port, check, text));
 
   const internal = "spec.internalTrafficPolicy";
   if (!isSet(spec.internalTrafficPolicy)) {
-    if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) out.push(required(internal));
+    if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) errors.push(required(internal));
   } else if (!TRAFFIC_POLICIES.includes(spec.internalTrafficPolicy as string))
-    out.push(notSupported(internal, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
+    errors.push(notSupported(internal, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
   if (isSet(spec.trafficDistribution) && !TRAFFIC_DISTRIBUTIONS.includes(spec.trafficDistribution as string))
-    out.push(notSupportedText("spec.trafficDistribution", spec.trafficDistribution ?? "", TRAFFIC_DISTRIBUTIONS));
-  return out;
+    errors.push(notSupportedText("spec.trafficDistribution", spec.trafficDistribution ?? "", TRAFFIC_DISTRIBUTIONS));
+  return errors;
 }
 
 /** Validates everything except metadata; runs after allocation. */
@@ -230,7 +236,7 @@ export function validateService(object: Service, old?: Service): FieldError[] {
 export function validateServiceUpdate(object: Service, old: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec = old.spec ?? {};
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateClusterIPsUpdate(before, spec),
     ...validateIPFamiliesUpdate(before, spec),
@@ -241,29 +247,29 @@ export function validateServiceUpdate(object: Service, old: Service): FieldError
     needsHealthCheckNodePort(spec) &&
     (before.healthCheckNodePort ?? 0) !== (spec.healthCheckNodePort ?? 0)
   )
-    out.push(forbidden("spec.healthCheckNodePort", "field is immutable"));
-  return [...out, ...validateService(object, old)];
+    errors.push(forbidden("spec.healthCheckNodePort", "field is immutable"));
+  return [...errors, ...validateService(object, old)];
 }
 
 export function validateServiceStatusUpdate(object: Service, old: Service): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
   const path = "status.loadBalancer.ingress";
   if (object.spec?.type !== "LoadBalancer" && ingress.length > 0)
-    return [...out, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
+    return [...errors, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   const existing = (old.status?.loadBalancer?.ingress ?? []).flatMap((i: LoadBalancerIngress) => (i.ip ? [i.ip] : []));
   for (const [i, entry] of ingress.entries()) {
     const itemPath = `${path}[${i}]`;
-    if (entry.ip) out.push(...isValidIPForLegacyField(`${itemPath}.ip`, entry.ip, true, existing));
+    if (entry.ip) errors.push(...isValidIPForLegacyField(`${itemPath}.ip`, entry.ip, true, existing));
     if (!isSet(entry.ipMode)) {
-      if (entry.ip) out.push(required(`${itemPath}.ipMode`, "must be specified when `ip` is set"));
-    } else if (!entry.ip) out.push(forbidden(`${itemPath}.ipMode`, "may not be specified when `ip` is not set"));
+      if (entry.ip) errors.push(required(`${itemPath}.ipMode`, "must be specified when `ip` is set"));
+    } else if (!entry.ip) errors.push(forbidden(`${itemPath}.ipMode`, "may not be specified when `ip` is not set"));
     else if (!["Proxy", "VIP"].includes(entry.ipMode as string))
-      out.push(notSupported(`${itemPath}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
+      errors.push(notSupported(`${itemPath}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
     if (!entry.hostname) continue;
-    out.push(...validateDNS1123Subdomain(entry.hostname, `${itemPath}.hostname`));
+    errors.push(...validateDNS1123Subdomain(entry.hostname, `${itemPath}.hostname`));
     if (parseIPSloppy(entry.hostname))
-      out.push(invalid(`${itemPath}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
+      errors.push(invalid(`${itemPath}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
   }
-  return out;
+  return errors;
 }

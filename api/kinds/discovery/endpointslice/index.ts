@@ -37,7 +37,9 @@ const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [
  */
 function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
-  const known = new Set((old ? endpointsOf(old) : []).flatMap((e) => e.deprecatedTopology?.[HOSTNAME] ?? []));
+  const known = new Set(
+    (old ? endpointsOf(old) : []).flatMap((endpoint) => endpoint.deprecatedTopology?.[HOSTNAME] ?? []),
+  );
   for (const endpoint of endpointsOf(object)) {
     const node = endpoint.deprecatedTopology?.[HOSTNAME];
     if ((endpoint.nodeName ?? null) === null && node !== undefined && known.has(node)) endpoint.nodeName = node;
@@ -54,14 +56,14 @@ const changed = (object: EndpointSlice, old: EndpointSlice): boolean =>
   );
 
 function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
-  const out = !old && object.addressType === "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
+  const result = !old && object.addressType === "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
   const manager = object.metadata.labels?.[MANAGED_BY];
   if (manager === "endpointslice-controller.k8s.io" || manager === "endpointslicemirroring-controller.k8s.io")
-    return out;
+    return result;
   return [
-    ...out,
-    ...endpointsOf(object).flatMap((e, i) =>
-      (e.addresses ?? []).flatMap((a, j) => warningsForIP(`endpoints[${i}].addresses[${j}]`, a)),
+    ...result,
+    ...endpointsOf(object).flatMap((endpoint, i) =>
+      (endpoint.addresses ?? []).flatMap((a, j) => warningsForIP(`endpoints[${i}].addresses[${j}]`, a)),
     ),
   ];
 }
@@ -96,9 +98,9 @@ export const endpointSlice: Kind<EndpointSlice> = {
   validate: (object) => validateEndpointSlice(object),
   validateUpdate: validateEndpointSliceUpdate,
   warnings,
-  printer: objectPrinter(COLUMNS, (o) => [
-    o.addressType ?? "",
-    list((o.ports ?? []).map(portText)),
-    list(endpointsOf(o).flatMap((e) => e.addresses ?? [])),
+  printer: objectPrinter(COLUMNS, (slice) => [
+    slice.addressType ?? "",
+    list((slice.ports ?? []).map(portText)),
+    list(endpointsOf(slice).flatMap((endpoint) => endpoint.addresses ?? [])),
   ]),
 };

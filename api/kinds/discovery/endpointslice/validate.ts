@@ -77,29 +77,30 @@ function validateNames(
 function validateHints(hints: EndpointHints, path: string): FieldError[] {
   const { forZones = [], forNodes = [] } = hints;
   if (forZones.length > MAX_HINTS) return [tooMany(`${path}.forZones`, forZones.length, MAX_HINTS)];
-  const out = validateNames(forZones, `${path}.forZones`, isValidLabelValue);
-  if (forNodes.length > MAX_HINTS) return [...out, tooMany(`${path}.forNodes`, forNodes.length, MAX_HINTS)];
-  return [...out, ...validateNames(forNodes, `${path}.forNodes`, (name) => nameIsDNSSubdomain(name, false))];
+  const errors = validateNames(forZones, `${path}.forZones`, isValidLabelValue);
+  if (forNodes.length > MAX_HINTS) return [...errors, tooMany(`${path}.forNodes`, forNodes.length, MAX_HINTS)];
+  return [...errors, ...validateNames(forNodes, `${path}.forNodes`, (name) => nameIsDNSSubdomain(name, false))];
 }
 
 function validateEndpoint(endpoint: Endpoint, type: string, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const addresses = endpoint.addresses ?? [];
-  if (addresses.length === 0) out.push(required(`${path}.addresses`, "must contain at least 1 address"));
-  else if (addresses.length > MAX_ADDRESSES) out.push(tooMany(`${path}.addresses`, addresses.length, MAX_ADDRESSES));
-  for (const [i, address] of addresses.entries()) out.push(...validateAddress(type, address, `${path}.addresses`, i));
+  if (addresses.length === 0) errors.push(required(`${path}.addresses`, "must contain at least 1 address"));
+  else if (addresses.length > MAX_ADDRESSES) errors.push(tooMany(`${path}.addresses`, addresses.length, MAX_ADDRESSES));
+  for (const [i, address] of addresses.entries())
+    errors.push(...validateAddress(type, address, `${path}.addresses`, i));
   if ((endpoint.nodeName ?? null) !== null)
-    out.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
+    errors.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
   const topology = endpoint.deprecatedTopology ?? {};
   const count = Object.keys(topology).length;
-  if (count > MAX_TOPOLOGY_LABELS) out.push(tooMany(`${path}.deprecatedTopology`, count, MAX_TOPOLOGY_LABELS));
-  out.push(...validateLabels(topology, `${path}.deprecatedTopology`));
+  if (count > MAX_TOPOLOGY_LABELS) errors.push(tooMany(`${path}.deprecatedTopology`, count, MAX_TOPOLOGY_LABELS));
+  errors.push(...validateLabels(topology, `${path}.deprecatedTopology`));
   if (Object.hasOwn(topology, ZONE))
-    out.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
+    errors.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
   if ((endpoint.hostname ?? null) !== null)
-    out.push(...validateDNS1123Label(endpoint.hostname as string, `${path}.hostname`));
-  if (endpoint.hints) out.push(...validateHints(endpoint.hints, `${path}.hints`));
-  return out;
+    errors.push(...validateDNS1123Label(endpoint.hostname as string, `${path}.hostname`));
+  if (endpoint.hints) errors.push(...validateHints(endpoint.hints, `${path}.hints`));
+  return errors;
 }
 
 function validateEndpoints(endpoints: readonly Endpoint[], type: string): FieldError[] {
@@ -112,17 +113,17 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
   const names = new Set<string>();
   return ports.flatMap((port, i) => {
     const path = `ports[${i}]`;
-    const out: FieldError[] = [];
+    const errors: FieldError[] = [];
     const name = port.name ?? "";
-    if (name) out.push(...validateDNS1123Label(name, `${path}.name`));
-    if (names.has(name)) out.push(duplicate(`${path}.name`, typed(name)));
+    if (name) errors.push(...validateDNS1123Label(name, `${path}.name`));
+    if (names.has(name)) errors.push(duplicate(`${path}.name`, typed(name)));
     names.add(name);
-    if ((port.protocol ?? null) === null) out.push(required(`${path}.protocol`));
+    if ((port.protocol ?? null) === null) errors.push(required(`${path}.protocol`));
     else if (!PROTOCOLS.includes(port.protocol as string))
-      out.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
+      errors.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
     if ((port.appProtocol ?? null) !== null)
-      out.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
-    return out;
+      errors.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
+    return errors;
   });
 }
 

@@ -17,10 +17,10 @@ const NAMES: readonly (readonly [string, string])[] = [
 ];
 
 function rename<T extends ApiObject>(object: ApiObject, names: ReadonlyMap<string, string>, apiVersion: string): T {
-  const out: Unstructured = { metadata: object.metadata };
-  for (const [field, value] of Object.entries(object)) out[names.get(field) ?? field] = value;
-  if (object.apiVersion !== undefined) out.apiVersion = apiVersion;
-  return out as T;
+  const result: Unstructured = { metadata: object.metadata };
+  for (const [field, value] of Object.entries(object)) result[names.get(field) ?? field] = value;
+  if (object.apiVersion !== undefined) result.apiVersion = apiVersion;
+  return result as T;
 }
 
 const TO_CORE = new Map(NAMES);

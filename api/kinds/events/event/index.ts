@@ -87,7 +87,7 @@ const selectable = Object.fromEntries(
     .filter(([path]) => path !== "source")
     .map(([path, get]) => [
       path.replace("involvedObject.", "regarding.").replace("reportingComponent", "reportingController"),
-      (o: Event) => get(eventToCore(o)),
+      (event: Event) => get(eventToCore(event)),
     ]),
 );
 

@@ -2,7 +2,7 @@
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { FlowSchema } from "../../schema/api/flowcontrol.v1.js";
 
-const precedence = (o: FlowSchema): number => o.spec?.matchingPrecedence ?? 0;
+const precedence = (flowSchema: FlowSchema): number => flowSchema.spec?.matchingPrecedence ?? 0;
 
 /** A list shows the flow schemas in the order in which they are matched. */
 export const flowSchemaPrinter = {
@@ -27,13 +27,13 @@ export const flowSchemaPrinter = {
       AGE_COLUMN,
       column("MissingPL", "string", "references a broken or non-existent PriorityLevelConfiguration"),
     ],
-    (o, ctx) => [
-      o.metadata.name ?? "",
-      o.spec?.priorityLevelConfiguration?.name ?? "",
-      precedence(o),
-      o.spec?.distinguisherMethod ? (o.spec.distinguisherMethod.type ?? "") : "<none>",
-      age(o, ctx),
-      o.status?.conditions?.find((c) => c.type === "Dangling")?.status ?? "?",
+    (flowSchema, ctx) => [
+      flowSchema.metadata.name ?? "",
+      flowSchema.spec?.priorityLevelConfiguration?.name ?? "",
+      precedence(flowSchema),
+      flowSchema.spec?.distinguisherMethod ? (flowSchema.spec.distinguisherMethod.type ?? "") : "<none>",
+      age(flowSchema, ctx),
+      flowSchema.status?.conditions?.find((condition) => condition.type === "Dangling")?.status ?? "?",
     ],
   ),
   order: (a: FlowSchema, b: FlowSchema): number =>

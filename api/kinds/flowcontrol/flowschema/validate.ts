@@ -33,19 +33,19 @@ function wildcardList(
 }
 
 function validateVerbs(verbs: readonly string[] | null | undefined, path: string): FieldError[] {
-  const out = wildcardList(verbs, path, "verbs must contain at least one value", "verbs");
+  const errors = wildcardList(verbs, path, "verbs must contain at least one value", "verbs");
   const known = !verbs?.length || verbs.includes("*") || verbs.every((verb) => VERBS.includes(verb));
-  return known ? out : [...out, notSupported(path, verbs, VERBS)];
+  return known ? errors : [...errors, notSupported(path, verbs, VERBS)];
 }
 
 function validateServiceAccount(account: ServiceAccountSubject, path: string): FieldError[] {
   const { name = "", namespace = "" } = account;
-  const out: FieldError[] = [];
-  if (name === "") out.push(required(`${path}.name`));
-  else if (name !== "*") out.push(...isDNS1123Subdomain(name).map((text) => invalid(`${path}.name`, name, text)));
-  if (namespace === "") out.push(required(`${path}.namespace`, "must specify namespace for service account"));
-  else out.push(...isDNS1123Label(namespace).map((text) => invalid(`${path}.namespace`, namespace, text)));
-  return out;
+  const errors: FieldError[] = [];
+  if (name === "") errors.push(required(`${path}.name`));
+  else if (name !== "*") errors.push(...isDNS1123Subdomain(name).map((text) => invalid(`${path}.name`, name, text)));
+  if (namespace === "") errors.push(required(`${path}.namespace`, "must specify namespace for service account"));
+  else errors.push(...isDNS1123Label(namespace).map((text) => invalid(`${path}.namespace`, namespace, text)));
+  return errors;
 }
 
 /** Maps each subject kind to its field, in the order in which errors are reported. */
@@ -58,15 +58,15 @@ function validateSubject(subject: Subject, path: string): FieldError[] {
   if (!expectedField) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
   const fieldPath = `${path}.${expectedField}`;
   const value = subject[expectedField];
-  const out: FieldError[] = [];
-  if (!value) out.push(required(fieldPath, `${expectedField} is required when subject kind is '${subject.kind}'`));
+  const errors: FieldError[] = [];
+  if (!value) errors.push(required(fieldPath, `${expectedField} is required when subject kind is '${subject.kind}'`));
   else if (expectedField === "serviceAccount")
-    out.push(...validateServiceAccount(value as ServiceAccountSubject, fieldPath));
-  else if (!value.name) out.push(required(`${fieldPath}.name`));
+    errors.push(...validateServiceAccount(value as ServiceAccountSubject, fieldPath));
+  else if (!value.name) errors.push(required(`${fieldPath}.name`));
   for (const [kind, field] of Object.entries(SUBJECT_FIELDS))
     if (field !== expectedField && subject[field])
-      out.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
-  return out;
+      errors.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
+  return errors;
 }
 
 function validateNonResourceURL(url: string): string | undefined {
@@ -82,20 +82,20 @@ function validateNonResourceURL(url: string): string | undefined {
 function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): FieldError[] {
   const fieldPath = `${path}.nonResourceURLs`;
   const urls = rule.nonResourceURLs ?? [];
-  const out = [
+  const errors = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
     ...wildcardList(urls, fieldPath, "nonResourceURLs must contain at least one value", "non-resource URLs"),
   ];
-  if (urls.includes("*")) return out;
+  if (urls.includes("*")) return errors;
   for (const [i, url] of urls.entries()) {
     const error = validateNonResourceURL(url);
-    if (error) out.push(invalid(`${fieldPath}[${i}]`, url, error));
+    if (error) errors.push(invalid(`${fieldPath}[${i}]`, url, error));
   }
-  return out;
+  return errors;
 }
 
 function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldError[] {
-  const out = [
+  const errors = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
     ...wildcardList(
       rule.apiGroups,
@@ -114,28 +114,28 @@ function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldErro
   const fieldPath = `${path}.namespaces`;
   if (namespaces.length === 0) {
     if (!rule.clusterScope)
-      out.push(required(fieldPath, "resource rules that are not cluster scoped must supply at least one namespace"));
-  } else if (namespaces.includes("*")) out.push(...wildcardList(namespaces, fieldPath, "", "namespaces"));
+      errors.push(required(fieldPath, "resource rules that are not cluster scoped must supply at least one namespace"));
+  } else if (namespaces.includes("*")) errors.push(...wildcardList(namespaces, fieldPath, "", "namespaces"));
   else
     for (const [i, namespace] of namespaces.entries())
       for (const text of isDNS1123Label(namespace))
-        out.push(
+        errors.push(
           invalid(`${fieldPath}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
         );
-  return out;
+  return errors;
 }
 
 function validateRules(rule: PolicyRulesWithSubjects, path: string): FieldError[] {
   const { subjects, resourceRules = [], nonResourceRules = [] } = rule;
-  const out = subjects?.length
+  const errors = subjects?.length
     ? subjects.flatMap((subject, i) => validateSubject(subject, `${path}.subjects[${i}]`))
     : [required(`${path}.subjects`, "subjects must contain at least one value")];
   if (resourceRules.length === 0 && nonResourceRules.length === 0)
-    out.push(required(path, "at least one of resourceRules and nonResourceRules has to be non-empty"));
+    errors.push(required(path, "at least one of resourceRules and nonResourceRules has to be non-empty"));
   return [
-    ...out,
-    ...resourceRules.flatMap((r, i) => validateResourceRule(r, `${path}.resourceRules[${i}]`)),
-    ...nonResourceRules.flatMap((r, i) => validateNonResourceRule(r, `${path}.nonResourceRules[${i}]`)),
+    ...errors,
+    ...resourceRules.flatMap((rule, i) => validateResourceRule(rule, `${path}.resourceRules[${i}]`)),
+    ...nonResourceRules.flatMap((rule, i) => validateNonResourceRule(rule, `${path}.nonResourceRules[${i}]`)),
   ];
 }
 
@@ -143,14 +143,14 @@ function validateSpec(object: FlowSchema): FieldError[] {
   const spec = object.spec ?? {};
   const precedence = spec.matchingPrecedence ?? 0;
   const fieldPath = "spec.matchingPrecedence";
-  const out: FieldError[] = [];
-  if (precedence <= 0) out.push(invalid(fieldPath, precedence, "must be a positive value"));
+  const errors: FieldError[] = [];
+  if (precedence <= 0) errors.push(invalid(fieldPath, precedence, "must be a positive value"));
   if (precedence > MAX_PRECEDENCE)
-    out.push(invalid(fieldPath, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
+    errors.push(invalid(fieldPath, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
   if (precedence === 1 && object.metadata.name !== "exempt")
-    out.push(invalid(fieldPath, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
+    errors.push(invalid(fieldPath, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
   if (spec.distinguisherMethod && !METHODS.includes(spec.distinguisherMethod.type ?? ""))
-    out.push(
+    errors.push(
       notSupported(
         "spec.distinguisherMethod.type",
         showInternal("FlowDistinguisherMethod", spec.distinguisherMethod),
@@ -159,21 +159,21 @@ function validateSpec(object: FlowSchema): FieldError[] {
     );
   const level = spec.priorityLevelConfiguration?.name ?? "";
   const name = "spec.priorityLevelConfiguration.name";
-  if (level === "") out.push(required(name, "must reference a priority level"));
-  else out.push(...isDNS1123Subdomain(level).map((text) => invalid(name, level, text)));
-  for (const [i, rule] of (spec.rules ?? []).entries()) out.push(...validateRules(rule, `spec.rules[${i}]`));
-  return out;
+  if (level === "") errors.push(required(name, "must reference a priority level"));
+  else errors.push(...isDNS1123Subdomain(level).map((text) => invalid(name, level, text)));
+  for (const [i, rule] of (spec.rules ?? []).entries()) errors.push(...validateRules(rule, `spec.rules[${i}]`));
+  return errors;
 }
 
 /** Validates a flow schema; on updates this is also the only validation of its metadata, as upstream. */
 export function validateFlowSchema(object: FlowSchema): FieldError[] {
-  const out = validateSpec(object);
+  const errors = validateSpec(object);
   const { name = "" } = object.metadata;
   if (Object.hasOwn(MANDATORY_SCHEMAS, name) && !internalEqual("FlowSchemaSpec", object.spec, MANDATORY_SCHEMAS[name]))
-    out.push(
+    errors.push(
       invalid("spec", showInternal("FlowSchemaSpec", object.spec), `spec of '${name}' must equal the fixed value`),
     );
-  return [...out, ...validateFlowConditions(object)];
+  return [...errors, ...validateFlowConditions(object)];
 }
 
 export const validateFlowSchemaUpdate = (object: FlowSchema): FieldError[] => [

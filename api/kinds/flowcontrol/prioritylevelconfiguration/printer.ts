@@ -31,8 +31,8 @@ export const priorityLevelPrinter = objectPrinter<PriorityLevelConfiguration>(
     ),
     AGE_COLUMN,
   ],
-  (o) => {
-    const { type = "", limited } = o.spec ?? {};
+  (configuration) => {
+    const { type = "", limited } = configuration.spec ?? {};
     const queuing = limited?.limitResponse?.queuing;
     const queuingCell = (field: keyof QueuingConfiguration): number | string =>
       queuing ? (queuing[field] ?? 0) : "<none>";

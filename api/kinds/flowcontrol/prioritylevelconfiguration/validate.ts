@@ -23,22 +23,23 @@ const outsidePercent = (value: number | undefined): boolean => typeof value === 
 
 function validateQueuing(queuing: QueuingConfiguration, path: string): FieldError[] {
   const { queues = 0, handSize = 0, queueLengthLimit = 0 } = queuing;
-  const out: FieldError[] = [];
-  if (queueLengthLimit <= 0) out.push(invalid(`${path}.queueLengthLimit`, queueLengthLimit, "must be positive"));
-  if (queues <= 0) out.push(invalid(`${path}.queues`, queues, "must be positive"));
-  else if (queues > MAX_QUEUES) out.push(invalid(`${path}.queues`, queues, `must not be greater than ${MAX_QUEUES}`));
+  const errors: FieldError[] = [];
+  if (queueLengthLimit <= 0) errors.push(invalid(`${path}.queueLengthLimit`, queueLengthLimit, "must be positive"));
+  if (queues <= 0) errors.push(invalid(`${path}.queues`, queues, "must be positive"));
+  else if (queues > MAX_QUEUES)
+    errors.push(invalid(`${path}.queues`, queues, `must not be greater than ${MAX_QUEUES}`));
   const hand = `${path}.handSize`;
-  if (handSize <= 0) out.push(invalid(hand, handSize, "must be positive"));
-  else if (handSize > queues) out.push(invalid(hand, handSize, `should not be greater than queues (${queues})`));
+  if (handSize <= 0) errors.push(invalid(hand, handSize, "must be positive"));
+  else if (handSize > queues) errors.push(invalid(hand, handSize, `should not be greater than queues (${queues})`));
   else if (Math.ceil(Math.log2(queues) * handSize) > MAX_ENTROPY_BITS)
-    out.push(
+    errors.push(
       invalid(
         hand,
         handSize,
         `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`,
       ),
     );
-  return out;
+  return errors;
 }
 
 function validateLimitResponse(response: LimitResponse, path: string): FieldError[] {
@@ -54,41 +55,43 @@ function validateLimitResponse(response: LimitResponse, path: string): FieldErro
 
 function validateLimited(limited: LimitedPriorityLevelConfiguration, path: string): FieldError[] {
   const { nominalConcurrencyShares: shares = 0, limitResponse, lendablePercent, borrowingLimitPercent } = limited;
-  const out = shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
-  out.push(...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`));
+  const errors =
+    shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
+  errors.push(...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`));
   if (outsidePercent(lendablePercent))
-    out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
+    errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
   if (typeof borrowingLimitPercent === "number" && borrowingLimitPercent < 0)
-    out.push(
+    errors.push(
       invalid(`${path}.borrowingLimitPercent`, borrowingLimitPercent, "if specified, must be a non-negative integer"),
     );
-  return out;
+  return errors;
 }
 
 function validateExempt(
   { nominalConcurrencyShares: shares = 0, lendablePercent }: ExemptPriorityLevelConfiguration,
   path: string,
 ): FieldError[] {
-  const out = shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
+  const errors =
+    shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
   if (outsidePercent(lendablePercent))
-    out.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
-  return out;
+    errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
+  return errors;
 }
 
 function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): FieldError[] {
   const { type = "", limited, exempt } = spec;
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if ((name === "exempt") !== (type === "Exempt"))
-    out.push(invalid("spec.type", typed(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
+    errors.push(invalid("spec.type", typed(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
   if (type === "Exempt") {
-    if (limited) out.push(forbidden("spec.limited", "must be nil if the type is not Limited"));
-    if (exempt) out.push(...validateExempt(exempt, "spec.exempt"));
+    if (limited) errors.push(forbidden("spec.limited", "must be nil if the type is not Limited"));
+    if (exempt) errors.push(...validateExempt(exempt, "spec.exempt"));
   } else if (type === "Limited") {
-    if (exempt) out.push(forbidden("spec.exempt", "must be nil if the type is Limited"));
-    if (limited) out.push(...validateLimited(limited, "spec.limited"));
-    else out.push(required("spec.limited", "must not be empty when type is Limited"));
-  } else out.push(type === "" ? required("spec.type") : notSupported("spec.type", type, ["Exempt", "Limited"]));
-  return out;
+    if (exempt) errors.push(forbidden("spec.exempt", "must be nil if the type is Limited"));
+    if (limited) errors.push(...validateLimited(limited, "spec.limited"));
+    else errors.push(required("spec.limited", "must not be empty when type is Limited"));
+  } else errors.push(type === "" ? required("spec.type") : notSupported("spec.type", type, ["Exempt", "Limited"]));
+  return errors;
 }
 
 /** The mandatory levels cannot change, except for the seats that the exempt level may lend. */

@@ -48,13 +48,13 @@ function validateBackend(backend: IngressBackend | undefined, field: string): Fi
   if (resource) return validateReference(resource, `${field}.resource`);
   if (!service) return [invalid(field, "", "resource or service backend is required")];
   const fieldPath = `${field}.service`;
-  const out = validateRequired(service.name, isDNS1123Label, `${fieldPath}.name`);
+  const errors = validateRequired(service.name, isDNS1123Label, `${fieldPath}.name`);
   const { name, number } = service.port ?? {};
-  if (name && number) return [...out, invalid(field, "", "cannot set both port name & port number")];
-  if (name) return [...out, ...toFieldErrors(`${fieldPath}.port.name`, name, isValidPortName(name))];
+  if (name && number) return [...errors, invalid(field, "", "cannot set both port name & port number")];
+  if (name) return [...errors, ...toFieldErrors(`${fieldPath}.port.name`, name, isValidPortName(name))];
   if (number)
-    return [...out, ...isValidPortNum(number).map((text) => invalid(`${fieldPath}.port.number`, number, text))];
-  return [...out, required(field, "port name or number is required")];
+    return [...errors, ...isValidPortNum(number).map((text) => invalid(`${fieldPath}.port.number`, number, text))];
+  return [...errors, required(field, "port name or number is required")];
 }
 
 function validatePathText(path: string, type: string, field: string): FieldError[] {
@@ -105,12 +105,12 @@ function optionsForUpdate(old: IngressSpec | undefined): IngressValidationOption
 
 function validateRule(rule: IngressRule, field: string, lenient: IngressValidationOptions): FieldError[] {
   const name = rule.host ?? "";
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (name) {
-    if (parseIPSloppy(name)) out.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
-    out.push(...validateHost(name, `${field}.host`));
+    if (parseIPSloppy(name)) errors.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
+    errors.push(...validateHost(name, `${field}.host`));
   }
-  return lenient.wildcardRules && name.includes("*") ? out : [...out, ...validateRuleValue(rule, field)];
+  return lenient.wildcardRules && name.includes("*") ? errors : [...errors, ...validateRuleValue(rule, field)];
 }
 
 const validateTLS = (tls: IngressTLS, field: string, lenient: IngressValidationOptions): FieldError[] => [
@@ -133,14 +133,14 @@ function validateSpec(spec: IngressSpec, lenient: IngressValidationOptions): Fie
 }
 
 export function validateIngress(object: Ingress): FieldError[] {
-  const out = validateSpec(object.spec ?? {}, STRICT);
+  const errors = validateSpec(object.spec ?? {}, STRICT);
   const annotation = object.metadata.annotations?.[CLASS_ANNOTATION];
   const className = object.spec?.ingressClassName ?? undefined;
   if (annotation !== undefined && className !== undefined && annotation !== className)
-    out.push(
+    errors.push(
       invalid(`annotations.${CLASS_ANNOTATION}`, annotation, "must match `ingressClassName` when both are specified"),
     );
-  return out;
+  return errors;
 }
 
 export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError[] => [

@@ -35,11 +35,11 @@ export const ingressClass: Kind<IngressClass> = {
       column("Parameters", "string", "A reference to a resource with additional parameters"),
       AGE_COLUMN,
     ],
-    (o, ctx) => [
-      `${o.metadata.name ?? ""}${isDefaultIngressClass(o) ? " (default)" : ""}`,
-      o.spec?.controller ?? "",
-      parametersText(o.spec?.parameters ?? undefined),
-      age(o, ctx),
+    (ingressClass, ctx) => [
+      `${ingressClass.metadata.name ?? ""}${isDefaultIngressClass(ingressClass) ? " (default)" : ""}`,
+      ingressClass.spec?.controller ?? "",
+      parametersText(ingressClass.spec?.parameters ?? undefined),
+      age(ingressClass, ctx),
     ],
   ),
 };

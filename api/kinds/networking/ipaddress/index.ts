@@ -68,9 +68,9 @@ export const ipAddress: Kind<IPAddress> = {
   validate,
   validateUpdate,
   // rows have one cell more than there are columns, as upstream
-  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (o, ctx) => [
-    o.metadata.name ?? "",
-    parentText(parentOf(o)),
-    age(o, ctx),
+  printer: printer([NAME_COLUMN, column("ParentRef", "string", PARENT_TEXT)], (address, ctx) => [
+    address.metadata.name ?? "",
+    parentText(parentOf(address)),
+    age(address, ctx),
   ]),
 };

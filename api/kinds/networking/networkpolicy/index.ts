@@ -26,7 +26,7 @@ export const networkPolicy: Kind<NetworkPolicy> = {
   validateUpdate: validateNetworkPolicyUpdate,
   warnings: networkPolicyWarnings,
   generation: (object, old) => !reflectEqual(object.spec, old.spec),
-  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR), AGE_COLUMN], (o) => [
-    formatLabelSelector(o.spec?.podSelector ?? {}),
+  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR), AGE_COLUMN], (policy) => [
+    formatLabelSelector(policy.spec?.podSelector ?? {}),
   ]),
 };

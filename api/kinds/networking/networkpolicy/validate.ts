@@ -23,58 +23,59 @@ interface NetworkPolicyValidationOptions {
 }
 
 function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const protocol = port.protocol ?? undefined;
   const number = port.port ?? undefined;
   const end = port.endPort ?? undefined;
   if (protocol !== undefined && !PROTOCOLS.includes(protocol))
-    out.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
+    errors.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
   if (number === undefined) {
     if (end !== undefined)
-      out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is not specified"));
-    return out;
+      errors.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is not specified"));
+    return errors;
   }
   if (typeof number === "string") {
     if (end !== undefined)
-      out.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is non-numeric"));
-    return [...out, ...isValidPortName(number).map((text) => invalid(`${field}.port`, number, text))];
+      errors.push(invalid(`${field}.endPort`, end, "may not be specified when `port` is non-numeric"));
+    return [...errors, ...isValidPortName(number).map((text) => invalid(`${field}.port`, number, text))];
   }
-  out.push(...isValidPortNum(number).map((text) => invalid(`${field}.port`, number, text)));
-  if (end === undefined) return out;
+  errors.push(...isValidPortNum(number).map((text) => invalid(`${field}.port`, number, text)));
+  if (end === undefined) return errors;
   const tooLow = (value: number): FieldError =>
     invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
-  if (end < number) out.push(revisedBy("CorrectedValidationErrors", tooLow(number), () => tooLow(end)));
-  return [...out, ...isValidPortNum(end).map((text) => invalid(`${field}.endPort`, end, text))];
+  if (end < number) errors.push(revisedBy("CorrectedValidationErrors", tooLow(number), () => tooLow(end)));
+  return [...errors, ...isValidPortNum(end).map((text) => invalid(`${field}.endPort`, end, text))];
 }
 
 function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
   if (!block.cidr) return [required(`${field}.cidr`)];
-  const out = isValidCIDRForLegacyField(`${field}.cidr`, block.cidr, true, options.cidrs);
+  const errors = isValidCIDRForLegacyField(`${field}.cidr`, block.cidr, true, options.cidrs);
   const cidr = parseCIDRSloppy(block.cidr);
-  if (!cidr) return out;
+  if (!cidr) return errors;
   for (const [i, text] of (block.except ?? []).entries()) {
     const itemPath = `${field}.except[${i}]`;
-    out.push(...isValidCIDRForLegacyField(itemPath, text, true, options.cidrs));
+    errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.cidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
     const inside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    if (!inside || cidr.prefix >= except.prefix) out.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
+    if (!inside || cidr.prefix >= except.prefix)
+      errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
   }
-  return out;
+  return errors;
 }
 
 function validatePeer(peer: NetworkPolicyPeer, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
   const selector = { allowInvalidLabelValueInSelector: options.labelValues };
   const { podSelector, namespaceSelector, ipBlock } = peer;
-  const out = [
+  const errors = [
     ...validateLabelSelector(podSelector, selector, `${field}.podSelector`),
     ...validateLabelSelector(namespaceSelector, selector, `${field}.namespaceSelector`),
     ...(ipBlock ? validateIPBlock(ipBlock, `${field}.ipBlock`, options) : []),
   ];
-  if (!podSelector && !namespaceSelector && !ipBlock) return [...out, required(field, "must specify a peer")];
+  if (!podSelector && !namespaceSelector && !ipBlock) return [...errors, required(field, "must specify a peer")];
   if (ipBlock && (podSelector || namespaceSelector))
-    return [...out, forbidden(field, "may not specify both ipBlock and another peer")];
-  return out;
+    return [...errors, forbidden(field, "may not specify both ipBlock and another peer")];
+  return errors;
 }
 
 interface NetworkPolicyRule {
@@ -86,36 +87,36 @@ interface NetworkPolicyRule {
 
 /** Lists the ingress rules and then the egress rules, with their field paths. */
 const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRule[] => [
-  ...(spec?.ingress ?? []).map((r, i) => ({
+  ...(spec?.ingress ?? []).map((rule, i) => ({
     field: `spec.ingress[${i}]`,
     peersField: `spec.ingress[${i}].from`,
-    ports: r.ports ?? [],
-    peers: r.from ?? [],
+    ports: rule.ports ?? [],
+    peers: rule.from ?? [],
   })),
-  ...(spec?.egress ?? []).map((r, i) => ({
+  ...(spec?.egress ?? []).map((rule, i) => ({
     field: `spec.egress[${i}]`,
     peersField: `spec.egress[${i}].to`,
-    ports: r.ports ?? [],
-    peers: r.to ?? [],
+    ports: rule.ports ?? [],
+    peers: rule.to ?? [],
   })),
 ];
 
 function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyValidationOptions): FieldError[] {
   const selector = spec.podSelector ?? {};
   const types: readonly string[] = spec.policyTypes ?? [];
-  const out = validateLabelSelector(
+  const errors = validateLabelSelector(
     selector,
     { allowInvalidLabelValueInSelector: options.labelValues },
     "spec.podSelector",
   );
   for (const { field, peersField, ports, peers } of rulesOf(spec)) {
-    out.push(...ports.flatMap((port, i) => validatePort(port, `${field}.ports[${i}]`)));
-    out.push(...peers.flatMap((peer, i) => validatePeer(peer, `${peersField}[${i}]`, options)));
+    errors.push(...ports.flatMap((port, i) => validatePort(port, `${field}.ports[${i}]`)));
+    errors.push(...peers.flatMap((peer, i) => validatePeer(peer, `${peersField}[${i}]`, options)));
   }
   if (types.length > TYPES.length)
-    return [...out, invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
+    return [...errors, invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
   return [
-    ...out,
+    ...errors,
     ...types.flatMap((type, i) => (TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)])),
   ];
 }

@@ -16,22 +16,22 @@ function validateCIDRs(cidrs: readonly string[]): FieldError[] {
   if (cidrs.length === 0) return [required(PATH, "at least one CIDR required")];
   // the error prints the spec in its internal form
   if (cidrs.length > 2) return [invalid(PATH, { CIDRs: cidrs }, "may only hold up to 2 values")];
-  const out = cidrs.flatMap((cidr, i) => isValidCIDR(`${PATH}[${i}]`, cidr));
+  const errors = cidrs.flatMap((cidr, i) => isValidCIDR(`${PATH}[${i}]`, cidr));
   const [first, second] = cidrs.map((cidr) => parseCIDRSloppy(cidr)?.ip.is4);
-  if (cidrs.length === 2 && first !== undefined && first === second) out.push(invalid(PATH, cidrs, ONE_OF_EACH));
-  return out;
+  if (cidrs.length === 2 && first !== undefined && first === second) errors.push(invalid(PATH, cidrs, ONE_OF_EACH));
+  return errors;
 }
 
 function validateUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const cidrs = cidrsOf(object);
   const oldCidrs = cidrsOf(old);
   const checkUnchanged = (i: number): FieldError[] =>
     cidrs[i] === oldCidrs[i] ? [] : [invalid(`${PATH}[${i}]`, cidrs[i], FIELD_IS_IMMUTABLE)];
-  if (cidrs.length === oldCidrs.length) return [...out, ...oldCidrs.flatMap((_, i) => checkUnchanged(i))];
+  if (cidrs.length === oldCidrs.length) return [...errors, ...oldCidrs.flatMap((_, i) => checkUnchanged(i))];
   // an update may add a second family
-  if (oldCidrs.length === 1 && cidrs.length === 2) return [...out, ...checkUnchanged(0), ...validateCIDRs(cidrs)];
-  return [...out, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
+  if (oldCidrs.length === 1 && cidrs.length === 2) return [...errors, ...checkUnchanged(0), ...validateCIDRs(cidrs)];
+  return [...errors, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
 }
 
 const CIDRS_TEXT =
@@ -46,5 +46,7 @@ export const serviceCIDR: Kind<ServiceCIDR> = {
     ...FIXED_METADATA,
     validateUpdate: (object, old) => validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   }),
-  printer: objectPrinter([column("CIDRs", "string", CIDRS_TEXT), AGE_COLUMN], (o) => [cidrsOf(o).join(",")]),
+  printer: objectPrinter([column("CIDRs", "string", CIDRS_TEXT), AGE_COLUMN], (serviceCidr) => [
+    cidrsOf(serviceCidr).join(","),
+  ]),
 };

@@ -17,8 +17,10 @@ export const overlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
   sameFamily(a, b) && (a.prefix <= b.prefix ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
 
 /** Returns the names of the ServiceCIDRs that overlap `object`. */
-export const overlapping = (object: ServiceCIDR, all: readonly ServiceCIDR[]): string[] =>
-  all.filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b)))).map(nameOf);
+export const overlapping = (object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): string[] =>
+  serviceCidrs
+    .filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b))))
+    .map(nameOf);
 
 /**
  * Whether an IP in the network can be assigned to a Service. Excludes the network address and the IPv4 broadcast
@@ -34,10 +36,10 @@ function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
 }
 
 /** Returns the names of the ServiceCIDRs that can assign an address, once per matching network. */
-export function findServiceCIDRsOf(address: string, all: readonly ServiceCIDR[]): string[] {
+export function findServiceCIDRsOf(address: string, serviceCidrs: readonly ServiceCIDR[]): string[] {
   const ip = parseIPSloppy(address);
   return ip
-    ? all.flatMap((object) =>
+    ? serviceCidrs.flatMap((object) =>
         networksOf(object).flatMap((network) => (isAssignable(network, ip) ? [nameOf(object)] : [])),
       )
     : [];

@@ -22,20 +22,20 @@ import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 
 /** Two tolerations are duplicates when they differ only in tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
-  const out = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
+  const errors = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
   const isDuplicate = repeats(tolerations.map(tolerationText));
-  for (const [i, t] of tolerations.entries())
-    if (isDuplicate[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
-  return out;
+  for (const [i, toleration] of tolerations.entries())
+    if (isDuplicate[i]) errors.push(duplicate(`${path}[${i}]`, showInternal("Toleration", toleration)));
+  return errors;
 }
 
 function validate(object: RuntimeClass): FieldError[] {
   const { handler, overhead, scheduling } = object;
-  const out: FieldError[] = handler ? validateDNS1123Label(handler, "handler") : [required("handler")];
-  if (overhead) out.push(...validateOverhead(overhead.podFixed, "overhead"));
-  if (scheduling?.nodeSelector) out.push(...validateLabels(scheduling.nodeSelector, "scheduling.nodeSelector"));
-  if (scheduling) out.push(...validateSchedulingTolerations(scheduling.tolerations ?? [], "scheduling.tolerations"));
-  return out;
+  const errors: FieldError[] = handler ? validateDNS1123Label(handler, "handler") : [required("handler")];
+  if (overhead) errors.push(...validateOverhead(overhead.podFixed, "overhead"));
+  if (scheduling?.nodeSelector) errors.push(...validateLabels(scheduling.nodeSelector, "scheduling.nodeSelector"));
+  if (scheduling) errors.push(...validateSchedulingTolerations(scheduling.tolerations ?? [], "scheduling.tolerations"));
+  return errors;
 }
 
 const validateUpdate = (object: RuntimeClass, old: RuntimeClass): FieldError[] => [
@@ -61,5 +61,5 @@ export const runtimeClass: Kind<RuntimeClass> = {
   warnings,
   allowUnconditionalUpdate: false,
   allowCreateOnUpdate: true,
-  printer: objectPrinter([column("Handler", "string", ""), AGE_COLUMN], (o) => [o.handler ?? ""]),
+  printer: objectPrinter([column("Handler", "string", ""), AGE_COLUMN], (runtimeClass) => [runtimeClass.handler ?? ""]),
 };

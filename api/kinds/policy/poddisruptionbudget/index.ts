@@ -27,9 +27,9 @@ const validateAmount = (value: number | string | undefined, path: string): Field
  * one.
  */
 function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBudgetSpec): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (spec.minAvailable !== undefined && spec.maxUnavailable !== undefined)
-    out.push(
+    errors.push(
       invalid(
         "spec",
         showInternal("PodDisruptionBudgetSpec", spec),
@@ -38,15 +38,15 @@ function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBud
     );
   const selector = (of: PodDisruptionBudgetSpec | undefined) => of?.selector;
   const allowInvalidLabelValueInSelector = validateLabelSelector(selector(old), {}, "").length > 0;
-  out.push(
+  errors.push(
     ...validateAmount(spec.minAvailable, "spec.minAvailable"),
     ...validateAmount(spec.maxUnavailable, "spec.maxUnavailable"),
     ...validateLabelSelector(selector(spec), { allowInvalidLabelValueInSelector }, "spec.selector"),
   );
   const policy = spec.unhealthyPodEvictionPolicy;
   if (policy !== undefined && !EVICTION_POLICIES.includes(policy))
-    out.push(notSupported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES));
-  return out;
+    errors.push(notSupported("spec.unhealthyPodEvictionPolicy", policy, EVICTION_POLICIES));
+  return errors;
 }
 
 function validateStatusUpdate(object: PodDisruptionBudget): FieldError[] {

@@ -17,15 +17,15 @@ function validateAggregation(
 ): FieldError[] {
   if (!rule) return [];
   const selectors = (rule.clusterRoleSelectors ?? []) as readonly LabelSelector[];
-  const out = selectors.length
+  const errors = selectors.length
     ? []
     : [required(PATH, "at least one clusterRoleSelector required if aggregationRule is non-nil")];
   for (const [i, selector] of selectors.entries()) {
-    out.push(...validateLabelSelector(selector, { allowInvalidLabelValueInSelector }, `${PATH}[${i}]`));
+    errors.push(...validateLabelSelector(selector, { allowInvalidLabelValueInSelector }, `${PATH}[${i}]`));
     // the error shows the parsed selector, which is nil
-    if (!isUsable(selector)) out.push(invalid(`${PATH}[${i}]`, null, "invalid label selector."));
+    if (!isUsable(selector)) errors.push(invalid(`${PATH}[${i}]`, null, "invalid label selector."));
   }
-  return out;
+  return errors;
 }
 
 function isUsable(selector: LabelSelector): boolean {
@@ -44,13 +44,16 @@ const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
 
 /** Whether the stored role has an invalid selector. Older servers accepted these, so updates may keep them. */
 const hasInvalidSelector = (old: ClusterRole): boolean =>
-  (old.aggregationRule?.clusterRoleSelectors ?? []).some((s) => validateLabelSelector(s, {}, "").length > 0);
+  (old.aggregationRule?.clusterRoleSelectors ?? []).some(
+    (selector) => validateLabelSelector(selector, {}, "").length > 0,
+  );
 
 export const clusterRole: Kind<ClusterRole> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRole"),
   ...RBAC_KIND,
   namespaced: false,
   validate: (object) => validate(object),
-  validateUpdate: (object, old) => validateAsUpdate(false, (o) => validate(o, hasInvalidSelector(old)))(object, old),
+  validateUpdate: (object, old) =>
+    validateAsUpdate(false, (object) => validate(object, hasInvalidSelector(old)))(object, old),
   printer: DEFAULT_PRINTER,
 };

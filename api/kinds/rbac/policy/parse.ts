@@ -33,11 +33,13 @@ export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 /** Builds fresh copies of the default roles, followed by the default bindings. */
 export function bootstrapPolicy(release: Release): RbacObject[] {
   const roles = parseRoles(selectLines(ROLES, release));
-  const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));
+  const controllers = roles.filter(
+    (object) => object.kind === "ClusterRole" && object.metadata.name?.startsWith(CONTROLLER),
+  );
   return [
     ...roles,
     ...selectLines(BINDINGS, release).map(parseBinding),
-    ...controllers.map((r) => controllerBinding(r.metadata.name as string)),
+    ...controllers.map((object) => controllerBinding(object.metadata.name as string)),
   ];
 }
 
@@ -70,10 +72,10 @@ function parseHeading(
 }
 
 function parseRoles(lines: readonly string[]): RbacObject[] {
-  const out: RbacObject[] = [];
+  const objects: RbacObject[] = [];
   for (const line of lines) {
     if (line.startsWith(" ")) {
-      out.at(-1)?.rules?.push(parseRule(line.trim()));
+      objects.at(-1)?.rules?.push(parseRule(line.trim()));
       continue;
     }
     const [title = "", ...marks] = line.split(" ");
@@ -87,9 +89,9 @@ function parseRoles(lines: readonly string[]): RbacObject[] {
     role.rules = [];
     const selectors = named("<").map((label) => ({ matchLabels: { [label]: "true" } }));
     if (selectors.length) role.aggregationRule = { clusterRoleSelectors: selectors };
-    out.push(role);
+    objects.push(role);
   }
-  return out;
+  return objects;
 }
 
 function parseRule(line: string): PolicyRule {

@@ -36,20 +36,20 @@ function withMissingKeys(existing: Texts = {}, expected: Texts = {}): Texts {
 }
 
 function role(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
-  const out: Partial<RbacObject> = {};
+  const result: Partial<RbacObject> = {};
   const rules: readonly PolicyRule[] = existing.rules ?? [];
   const lacking = findUncoveredRules(rules, expected.rules ?? []);
-  if (lacking.length) out.rules = [...rules, ...lacking];
+  if (lacking.length) result.rules = [...rules, ...lacking];
   const selectors: readonly object[] = existing.aggregationRule?.clusterRoleSelectors ?? [];
   const wanted: readonly object[] = expected.aggregationRule?.clusterRoleSelectors ?? [];
   const absent = wanted.filter((w) => !selectors.some((s) => semanticEqual(s, w)));
-  if (absent.length) out.aggregationRule = { clusterRoleSelectors: [...selectors, ...absent] };
-  else if (!expected.aggregationRule && existing.aggregationRule) out.aggregationRule = undefined;
-  return Object.keys(out).length ? out : undefined;
+  if (absent.length) result.aggregationRule = { clusterRoleSelectors: [...selectors, ...absent] };
+  else if (!expected.aggregationRule && existing.aggregationRule) result.aggregationRule = undefined;
+  return Object.keys(result).length ? result : undefined;
 }
 
 function binding(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const subjects: readonly Subject[] = existing.subjects ?? [];
-  const lacking = (expected.subjects ?? []).filter((w) => !subjects.some((s) => semanticEqual(s, w)));
+  const lacking = (expected.subjects ?? []).filter((w) => !subjects.some((subject) => semanticEqual(subject, w)));
   return lacking.length ? { subjects: [...subjects, ...lacking] } : undefined;
 }

@@ -18,7 +18,7 @@ const className: NameRule = (name, prefix) => (prefix ? [] : isLongName(name));
 
 function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSpec> | undefined): FieldError[] {
   const stored = old !== undefined && semanticEqual(spec.config, old.config);
-  const out = [
+  const errors = [
     ...validateSelectors(spec.selectors, "spec.selectors"),
     ...validateSlice(
       spec.config,
@@ -29,8 +29,8 @@ function validateSpec(spec: Partial<DeviceClassSpec>, old: Partial<DeviceClassSp
   ];
   const name = spec.extendedResourceName;
   if (typeof name === "string" && !isExtendedResource(name))
-    out.push(invalid("spec.extendedResourceName", name, "must be a valid extended resource name"));
-  return out;
+    errors.push(invalid("spec.extendedResourceName", name, "must be a valid extended resource name"));
+  return errors;
 }
 
 const validate = (object: DeviceClass, old?: DeviceClass): FieldError[] =>

@@ -51,6 +51,6 @@ export const resourceClaim: Kind<ResourceClaim> = {
   }),
   printer: objectPrinter(
     [column("State", "string", "A summary of the current state (allocated, pending, reserved, etc.)."), AGE_COLUMN],
-    (o) => [state(o)],
+    (claim) => [state(claim)],
   ),
 };

@@ -105,21 +105,21 @@ function validateNetworkData(data: NetworkDeviceData | undefined, path: string):
 }
 
 function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: ReadonlySet<string>): FieldError[] {
-  const out = [
+  const errors = [
     ...validateDriverName(device.driver, `${path}.driver`),
     ...validatePoolName(device.pool, `${path}.pool`),
     ...validateLabelLike(device.device, `${path}.device`),
   ];
-  if (typeof device.shareID === "string") out.push(...validateUID(device.shareID, `${path}.shareID`));
+  if (typeof device.shareID === "string") errors.push(...validateUID(device.shareID, `${path}.shareID`));
   if (!allocated.has(deviceID(device)))
-    out.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
+    errors.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
   const conditions = device.conditions ?? [];
   if (conditions.length > MAX_DEVICE_CONDITIONS)
-    out.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
-  out.push(...validateConditions(conditions, `${path}.conditions`));
+    errors.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
+  errors.push(...validateConditions(conditions, `${path}.conditions`));
   if (device.data !== undefined && device.data !== null)
-    out.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA));
-  return [...out, ...validateNetworkData(device.networkData, `${path}.networkData`)];
+    errors.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA));
+  return [...errors, ...validateNetworkData(device.networkData, `${path}.networkData`)];
 }
 
 function validateResult(
@@ -149,11 +149,11 @@ function validateAllocatedConfiguration(
   names: RequestNames,
 ): FieldError[] {
   const source = config.source ?? "";
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   if (!SOURCES.includes(source))
-    out.push(source ? notSupported(`${path}.source`, source, SOURCES) : required(`${path}.source`));
+    errors.push(source ? notSupported(`${path}.source`, source, SOURCES) : required(`${path}.source`));
   return [
-    ...out,
+    ...errors,
     ...validateRequestReferences(config.requests, `${path}.requests`, names),
     ...validateConfiguration(config, path),
   ];
@@ -214,7 +214,7 @@ export function validateClaimStatusUpdate(
   const status: ResourceClaimStatus = object.status ?? {};
   const before: ResourceClaimStatus = old.status ?? {};
   const allocated = allocatedDevices(status.allocation);
-  const out = [
+  const errors = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateSet(
       status.reservedFor,
@@ -232,13 +232,13 @@ export function validateClaimStatusUpdate(
     ),
     ...validateReservations(object, old),
   ];
-  if (!status.allocation) return out;
+  if (!status.allocation) return errors;
   // An allocation cannot change, so it is validated only when it is added: older servers had weaker rules.
   if (!before.allocation)
-    out.push(
+    errors.push(
       ...validateAllocation(status.allocation, "status.allocation", requestNamesOf(object.spec?.devices), features),
     );
   else if (!internalEqual(ALLOCATION, status.allocation, before.allocation))
-    out.push(invalid("status.allocation", showInternal(ALLOCATION, status.allocation), FIELD_IS_IMMUTABLE));
-  return out;
+    errors.push(invalid("status.allocation", showInternal(ALLOCATION, status.allocation), FIELD_IS_IMMUTABLE));
+  return errors;
 }

@@ -56,21 +56,22 @@ function validateOptions(
   path: string,
   features: Features,
 ): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   for (let i = 1; i < options.length; i++)
     if (compareQuantity(options[i - 1], options[i]) > 0)
-      out.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
+      errors.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
   const rule = (option: string, at: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
       ? [invalid(at, text(option), `option is larger than capacity value: ${text(capacity)}`)]
       : [];
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
-  out.push(...validateSet(options, MAX_OPTIONS, rule, toKey, path));
+  errors.push(...validateSet(options, MAX_OPTIONS, rule, toKey, path));
   // A list of options that is too long is not searched, so the default is not found either.
   const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
-  if (!found) out.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
-  return out;
+  if (!found)
+    errors.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
+  return errors;
 }
 
 function validateStep(value: string, min: string, step: string, scale: number, path: string): FieldError[] {
@@ -88,32 +89,32 @@ function validateRange(
   features: Features,
 ): FieldError[] {
   if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const defaultPath = (bound: string): string => `${path}.${features.CorrectedValidationErrors ? "default" : bound}`;
   if (compareQuantity(min, capacity) > 0)
-    out.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
+    errors.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
   if (compareQuantity(defaultValue, min) < 0)
-    out.push(invalid(defaultPath("min"), text(defaultValue), `default is less than min: ${text(min)}`));
+    errors.push(invalid(defaultPath("min"), text(defaultValue), `default is less than min: ${text(min)}`));
   const bounded = max !== undefined && max !== null;
   if (bounded) {
     if (compareQuantity(min, max) > 0)
-      out.push(invalid(`${path}.max`, text(min), `min is larger than max: ${text(max)}`));
+      errors.push(invalid(`${path}.max`, text(min), `min is larger than max: ${text(max)}`));
     if (compareQuantity(max, capacity) > 0)
-      out.push(invalid(`${path}.max`, text(max), `max is larger than capacity value: ${text(capacity)}`));
+      errors.push(invalid(`${path}.max`, text(max), `max is larger than capacity value: ${text(capacity)}`));
     if (compareQuantity(defaultValue, max) > 0)
-      out.push(invalid(defaultPath("max"), text(defaultValue), `default is more than max: ${text(max)}`));
+      errors.push(invalid(defaultPath("max"), text(defaultValue), `default is more than max: ${text(max)}`));
   }
   const values = Object.entries({ default: defaultValue, min, max, step });
   const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
     values.flatMap(([name, value]) => (value ? rule(value, `${path}.${name}`) : []));
   const usesMilli = features.DRAFractionalCapacityRange && values.some(([, value]) => value && isFractional(value));
   const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
-  if (milliErrors.length > 0 || step === undefined || step === null) return [...out, ...milliErrors];
+  if (milliErrors.length > 0 || step === undefined || step === null) return [...errors, ...milliErrors];
   if (features.RevisedDeviceValidation && signQuantity(step) <= 0)
-    return [...out, invalid(`${path}.step`, text(step), "must be greater than zero")];
+    return [...errors, invalid(`${path}.step`, text(step), "must be greater than zero")];
   const firstStep = addQuantity(min, step);
   if (compareQuantity(firstStep, capacity) > 0)
-    out.push(
+    errors.push(
       invalid(
         `${path}.step`,
         text(step),
@@ -121,11 +122,11 @@ function validateRange(
       ),
     );
   const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
-  if (rangeErrors.length > 0) return [...out, ...rangeErrors];
+  if (rangeErrors.length > 0) return [...errors, ...rangeErrors];
   const scale = usesMilli ? -3 : 0;
-  out.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
-  if (bounded) out.push(...validateStep(max, min, step, scale, `${path}.step`));
-  return out;
+  errors.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
+  if (bounded) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
+  return errors;
 }
 
 function validatePolicy(

@@ -41,23 +41,23 @@ const tooLongValue = (value: string, path: string): FieldError[] =>
 /** Validates a device attribute. List values have already been dropped, because DRAListTypeAttributes is off. */
 function validateAttribute(attribute: DeviceAttribute, path: string): FieldError[] {
   const { bool, int, string, version } = attribute;
-  const out: FieldError[] = [];
-  if (typeof string === "string") out.push(...tooLongValue(string, `${path}.string`));
+  const errors: FieldError[] = [];
+  if (typeof string === "string") errors.push(...tooLongValue(string, `${path}.string`));
   if (typeof version === "string") {
     if (!SEMVER.test(version))
-      out.push(invalid(`${path}.version`, version, "must be a string compatible with semver.org spec 2.0.0"));
-    out.push(...tooLongValue(version, `${path}.version`));
+      errors.push(invalid(`${path}.version`, version, "must be a string compatible with semver.org spec 2.0.0"));
+    errors.push(...tooLongValue(version, `${path}.version`));
   }
   const values = [bool, int, string, version].filter(isSet).length;
   if (values !== 1)
-    out.push(
+    errors.push(
       invalid(
         path,
         values === 0 ? "" : showInternal("DeviceAttribute", attribute),
         "exactly one value must be specified",
       ),
     );
-  return out;
+  return errors;
 }
 
 const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LENGTH, rule: validateLabelLike };
@@ -72,9 +72,9 @@ function validateCounters(
   counters: Record<string, Counter> | undefined,
   path: string,
 ): FieldError[] {
-  const out = name ? validateLabelLike(name, nameAt) : [required(nameAt)];
-  if (Object.keys(counters ?? {}).length === 0) return [...out, required(path)];
-  return [...out, ...validateMap(counters, COUNTER_NAMES, anyCounter, path)];
+  const errors = name ? validateLabelLike(name, nameAt) : [required(nameAt)];
+  if (Object.keys(counters ?? {}).length === 0) return [...errors, required(path)];
+  return [...errors, ...validateMap(counters, COUNTER_NAMES, anyCounter, path)];
 }
 
 export const validateCounterSet = (set: CounterSet, path: string): FieldError[] =>
@@ -85,23 +85,23 @@ const validateConsumption = (consumption: DeviceCounterConsumption, path: string
 
 /** Validates a device's node selection, for slices with per-device node selection. */
 function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const set: string[] = [];
   if (nodeName) {
     set.push("`nodeName`");
-    out.push(...validateNodeName(nodeName, `${path}.nodeName`));
-  } else if (isSet(nodeName)) out.push(invalid(`${path}.nodeName`, "", "must not be empty"));
+    errors.push(...validateNodeName(nodeName, `${path}.nodeName`));
+  } else if (isSet(nodeName)) errors.push(invalid(`${path}.nodeName`, "", "must not be empty"));
   if (nodeSelector) {
     set.push("`nodeSelector`");
-    out.push(...validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`));
+    errors.push(...validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`));
   }
   if (allNodes) set.push("`allNodes`");
-  else if (isSet(allNodes)) out.push(invalid(`${path}.allNodes`, false, "must be either unset or set to true"));
+  else if (isSet(allNodes)) errors.push(invalid(`${path}.allNodes`, false, "must be either unset or set to true"));
   const text =
     "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
-  if (set.length === 0) out.push(required(path, text));
-  else if (set.length > 1) out.push(invalid(path, `{${set.join(", ")}}`, text));
-  return out;
+  if (set.length === 0) errors.push(required(path, text));
+  else if (set.length > 1) errors.push(invalid(path, `{${set.join(", ")}}`, text));
+  return errors;
 }
 
 const NOT_PER_DEVICE =
@@ -115,37 +115,39 @@ export function validateDevice(
   perDeviceNodes: boolean,
   features: Features,
 ): FieldError[] {
-  const out = validateLabelLike(device.name, `${path}.name`);
+  const errors = validateLabelLike(device.name, `${path}.name`);
   const attributes = Object.keys(device.attributes ?? {}).length;
   const entries = attributes + Object.keys(device.capacity ?? {}).length;
   if (entries > MAX_ENTRIES)
-    out.push(invalid(path, entries, `the total number of attributes and capacities must not exceed ${MAX_ENTRIES}`));
+    errors.push(invalid(path, entries, `the total number of attributes and capacities must not exceed ${MAX_ENTRIES}`));
   if (attributes > MAX_ATTRIBUTE_VALUES)
-    out.push(invalid(path, attributes, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`));
+    errors.push(
+      invalid(path, attributes, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`),
+    );
   const shared = device.allowMultipleAllocations === true;
-  out.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));
+  errors.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));
   if (!old || !features.RevisedDeviceValidation || !internalEqual("{}DeviceCapacity", device.capacity, old.capacity))
-    out.push(
+    errors.push(
       ...validateMap(
         device.capacity,
         QUALIFIED_NAMES,
-        (c, at) => validateCapacity(c, at, shared, features),
+        (capacity, at) => validateCapacity(capacity, at, shared, features),
         `${path}.capacity`,
       ),
     );
   if (!old || !internalEqual("[]DeviceTaint", device.taints, old.taints))
-    out.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
-  out.push(
+    errors.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
+  errors.push(
     ...validateSet(
       device.consumesCounters,
       MAX_CONSUMPTIONS,
       validateConsumption,
-      (c) => c.counterSet ?? "",
+      (consumption) => consumption.counterSet ?? "",
       `${path}.consumesCounters`,
     ),
   );
-  if (perDeviceNodes) out.push(...validateDeviceNodes(device, path));
+  if (perDeviceNodes) errors.push(...validateDeviceNodes(device, path));
   else if ([device.nodeName, device.nodeSelector, device.allNodes].some(isSet))
-    out.push(invalid(path, null, NOT_PER_DEVICE));
-  return [...out, ...validateBindingConditions(device, path)];
+    errors.push(invalid(path, null, NOT_PER_DEVICE));
+  return [...errors, ...validateBindingConditions(device, path)];
 }

@@ -71,5 +71,9 @@ export const resourceSlice: Kind<ResourceSlice> = {
       ? { selectable: { ...SELECTABLE, "spec.pool.name": (object) => object.spec?.pool?.name ?? "" } }
       : undefined,
   unselectable: (field) => `field label not supported for resource.k8s.io/v1, Kind=ResourceSlice: ${field}`,
-  printer: objectPrinter(COLUMNS, (o) => [o.spec?.nodeName ?? "", o.spec?.driver ?? "", o.spec?.pool?.name ?? ""]),
+  printer: objectPrinter(COLUMNS, (slice) => [
+    slice.spec?.nodeName ?? "",
+    slice.spec?.driver ?? "",
+    slice.spec?.pool?.name ?? "",
+  ]),
 };

@@ -19,10 +19,10 @@ type PartialSliceSpec = Partial<ResourceSliceSpec>;
 
 function validatePool(pool: Partial<ResourcePool> | undefined, path: string): FieldError[] {
   const { name, resourceSliceCount: count = 0, generation = 0 } = pool ?? {};
-  const out = validatePoolName(name, `${path}.name`);
-  if (count <= 0) out.push(invalid(`${path}.resourceSliceCount`, count, "must be greater than zero"));
-  if (generation < 0) out.push(invalid(`${path}.generation`, generation, "must be greater than or equal to zero"));
-  return out;
+  const errors = validatePoolName(name, `${path}.name`);
+  if (count <= 0) errors.push(invalid(`${path}.resourceSliceCount`, count, "must be greater than zero"));
+  if (generation < 0) errors.push(invalid(`${path}.generation`, generation, "must be greater than or equal to zero"));
+  return errors;
 }
 
 const ONE_OF = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
@@ -31,19 +31,19 @@ const isSet = (value: unknown): boolean => value !== undefined && value !== null
 
 /** Validates the nodes that can use the slice's devices. */
 function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const set: string[] = [];
   if (spec.nodeName) {
     set.push("`nodeName`");
-    out.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
+    errors.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
   } else if (isSet(spec.nodeName))
-    out.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
+    errors.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
   if (spec.nodeSelector) {
     set.push("`nodeSelector`");
-    out.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
+    errors.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
     const terms = spec.nodeSelector.nodeSelectorTerms;
     if (terms?.length !== 1)
-      out.push(
+      errors.push(
         invalid(
           `${path}.nodeSelector.nodeSelectorTerms`,
           showInternal("[]NodeSelectorTerm", terms),
@@ -53,11 +53,11 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
   }
   for (const field of ["allNodes", "perDeviceNodeSelection"] as const) {
     if (spec[field]) set.push(`\`${field}\``);
-    else if (isSet(spec[field])) out.push(invalid(`${path}.${field}`, false, UNSET_OR_TRUE));
+    else if (isSet(spec[field])) errors.push(invalid(`${path}.${field}`, false, UNSET_OR_TRUE));
   }
-  if (set.length === 0) out.push(required(path, ONE_OF));
-  else if (set.length > 1) out.push(invalid(path, `{${set.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
-  return out;
+  if (set.length === 0) errors.push(required(path, ONE_OF));
+  else if (set.length > 1) errors.push(invalid(path, `{${set.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
+  return errors;
 }
 
 export function validateSliceSpec(
@@ -66,16 +66,16 @@ export function validateSliceSpec(
   path: string,
   features: Features,
 ): FieldError[] {
-  const out = [...validateDriverName(spec.driver, `${path}.driver`), ...validatePool(spec.pool, `${path}.pool`)];
+  const errors = [...validateDriverName(spec.driver, `${path}.driver`), ...validatePool(spec.pool, `${path}.pool`)];
   if (old)
-    out.push(
+    errors.push(
       ...validateImmutableField(spec.pool?.name ?? "", old.pool?.name ?? "", `${path}.pool.name`),
       ...validateImmutableField(spec.driver ?? "", old.driver ?? "", `${path}.driver`),
       ...validateImmutableType(spec.nodeName, old.nodeName, `${path}.nodeName`),
     );
-  out.push(...validateNodes(spec, path));
+  errors.push(...validateNodes(spec, path));
   if (isSet(spec.sharedCounters) && isSet(spec.devices))
-    out.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
+    errors.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
   const devices = spec.devices ?? [];
   const large = devices.some(
     (device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0,
@@ -85,7 +85,7 @@ export function validateSliceSpec(
   );
   const perDevice = spec.perDeviceNodeSelection === true;
   return [
-    ...out,
+    ...errors,
     ...validateSet(
       devices,
       large ? MAX_LARGE_DEVICES : MAX_DEVICES,

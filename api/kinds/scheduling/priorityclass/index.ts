@@ -45,31 +45,31 @@ function validateSystemPriorityClass({
 }
 
 function validate(object: PriorityClass): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const { value = 0, preemptionPolicy } = object;
   if (object.metadata.name?.startsWith(SYSTEM_PREFIX)) {
     const error = validateSystemPriorityClass(object);
     if (error)
-      out.push(
+      errors.push(
         forbidden(
           "metadata.name",
           `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${error}`,
         ),
       );
   } else if (value > HIGHEST_USER_PRIORITY)
-    out.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
-  if (preemptionPolicy === "") out.push(required("preemptionPolicy"));
+    errors.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
+  if (preemptionPolicy === "") errors.push(required("preemptionPolicy"));
   else if (preemptionPolicy && preemptionPolicy !== "PreemptLowerPriority" && preemptionPolicy !== "Never")
-    out.push(notSupported("preemptionPolicy", preemptionPolicy, ["PreemptLowerPriority", "Never"]));
-  return out;
+    errors.push(notSupported("preemptionPolicy", preemptionPolicy, ["PreemptLowerPriority", "Never"]));
+  return errors;
 }
 
 function validateUpdate(object: PriorityClass, old: PriorityClass): FieldError[] {
-  const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  if ((object.value ?? 0) !== (old.value ?? 0)) out.push(forbidden("value", "may not be changed in an update."));
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  if ((object.value ?? 0) !== (old.value ?? 0)) errors.push(forbidden("value", "may not be changed in an update."));
   if (object.preemptionPolicy !== old.preemptionPolicy)
-    out.push(invalid("preemptionPolicy", typed(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
-  return out;
+    errors.push(invalid("preemptionPolicy", typed(object.preemptionPolicy), FIELD_IS_IMMUTABLE));
+  return errors;
 }
 
 const TEXTS = {
@@ -101,6 +101,10 @@ export const priorityClass: Kind<PriorityClass> = {
       AGE_COLUMN,
       column("PreemptionPolicy", "string", TEXTS.policy),
     ],
-    (o) => [o.value ?? 0, o.globalDefault ?? false, o.preemptionPolicy ?? ""],
+    (priorityClass) => [
+      priorityClass.value ?? 0,
+      priorityClass.globalDefault ?? false,
+      priorityClass.preemptionPolicy ?? "",
+    ],
   ),
 };

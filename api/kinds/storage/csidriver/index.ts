@@ -45,7 +45,7 @@ const RECOMMENDED =
   "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes";
 
 const requestsOf = (object: CSIDriver): TokenRequest[] =>
-  (object.spec?.tokenRequests ?? []).map((r: TokenRequest) => ({ ...r, audience: r.audience ?? "" }));
+  (object.spec?.tokenRequests ?? []).map((request: TokenRequest) => ({ ...request, audience: request.audience ?? "" }));
 const comparable = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
 export const csiDriver: Kind<CSIDriver> = {
@@ -77,16 +77,16 @@ export const csiDriver: Kind<CSIDriver> = {
   },
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
-  printer: objectPrinter(COLUMNS, (o) => [
-    o.spec?.attachRequired ?? true,
-    o.spec?.podInfoOnMount ?? false,
-    o.spec?.storageCapacity ?? false,
-    o.spec?.tokenRequests
-      ? requestsOf(o)
-          .map((r) => r.audience)
+  printer: objectPrinter(COLUMNS, (driver) => [
+    driver.spec?.attachRequired ?? true,
+    driver.spec?.podInfoOnMount ?? false,
+    driver.spec?.storageCapacity ?? false,
+    driver.spec?.tokenRequests
+      ? requestsOf(driver)
+          .map((request) => request.audience)
           .join(",")
       : "<unset>",
-    o.spec?.requiresRepublish ?? false,
-    (o.spec?.volumeLifecycleModes ?? []).join(",") || "<none>",
+    driver.spec?.requiresRepublish ?? false,
+    (driver.spec?.volumeLifecycleModes ?? []).join(",") || "<none>",
   ]),
 };

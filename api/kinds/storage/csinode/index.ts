@@ -92,6 +92,6 @@ export const csiNode: Kind<CSINode> = {
   returnDeletedObject: true,
   printer: objectPrinter(
     [column("Drivers", "integer", "Drivers indicates the number of CSI drivers registered on the node"), AGE_COLUMN],
-    (o) => [driversOf(o).length],
+    (csiNode) => [driversOf(csiNode).length],
   ),
 };

@@ -28,13 +28,13 @@ const COLUMNS = [
 ];
 
 const createPrinter = (isMarked: (object: StorageClass, ctx: PrintContext) => boolean): Printer<StorageClass> =>
-  printer(COLUMNS, (o, ctx) => [
-    `${o.metadata.name ?? ""}${isMarked(o, ctx) ? " (default)" : ""}`,
-    o.provisioner ?? "",
-    o.reclaimPolicy ?? "Delete",
-    o.volumeBindingMode ?? "Immediate",
-    o.allowVolumeExpansion ?? false,
-    age(o, ctx),
+  printer(COLUMNS, (storageClass, ctx) => [
+    `${storageClass.metadata.name ?? ""}${isMarked(storageClass, ctx) ? " (default)" : ""}`,
+    storageClass.provisioner ?? "",
+    storageClass.reclaimPolicy ?? "Delete",
+    storageClass.volumeBindingMode ?? "Immediate",
+    storageClass.allowVolumeExpansion ?? false,
+    age(storageClass, ctx),
   ]);
 
 const getEffectiveDefault = compiled((list: readonly ApiObject[]) => newestClass(list.filter(isDefaultClass)));

@@ -25,35 +25,35 @@ const BINDING_MODES = ["Immediate", "WaitForFirstConsumer"];
 export function validateParameters(parameters: Record<string, string>): FieldError[] {
   const entries = Object.entries(parameters);
   if (entries.length > MAX_PARAMETERS) return [tooLong("parameters", MAX_PARAMETERS)];
-  const out = entries.filter(([key]) => key === "").map(() => invalid("parameters", "", "field can not be empty."));
+  const errors = entries.filter(([key]) => key === "").map(() => invalid("parameters", "", "field can not be empty."));
   const size = entries.reduce((sum, [key, value]) => sum + byteLength(key) + byteLength(value), 0);
-  return size > MAX_PARAMETER_BYTES ? [...out, tooLong("parameters", MAX_PARAMETER_BYTES)] : out;
+  return size > MAX_PARAMETER_BYTES ? [...errors, tooLong("parameters", MAX_PARAMETER_BYTES)] : errors;
 }
 
 function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
-  const out: FieldError[] = [];
+  const errors: FieldError[] = [];
   const seen: string[] = [];
   for (const [i, term] of terms.entries()) {
     const path = `allowedTopologies[${i}].matchLabelExpressions`;
     const byKey = new Map<string, string[]>();
     for (const [j, requirement] of (term.matchLabelExpressions ?? []).entries()) {
       const values = requirement.values ?? [];
-      if (values.length === 0) out.push(required(`${path}[${j}].values`));
+      if (values.length === 0) errors.push(required(`${path}[${j}].values`));
       const duplicates = repeats(values);
       for (const [k, value] of values.entries())
-        if (duplicates[k]) out.push(duplicate(`${path}[${j}].values[${k}]`, value));
-      out.push(...validateLabelName(requirement.key ?? "", `${path}[${j}].key`));
-      if (byKey.has(requirement.key)) out.push(duplicate(`${path}[${j}].key`, requirement.key));
+        if (duplicates[k]) errors.push(duplicate(`${path}[${j}].values[${k}]`, value));
+      errors.push(...validateLabelName(requirement.key ?? "", `${path}[${j}].key`));
+      if (byKey.has(requirement.key)) errors.push(duplicate(`${path}[${j}].key`, requirement.key));
       byKey.set(requirement.key, [...new Set(values)].sort());
     }
     // Terms are compared as sets. Upstream's list of seen terms starts with one empty entry per term, so an empty term
     // is always a duplicate.
     const termKey = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
     const duplicates = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
-    for (let n = 0; n < duplicates; n++) out.push(duplicate(path, ""));
+    for (let n = 0; n < duplicates; n++) errors.push(duplicate(path, ""));
     seen.push(termKey);
   }
-  return out;
+  return errors;
 }
 
 /** Validates a provisioner name, which is a case-insensitive qualified name. */
@@ -61,16 +61,16 @@ export const validateProvisioner = (name: string, field: string): FieldError[] =
   name ? validateQualifiedName(name.toLowerCase(), field) : [required(field)];
 
 export function validateStorageClass(object: StorageClass): FieldError[] {
-  const out = [
+  const errors = [
     ...validateProvisioner(object.provisioner ?? "", "provisioner"),
     ...validateParameters(object.parameters ?? {}),
   ];
   if (object.reclaimPolicy && !RECLAIM_POLICIES.includes(object.reclaimPolicy))
-    out.push(notSupported("reclaimPolicy", object.reclaimPolicy, RECLAIM_POLICIES));
+    errors.push(notSupported("reclaimPolicy", object.reclaimPolicy, RECLAIM_POLICIES));
   const mode = object.volumeBindingMode ?? null;
-  if (mode === null) out.push(required("volumeBindingMode"));
-  else if (!BINDING_MODES.includes(mode)) out.push(notSupported("volumeBindingMode", mode, BINDING_MODES));
-  return [...out, ...validateTopologies(object.allowedTopologies ?? [])];
+  if (mode === null) errors.push(required("volumeBindingMode"));
+  else if (!BINDING_MODES.includes(mode)) errors.push(notSupported("volumeBindingMode", mode, BINDING_MODES));
+  return [...errors, ...validateTopologies(object.allowedTopologies ?? [])];
 }
 
 export function validateStorageClassUpdate(object: StorageClass, old: StorageClass): FieldError[] {
@@ -90,8 +90,8 @@ export function validateStorageClassUpdate(object: StorageClass, old: StorageCla
 export function storageClassWarnings(object: StorageClass): string[] {
   const terms: TopologySelectorTerm[] = object.allowedTopologies ?? [];
   return terms.flatMap((term, i) =>
-    (term.matchLabelExpressions ?? []).flatMap((e, j) => {
-      const text = deprecatedNodeLabel(e.key);
+    (term.matchLabelExpressions ?? []).flatMap((requirement, j) => {
+      const text = deprecatedNodeLabel(requirement.key);
       return text ? [`allowedTopologies[${i}].matchLabelExpressions[${j}].key: ${text}`] : [];
     }),
   );

@@ -39,10 +39,10 @@ export const volumeAttachment: Kind<VolumeAttachment> = {
   status: statusView({ ...FIXED_METADATA, validateUpdate: validateVolumeAttachmentUpdate }),
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
-  printer: objectPrinter(COLUMNS, (o) => [
-    o.spec?.attacher ?? "",
-    o.spec?.source?.persistentVolumeName ?? "",
-    o.spec?.nodeName ?? "",
-    o.status?.attached ?? false,
+  printer: objectPrinter(COLUMNS, (attachment) => [
+    attachment.spec?.attacher ?? "",
+    attachment.spec?.source?.persistentVolumeName ?? "",
+    attachment.spec?.nodeName ?? "",
+    attachment.status?.attached ?? false,
   ]),
 };

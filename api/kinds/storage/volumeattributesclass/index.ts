@@ -42,6 +42,6 @@ export const volumeAttributesClass: Kind<VolumeAttributesClass> = {
   returnDeletedObject: true,
   printer: objectPrinter(
     [column("DriverName", "string", "Name of the CSI driver This field is immutable."), AGE_COLUMN],
-    (o) => [o.driverName ?? ""],
+    (volumeAttributesClass) => [volumeAttributesClass.driverName ?? ""],
   ),
 };

@@ -86,10 +86,10 @@ function compileMatch(compiler: ExpressionCompiler, [text, pattern]: readonly Aw
   compiler.compilePattern(pattern);
   compiler.emit((machine) => {
     const regex = machine.regex(machine.stack.pop());
-    const found = regex.find(machine.popText());
-    machine.globalVariable("RSTART").value = found ? found.start + 1 : 0;
-    machine.globalVariable("RLENGTH").value = found ? found.end - found.start : -1;
-    machine.push(found ? found.start + 1 : 0);
+    const match = regex.find(machine.popText());
+    machine.globalVariable("RSTART").value = match ? match.start + 1 : 0;
+    machine.globalVariable("RLENGTH").value = match ? match.end - match.start : -1;
+    machine.push(match ? match.start + 1 : 0);
   });
 }
 

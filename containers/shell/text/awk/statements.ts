@@ -150,26 +150,26 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private loop({ first, condition, step, body, isAfter }: Extract<AwkStatement, { kind: "loop" }>): void {
-    const [top, again, out] = [{ at: 0 }, { at: 0 }, { at: 0 }];
+    const [top, again, result] = [{ at: 0 }, { at: 0 }, { at: 0 }];
     if (first) this.compileStatement(first);
     this.bindLabel(top);
     if (condition && !isAfter) {
       this.compileExpression(condition);
-      this.jumpIf(false, out);
+      this.jumpIf(false, result);
     }
-    this.compileLoopBody({ again, out }, body);
+    this.compileLoopBody({ again, out: result }, body);
     this.bindLabel(again);
     if (step) this.compileStatement(step);
     if (condition && isAfter) {
       this.compileExpression(condition);
       this.jumpIf(true, top);
     } else this.jump(top);
-    this.bindLabel(out);
+    this.bindLabel(result);
   }
 
   /** Iterates over the keys that exist at the start. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
-    const [again, out] = [{ at: 0 }, { at: 0 }];
+    const [again, result] = [{ at: 0 }, { at: 0 }];
     const [cell, source] = [this.resolveVariable(name), this.resolveVariable(array)];
     const keys = this.temporaryVariable();
     this.emit((machine) => {
@@ -179,12 +179,12 @@ export class Compiler extends ExpressionCompiler {
     this.emit((machine) => {
       const left = keys(machine).value as unknown as string[];
       const key = left.pop();
-      if (key === undefined) machine.programCounter = out.at;
+      if (key === undefined) machine.programCounter = result.at;
       else cell(machine).value = key;
     });
-    this.compileLoopBody({ again, out }, body);
+    this.compileLoopBody({ again, out: result }, body);
     this.jump(again);
-    this.bindLabel(out);
+    this.bindLabel(result);
   }
 
   /** Allocates an anonymous temporary variable. */
@@ -205,16 +205,16 @@ export class Compiler extends ExpressionCompiler {
     if (to) this.compileExpression(to.target);
     const count = items.length;
     this.emit((machine) => {
-      const out = to ? machine.streams.output(to.how, machine.popText()) : machine.streams.stdout;
+      const output = to ? machine.streams.output(to.how, machine.popText()) : machine.streams.stdout;
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
-        return out.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
+        return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
       const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.text(machine.globalVariable(name).value as AwkValue),
       );
       const text =
         count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(between);
-      return out.add(text + end);
+      return output.add(text + end);
     });
   }
 }

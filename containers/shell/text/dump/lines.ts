@@ -21,7 +21,7 @@ export async function dump(
   paths: readonly string[],
   { width, skip, max, isVerbose, line, after = "\n", end }: Dump,
 ): Promise<number> {
-  const out = new BufferedOutput(process.stdout);
+  const output = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let left = Buffer.alloc(0);
   let [offset, toSkip, toShow] = [0, skip, max];
@@ -29,7 +29,7 @@ export async function dump(
   let isFolded = false;
   const show = (bytes: Buffer): Promise<void> | undefined => {
     const isSame = !isVerbose && last !== undefined && bytes.length === width && last.equals(bytes);
-    const wait = isSame ? (isFolded ? undefined : out.add("*\n")) : out.add(line(bytes, offset) + after);
+    const wait = isSame ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
     isFolded = isSame;
     last = bytes;
     offset += bytes.length;
@@ -55,11 +55,11 @@ export async function dump(
         if (wait) await wait;
       }
       left = left.subarray(at);
-      await out.flush();
+      await output.flush();
     }
   });
   if (left.length > 0) await show(left);
-  if (end && (code === 0 || offset > 0)) await out.add(`${end(offset)}\n`);
-  await out.flush();
+  if (end && (code === 0 || offset > 0)) await output.add(`${end(offset)}\n`);
+  await output.flush();
   return code;
 }

@@ -54,18 +54,22 @@ export const regexSearch =
 export function findFrom(
   { lines }: EditBuffer,
   search: LineSearch,
-  at: TextPosition,
+  position: TextPosition,
   isBackward = false,
 ): FoundText | undefined {
   for (let i = 0; i <= lines.length; i++) {
-    const line = (at.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
+    const line = (position.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
     const [isFirst, isLast] = [i === 0, i === lines.length];
     const hits = search(lines[line]).filter(([from]) => {
       if (!isFirst && !isLast) return true;
-      return isBackward === isFirst ? from < at.column : isFirst ? from > at.column : from <= at.column;
+      return isBackward === isFirst
+        ? from < position.column
+        : isFirst
+          ? from > position.column
+          : from <= position.column;
     });
     const hit = isBackward ? hits.at(-1) : hits[0];
-    const isWrapped = isLast || (isBackward ? line > at.line : line < at.line);
+    const isWrapped = isLast || (isBackward ? line > position.line : line < position.line);
     if (hit) return { from: { line, column: hit[0] }, to: { line, column: hit[1] }, isWrapped };
   }
   return undefined;

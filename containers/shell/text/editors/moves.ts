@@ -19,14 +19,14 @@ export class VerticalMoves {
     const isSame = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
     const columns =
       isSame && this.goal ? this.goal.columns : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
-    const at = { line, column: toLineIndex(lines[line], columns, this.tab()) };
-    this.goal = { at, columns };
-    return at;
+    const position = { line, column: toLineIndex(lines[line], columns, this.tab()) };
+    this.goal = { at: position, columns };
+    return position;
   }
 
   /** Records an adjusted cursor position, keeping the goal column. */
-  correct(at: TextPosition): void {
-    if (this.goal) this.goal = { at, columns: this.goal.columns };
+  correct(position: TextPosition): void {
+    if (this.goal) this.goal = { at: position, columns: this.goal.columns };
   }
 
   /** Makes vertical moves stick to the ends of lines. */

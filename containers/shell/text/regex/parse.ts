@@ -123,16 +123,16 @@ export class RegexParser {
   private parseBounds(): [number, number] | undefined {
     const pattern = this.syntax.extended ? /\{(\d*)(,?)(\d*)\}/y : /\\\{(\d*)(,?)(\d*)\\\}/y;
     pattern.lastIndex = this.position;
-    const found = pattern.exec(this.source);
-    if (!found || (found[1] === "" && found[2] === "")) {
+    const match = pattern.exec(this.source);
+    if (!match || (match[1] === "" && match[2] === "")) {
       // in extended expressions, a brace without a count is a plain character
       if (this.syntax.extended) return undefined;
       throw new RegexError(
         this.source.indexOf("\\}", this.position) < 0 ? "Unmatched \\{" : "Invalid content of \\{\\}",
       );
     }
-    const min = Number(found[1] || 0);
-    const max = found[3] !== "" ? Number(found[3]) : found[2] ? Number.POSITIVE_INFINITY : min;
+    const min = Number(match[1] || 0);
+    const max = match[3] !== "" ? Number(match[3]) : match[2] ? Number.POSITIVE_INFINITY : min;
     if (min > max) throw new RegexError("Invalid content of \\{\\}");
     if (Math.max(min, Number.isFinite(max) ? max : 0) > MAX_REPEATS) throw new RegexError("Regular expression too big");
     this.position = pattern.lastIndex;

@@ -46,7 +46,7 @@ export class Sed {
     private readonly script: { readonly commands: readonly SedCommand[]; readonly isSilent: boolean },
     private readonly source: LineSource,
     private readonly files: SedFiles,
-    private readonly out: SedOutput,
+    private readonly result: SedOutput,
   ) {
     this.memory = new VariableMemory(process, () => textSize(this.pattern) + textSize(this.hold));
     for (const { from, index, to } of script.commands)
@@ -76,9 +76,9 @@ export class Sed {
       reusesPatternSpace = end === "again";
       if (typeof end === "object") code = end.code;
       // a reader at the other end of a pipe must see each line as it comes
-      if (this.source.needsInput) await this.out.flush();
+      if (this.source.needsInput) await this.result.flush();
     }
-    await this.out.flush();
+    await this.result.flush();
     return code;
   }
 
@@ -104,20 +104,20 @@ export class Sed {
           await this.process.turn();
           break;
         case "=":
-          await this.out.text(`${source.number}\n`);
+          await this.result.text(`${source.number}\n`);
           break;
         case "F":
-          await this.out.text(`${toBinaryString(source.path)}\n`);
+          await this.result.text(`${toBinaryString(source.path)}\n`);
           break;
         case "a":
         case "r":
           this.appendQueue.push(action);
           break;
         case "i":
-          await this.out.text(action.text);
+          await this.result.text(action.text);
           break;
         case "c":
-          if (command.isInverse || !this.ranges.has(command.index)) await this.out.text(action.text);
+          if (command.isInverse || !this.ranges.has(command.index)) await this.result.text(action.text);
           return "deleted";
         case "d":
           return "deleted";
@@ -128,7 +128,7 @@ export class Sed {
           return "again";
         }
         case "l":
-          await this.out.text(formatUnambiguous(this.pattern));
+          await this.result.text(formatUnambiguous(this.pattern));
           break;
         case "n": {
           if (await source.isLast()) return "over";
@@ -147,7 +147,7 @@ export class Sed {
           await this.print(this.pattern);
           break;
         case "P":
-          if (this.pattern.includes("\n")) await this.out.text(`${this.pattern.split("\n", 1)[0]}\n`);
+          if (this.pattern.includes("\n")) await this.result.text(`${this.pattern.split("\n", 1)[0]}\n`);
           else await this.print(this.pattern);
           break;
         case "q":
@@ -220,20 +220,20 @@ export class Sed {
   }
 
   private print(text: string): Promise<void> {
-    return this.out.line(text, this.source.lacksNewline);
+    return this.result.line(text, this.source.lacksNewline);
   }
 
   private writeTo(path: string): Promise<void> {
-    return (this.files.get(path) ?? this.out).line(this.pattern, this.source.lacksNewline);
+    return (this.files.get(path) ?? this.result).line(this.pattern, this.source.lacksNewline);
   }
 
   private async printQueue(): Promise<void> {
     for (const action of this.appendQueue.splice(0)) {
-      if ("text" in action) await this.out.text(action.text);
+      if ("text" in action) await this.result.text(action.text);
       else
         try {
           for await (const line of eachLine(this.process, openInput(this.process, action.file)))
-            await this.out.text(`${line}\n`);
+            await this.result.text(`${line}\n`);
         } catch (error) {
           // a missing file counts as empty
           if (!(error instanceof SystemError)) throw error;

@@ -97,13 +97,13 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   }
   const result = await mergeSort(process, lines.length, compare);
   const file = openOutputFile(process, options.value("o") ?? "-");
-  const out = new BufferedOutput(file);
+  const output = new BufferedOutput(file);
   for (let i = 0; i < result.length; i++) {
     if (options.has("u") && i > 0 && byKeys(result[i - 1], result[i]) === 0) continue;
-    const wait = out.add(lines[result[i]] + end);
+    const wait = output.add(lines[result[i]] + end);
     if (wait) await wait;
   }
-  await out.flush();
+  await output.flush();
   file.close();
   return 0;
 });

@@ -88,12 +88,12 @@ export function yaml(value: unknown, indent: string): string {
     return value.map((item) => `${indent}- ${yaml(item, `${indent}  `).slice(indent.length + 2)}`).join("");
   }
   if (typeof value === "object" && value !== null) {
-    const entries = Object.entries(value).filter(([, v]) => v !== undefined);
+    const entries = Object.entries(value).filter(([, value]) => value !== undefined);
     if (entries.length === 0) return `${indent}{}\n`;
     return entries
-      .map(([key, v]) => {
-        const nested = typeof v === "object" && v !== null && Object.keys(v).length > 0;
-        return `${indent}${scalar(key)}:${nested ? `\n${yaml(v, `${indent}  `)}` : ` ${yaml(v, "")}`}`;
+      .map(([key, value]) => {
+        const nested = typeof value === "object" && value !== null && Object.keys(value).length > 0;
+        return `${indent}${scalar(key)}:${nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`}`;
       })
       .join("");
   }

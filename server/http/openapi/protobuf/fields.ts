@@ -11,11 +11,11 @@ const has = (value: unknown, key: string): boolean => typeof value === "object" 
 
 /** A message with either the value or a reference to it. */
 export const orReference = (type: FieldType, reference: string): FieldType => ({
-  pick: (v) => (has(v, "$ref") ? { field: 2, type: of(reference) } : { field: 1, type }),
+  pick: (value) => (has(value, "$ref") ? { field: 2, type: of(reference) } : { field: 1, type }),
 });
 
 export const orBool = (type: FieldType): FieldType => ({
-  pick: (v) => (typeof v === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }),
+  pick: (value) => (typeof value === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }),
 });
 
 const numbered = (first: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>

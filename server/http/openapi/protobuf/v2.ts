@@ -20,14 +20,14 @@ const nonBody = (shift: number): MessageType => ({
 });
 
 const nonBodyParameter: FieldType = {
-  pick: (v) =>
-    (v as { in?: string }).in === "path"
+  pick: (value) =>
+    (value as { in?: string }).in === "path"
       ? { field: 4, type: of("PathParameter") }
       : { field: 3, type: of("QueryParameter") },
 };
 const parameter: FieldType = {
-  pick: (v) =>
-    (v as { in?: string }).in === "body"
+  pick: (value) =>
+    (value as { in?: string }).in === "body"
       ? { field: 1, type: of("BodyParameter") }
       : { field: 2, type: nonBodyParameter },
 };
@@ -35,7 +35,7 @@ const parameters = many(orReference(parameter, "JsonReference"));
 const schemaItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
 /** A message with one repeated field, for one value or several. */
 const oneOrMore = (type: FieldType): FieldType => ({
-  pick: (v) => ({ field: 1, type: Array.isArray(v) ? many(type) : type }),
+  pick: (value) => ({ field: 1, type: Array.isArray(value) ? many(type) : type }),
 });
 const apiKey: FieldType = { pick: () => ({ field: 2, type: of("ApiKeySecurity") }) };
 

@@ -9,10 +9,10 @@ const schema = orRef("Schema");
 const itemsItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
 /** Only scalars can be encoded: an object becomes an empty message, as upstream. */
 const defaultType: FieldType = {
-  pick: (v) => {
-    if (typeof v === "number") return { field: 1, type: "double" };
-    if (typeof v === "boolean") return { field: 2, type: "bool" };
-    return typeof v === "string" ? { field: 3, type: "string" } : { field: 3, type: "nothing" };
+  pick: (value) => {
+    if (typeof value === "number") return { field: 1, type: "double" };
+    if (typeof value === "boolean") return { field: 2, type: "bool" };
+    return typeof value === "string" ? { field: 3, type: "string" } : { field: 3, type: "nothing" };
   },
 };
 

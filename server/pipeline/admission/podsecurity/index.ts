@@ -14,14 +14,14 @@ export function podSecurity(settings: PodSecuritySettings = {}): AdmissionPlugin
   return {
     name: "PodSecurity",
     operations: ["CREATE", "UPDATE"],
-    validate(a, ctx, services) {
-      if (!a.object) return;
-      const { group, resource } = a.kind;
-      if (group === "" && resource === "pods") return validatePod(rules, a, ctx, services);
-      if (a.subresource !== "") return;
-      if (group === "" && resource === "namespaces") return validateNamespace(rules, a, ctx, services);
-      const templateOf = getTemplateExtractor(a.kind);
-      if (templateOf) validatePodController(rules, a, templateOf(a.object), ctx, services);
+    validate(attributes, ctx, services) {
+      if (!attributes.object) return;
+      const { group, resource } = attributes.kind;
+      if (group === "" && resource === "pods") return validatePod(rules, attributes, ctx, services);
+      if (attributes.subresource !== "") return;
+      if (group === "" && resource === "namespaces") return validateNamespace(rules, attributes, ctx, services);
+      const templateOf = getTemplateExtractor(attributes.kind);
+      if (templateOf) validatePodController(rules, attributes, templateOf(attributes.object), ctx, services);
     },
   };
 }

@@ -20,17 +20,17 @@ import type { PodSecurityRules } from "./rules.js";
 /** Rejects invalid labels, and warns about existing pods that the new policy would refuse. */
 export function validateNamespace(
   rules: PodSecurityRules,
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  const { metadata } = a.object as ApiObject;
+  const { metadata } = attributes.object as ApiObject;
   const { name = "", labels = {} } = metadata;
   const { policy, errors } = policyOf(labels, rules.defaults);
-  const before = a.old && policyOf(a.old.metadata.labels, rules.defaults);
+  const before = attributes.old && policyOf(attributes.old.metadata.labels, rules.defaults);
   // an update may keep invalid labels
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
-    throw invalid(invalidKind(a.kind), name, errors);
+    throw invalid(invalidKind(attributes.kind), name, errors);
   if (before && !isEnforcementStricter(policy, before.policy)) return;
   if (rules.namespaces.has(name)) {
     const ignored = ignoredPolicy(policy, rules.defaults, labels);

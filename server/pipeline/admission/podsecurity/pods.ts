@@ -51,43 +51,48 @@ const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): vo
 /** Rejects a pod that its namespace does not allow. */
 export function validatePod(
   rules: PodSecurityRules,
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  if (IGNORED.has(a.subresource) || !isWriteOf(a, PODS, a.subresource) || isExempt(rules, a, ctx)) return;
-  const namespace = lookupObject(services, NAMESPACES, a.namespace);
-  if (!namespace) throw internalError(`failed to lookup namespace "${a.namespace}"`);
+  if (
+    IGNORED.has(attributes.subresource) ||
+    !isWriteOf(attributes, PODS, attributes.subresource) ||
+    isExempt(rules, attributes, ctx)
+  )
+    return;
+  const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
+  if (!namespace) throw internalError(`failed to lookup namespace "${attributes.namespace}"`);
   const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
-  const pod = a.object;
+  const pod = attributes.object;
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
-  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec))
-    evaluatePod({ rules, release: services.kinds.release }, a, pod, namespacePolicy, ctx);
+  else if (!attributes.old || isSignificantPodUpdate(pod.spec, attributes.old.spec))
+    evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
 }
 
 /** Warns of a template whose pods will be refused. */
 export function validatePodController(
   rules: PodSecurityRules,
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   template: PodTemplateSpec | undefined,
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
   // no client would see the warning
-  if ((ctx.trusted && !ctx.annotate) || isExempt(rules, a, ctx)) return;
-  const namespace = lookupObject(services, NAMESPACES, a.namespace);
+  if ((ctx.trusted && !ctx.annotate) || isExempt(rules, attributes, ctx)) return;
+  const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
   if (!namespace)
     addAuditAnnotation(
       ctx,
       "error",
-      `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`,
+      `failed to lookup namespace "${attributes.namespace}": namespaces "${attributes.namespace}" not found`,
     );
   if (!namespace || !template) return;
   const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = namespacePolicy.policy;
   if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
-    evaluatePod({ rules, release: services.kinds.release }, a, template, namespacePolicy, ctx);
+    evaluatePod({ rules, release: services.kinds.release }, attributes, template, namespacePolicy, ctx);
 }
 
 function isExempt(
@@ -116,13 +121,13 @@ type PodLike = Pick<PodTemplateSpec, "spec"> & { readonly metadata?: Pick<Object
 
 function evaluatePod(
   { rules, release }: { readonly rules: PodSecurityRules; readonly release: Release },
-  a: AdmissionAttributes,
+  attributes: AdmissionAttributes,
   pod: PodLike,
   { policy, errors }: NamespacePolicy,
   ctx: RequestContext,
 ): void {
   // enforce only on pods, not on pod templates
-  const isEnforced = pod === a.object;
+  const isEnforced = pod === attributes.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
   if (rules.runtimeClasses.has(spec.runtimeClassName)) {
     addAuditAnnotation(ctx, "exempt", "runtimeClass");
@@ -150,6 +155,7 @@ function evaluatePod(
   if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
   if (ctx.annotate && describeViolations(audit))
     addAuditAnnotation(ctx, "audit-violations", `would violate ${describeViolations(audit)}`);
-  if (isEnforced && describeViolations(enforce)) throw admissionForbidden(a, `violates ${describeViolations(enforce)}`);
+  if (isEnforced && describeViolations(enforce))
+    throw admissionForbidden(attributes, `violates ${describeViolations(enforce)}`);
   if (!ctx.trusted && describeViolations(warn)) ctx.warn(`would violate ${describeViolations(warn)}`);
 }

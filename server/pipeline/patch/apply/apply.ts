@@ -97,7 +97,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     // conflicts
     const allowed = ownedByLastApplied(type, state.live, context.apiVersion);
     if (!allowed) throw conflictError(error.list);
-    const rest = error.list.filter((c) => !has(allowed, c.path));
+    const rest = error.list.filter((conflict) => !has(allowed, conflict.path));
     if (rest.length) throw conflictError(rest);
     result = tryApply(context, type, state, true);
   }
@@ -266,8 +266,11 @@ function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string
   if (!last || typeof last.kind !== "string" || last.apiVersion !== apiVersion) return undefined;
   const plain = withoutViews(type);
   if (validate(plain, live, false).length || validate(plain, last, false).length) return undefined;
-  const c = compare(plain, last, live);
-  return difference(difference(difference(toFieldSet(plain, last), c.modified), c.added), c.removed);
+  const comparison = compare(plain, last, live);
+  return difference(
+    difference(difference(toFieldSet(plain, last), comparison.modified), comparison.added),
+    comparison.removed,
+  );
 }
 
 /**
@@ -281,16 +284,16 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
   }
   const annotations: Record<string, string> = { ...object.metadata.annotations, [LAST_APPLIED]: `${goJson(config)}\n` };
   let size = 0;
-  for (const [name, v] of Object.entries(annotations)) size += Buffer.byteLength(name) + Buffer.byteLength(v);
+  for (const [name, value] of Object.entries(annotations)) size += Buffer.byteLength(name) + Buffer.byteLength(value);
   if (size > MAX_ANNOTATIONS) delete annotations[LAST_APPLIED];
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
 /** Serializes a value as encoding/json does, with sorted keys and `<`, `>` and `&` escaped. */
-const goJson = (v: unknown): string => stringify(sortedDeep(v));
+const goJson = (value: unknown): string => stringify(sortedDeep(value));
 
-function printManager(c: Conflict): string {
-  const { manager, subresource, operation, apiVersion } = c.manager;
+function printManager(conflict: Conflict): string {
+  const { manager, subresource, operation, apiVersion } = conflict.manager;
   let text = quote(manager);
   if (subresource) text += ` with subresource ${quote(subresource)}`;
   if (operation === "Update") text += ` using ${apiVersion}`;
@@ -299,10 +302,10 @@ function printManager(c: Conflict): string {
 
 /** Builds a 409 with one cause for each field. Source: NewConflictError. */
 function conflictError(list: readonly Conflict[]): ApiError {
-  const causes = list.map((c) => ({
+  const causes = list.map((conflict) => ({
     reason: "FieldManagerConflict",
-    message: `conflict with ${printManager(c)}`,
-    field: printPath(c.path),
+    message: `conflict with ${printManager(conflict)}`,
+    field: printPath(conflict.path),
   }));
   const [only] = list;
   let message: string;
@@ -311,10 +314,10 @@ function conflictError(list: readonly Conflict[]): ApiError {
   } else {
     const lines: string[] = [];
     let previous: string | undefined;
-    for (const c of list) {
-      if (c.id !== previous) lines.push(`conflicts with ${printManager(c)}:`);
-      previous = c.id;
-      lines.push(`- ${printPath(c.path)}`);
+    for (const conflict of list) {
+      if (conflict.id !== previous) lines.push(`conflicts with ${printManager(conflict)}:`);
+      previous = conflict.id;
+      lines.push(`- ${printPath(conflict.path)}`);
     }
     message = `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;
   }

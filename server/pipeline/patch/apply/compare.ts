@@ -21,7 +21,8 @@ export interface Comparison {
 }
 
 const NO_CHANGE: Comparison = { removed: EMPTY, modified: EMPTY, added: EMPTY };
-export const isSame = (c: Comparison): boolean => isEmpty(c.removed) && isEmpty(c.modified) && isEmpty(c.added);
+export const isSame = (comparison: Comparison): boolean =>
+  isEmpty(comparison.removed) && isEmpty(comparison.modified) && isEmpty(comparison.added);
 
 /**
  * Diffs two objects, skipping subtrees that are identical by reference. `skip` selects paths to ignore, such as
@@ -136,9 +137,9 @@ class FieldComparison {
     if (!compareMap.always) return;
     // a struct that is added or removed as a whole includes the fields that Go always writes
     if (lhs === undefined || rhs === undefined) {
-      for (const f of compareMap.always)
-        if (lhs?.[f.name] === undefined && rhs?.[f.name] === undefined)
-          this.compareField(compareMap, f.name, lhs, rhs, inLeaf);
+      for (const field of compareMap.always)
+        if (lhs?.[field.name] === undefined && rhs?.[field.name] === undefined)
+          this.compareField(compareMap, field.name, lhs, rhs, inLeaf);
     }
   }
 
@@ -152,13 +153,13 @@ class FieldComparison {
     let l = getOwnValue(lhs, name);
     let r = getOwnValue(rhs, name);
     if (l === r && lhs && rhs) return;
-    const f = map.fields.get(name);
-    if (f?.view) {
-      if (lhs) l = f.view(l);
-      if (rhs) r = f.view(r);
+    const field = map.fields.get(name);
+    if (field?.view) {
+      if (lhs) l = field.view(l);
+      if (rhs) r = field.view(r);
     }
     if (l === r) return;
-    const type = f?.type ?? map.of;
+    const type = field?.type ?? map.of;
     if (!type) return;
     this.path.push(fieldElement(name));
     if (!this.skip?.(this.path)) this.compareValues(type, l, r, inLeaf);
@@ -170,13 +171,19 @@ class FieldComparison {
     if (lhs.length === rhs.length && sameItems(compareList.of, lhs, rhs)) return;
     const left = groupItemsByKey(compareList, lhs);
     const right = groupItemsByKey(compareList, rhs);
-    for (const [pe, l] of left) this.compareItem(compareList, pe, l, right.get(pe) ?? NONE, inLeaf);
-    for (const [pe, r] of right) if (!left.has(pe)) this.compareItem(compareList, pe, NONE, r, inLeaf);
+    for (const [element, l] of left) this.compareItem(compareList, element, l, right.get(element) ?? NONE, inLeaf);
+    for (const [element, r] of right) if (!left.has(element)) this.compareItem(compareList, element, NONE, r, inLeaf);
   }
 
   /** Compares the items that share one key. Duplicates are compared and owned as a unit. */
-  private compareItem(list: ListType, pe: string, l: readonly unknown[], r: readonly unknown[], inLeaf: boolean): void {
-    this.path.push(pe);
+  private compareItem(
+    list: ListType,
+    element: string,
+    l: readonly unknown[],
+    r: readonly unknown[],
+    inLeaf: boolean,
+  ): void {
+    this.path.push(element);
     if (l.length <= 1 && r.length <= 1) {
       this.compareValues(list.of, l[0], r[0], inLeaf);
     } else if (l.length >= 2 && r.length >= 2) {
@@ -204,29 +211,29 @@ function sameItems(of: MergeType, a: readonly unknown[], b: readonly unknown[]):
 }
 
 /** Whether a map is empty, including the fields that Go always writes. */
-function isEmptyMap(map: MapType, v: PatchDocument | undefined): boolean {
-  if (!v) return true;
+function isEmptyMap(map: MapType, document: PatchDocument | undefined): boolean {
+  if (!document) return true;
   if (map.always?.length) return false;
-  for (const name in v) {
+  for (const name in document) {
     const view = map.fields.get(name)?.view;
-    if ((view ? view(v[name]) : v[name]) !== undefined) return false;
+    if ((view ? view(document[name]) : document[name]) !== undefined) return false;
   }
   return true;
 }
 
 /** Groups list items by key, in order of first appearance. Items without a key are skipped. */
 function groupItemsByKey(list: ListType, items: readonly unknown[]): Map<string, unknown[]> {
-  const out = new Map<string, unknown[]>();
+  const result = new Map<string, unknown[]>();
   for (const item of items) {
-    let pe: string;
+    let element: string;
     try {
-      pe = itemElement(list, item);
+      element = itemElement(list, item);
     } catch {
       continue;
     }
-    const same = out.get(pe);
+    const same = result.get(element);
     if (same) same.push(item);
-    else out.set(pe, [item]);
+    else result.set(element, [item]);
   }
-  return out;
+  return result;
 }

@@ -22,17 +22,17 @@ interface MutableFieldSet {
 }
 const NO_CHILDREN: ReadonlyMap<string, MutableFieldSet> = new Map();
 
-function addMember(node: MutableFieldSet, pe: string): void {
-  if (node.members === EMPTY.members) node.members = new Set([pe]);
-  else (node.members as Set<string>).add(pe);
+function addMember(node: MutableFieldSet, element: string): void {
+  if (node.members === EMPTY.members) node.members = new Set([element]);
+  else (node.members as Set<string>).add(element);
 }
 
-function descend(node: MutableFieldSet, pe: string): MutableFieldSet {
-  let child = node.children.get(pe);
+function descend(node: MutableFieldSet, element: string): MutableFieldSet {
+  let child = node.children.get(element);
   if (!child) {
     child = { members: EMPTY.members, children: NO_CHILDREN };
-    if (node.children === NO_CHILDREN) node.children = new Map([[pe, child]]);
-    else (node.children as Map<string, MutableFieldSet>).set(pe, child);
+    if (node.children === NO_CHILDREN) node.children = new Map([[element, child]]);
+    else (node.children as Map<string, MutableFieldSet>).set(element, child);
   }
   return child;
 }
@@ -54,17 +54,17 @@ export class FieldSetBuilder implements MutableFieldSet {
   /** Adds all of these elements directly below a path. */
   insertBelow(path: FieldSetPath, members: ReadonlySet<string>): void {
     let at: MutableFieldSet = this;
-    for (const pe of path) at = descend(at, pe);
+    for (const element of path) at = descend(at, element);
     if (at.members === EMPTY.members) at.members = members;
-    else for (const pe of members) addMember(at, pe);
+    else for (const element of members) addMember(at, element);
   }
 }
 
 /** Builds a set of paths that consist of field names: `[["metadata", "name"]]`. */
 export function setOfFields(paths: readonly (readonly string[])[]): FieldSet {
-  const out = new FieldSetBuilder();
-  for (const path of paths) out.insert(path.map((name) => `f:${name}`));
-  return out;
+  const builder = new FieldSetBuilder();
+  for (const path of paths) builder.insert(path.map((name) => `f:${name}`));
+  return builder;
 }
 
 export function isEmpty(set: FieldSet): boolean {
@@ -83,7 +83,7 @@ export function has(set: FieldSet, path: FieldSetPath): boolean {
 }
 
 /** Returns the subtree under a path element, or EMPTY. */
-export const subtree = (set: FieldSet, pe: string): FieldSet => set.children.get(pe) ?? EMPTY;
+export const subtree = (set: FieldSet, element: string): FieldSet => set.children.get(element) ?? EMPTY;
 
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   if (a.size !== b.size) return false;
@@ -94,8 +94,8 @@ function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
 export function equal(a: FieldSet, b: FieldSet): boolean {
   if (a === b) return true;
   if (!sameMembers(a.members, b.members) || a.children.size !== b.children.size) return false;
-  for (const [pe, child] of a.children) {
-    const other = b.children.get(pe);
+  for (const [element, child] of a.children) {
+    const other = b.children.get(element);
     if (!other || !equal(child, other)) return false;
   }
   return true;
@@ -111,12 +111,12 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
     members.add(m);
   }
   let children: Map<string, FieldSet> | undefined;
-  for (const [pe, child] of b.children) {
-    const existing = a.children.get(pe);
+  for (const [element, child] of b.children) {
+    const existing = a.children.get(element);
     const merged = existing ? union(existing, child) : child;
     if (merged === existing) continue;
     children ??= new Map(a.children);
-    children.set(pe, merged);
+    children.set(element, merged);
   }
   return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
 }
@@ -127,14 +127,14 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
   const members = new Set<string>();
   const parts = new Map<string, FieldSet[]>();
   for (const set of sets) {
-    for (const pe of set.members) members.add(pe);
-    for (const [pe, child] of set.children) {
-      const same = parts.get(pe);
+    for (const element of set.members) members.add(element);
+    for (const [element, child] of set.children) {
+      const same = parts.get(element);
       if (same) same.push(child);
-      else parts.set(pe, [child]);
+      else parts.set(element, [child]);
     }
   }
-  return { members, children: new Map(Array.from(parts, ([pe, children]) => [pe, unionOf(children)])) };
+  return { members, children: new Map(Array.from(parts, ([element, children]) => [element, unionOf(children)])) };
 }
 
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
@@ -143,11 +143,11 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   const members = new Set<string>();
   for (const m of b.members) if (a.members.has(m)) members.add(m);
   const children = new Map<string, FieldSet>();
-  for (const [pe, child] of b.children) {
-    const existing = a.children.get(pe);
+  for (const [element, child] of b.children) {
+    const existing = a.children.get(element);
     if (!existing) continue;
     const both = intersection(existing, child);
-    if (!isEmpty(both)) children.set(pe, both);
+    if (!isEmpty(both)) children.set(element, both);
   }
   return members.size || children.size ? { members, children } : EMPTY;
 }
@@ -176,14 +176,14 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
       children.delete(m);
     }
   }
-  for (const [pe, child] of b.children) {
-    const existing = (children ?? a.children).get(pe);
+  for (const [element, child] of b.children) {
+    const existing = (children ?? a.children).get(element);
     if (!existing) continue;
     const rest = subtract(existing, child, recursive);
     if (rest === existing) continue;
     children ??= new Map(a.children);
-    if (isEmpty(rest)) children.delete(pe);
-    else children.set(pe, rest);
+    if (isEmpty(rest)) children.delete(element);
+    else children.set(element, rest);
   }
   return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
 }
@@ -192,16 +192,16 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
 export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): FieldSet {
   const members = new Set(set.members);
   const children = new Map<string, FieldSet>();
-  for (const [pe, child] of set.children) {
+  for (const [element, child] of set.children) {
     let inner: MergeType | undefined;
-    if (pe.startsWith("f:") && type?.map) {
-      const field = type.map.fields.get(pe.slice(2));
-      if (field) members.add(pe);
+    if (element.startsWith("f:") && type?.map) {
+      const field = type.map.fields.get(element.slice(2));
+      if (field) members.add(element);
       inner = field?.type ?? type.map.of;
-    } else if (pe.startsWith("k:")) {
+    } else if (element.startsWith("k:")) {
       inner = type?.list?.of;
     }
-    children.set(pe, ensureNamedFields(child, inner));
+    children.set(element, ensureNamedFields(child, inner));
   }
   return { members, children };
 }
@@ -211,14 +211,14 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
  * between calls.
  */
 export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: string[] = []): void {
-  for (const pe of sortElements([...set.members])) {
-    prefix.push(pe);
+  for (const element of sortElements([...set.members])) {
+    prefix.push(element);
     visit(prefix);
     prefix.pop();
   }
-  for (const pe of sortElements([...set.children.keys()])) {
-    prefix.push(pe);
-    iterate(set.children.get(pe) as FieldSet, visit, prefix);
+  for (const element of sortElements([...set.children.keys()])) {
+    prefix.push(element);
+    iterate(set.children.get(element) as FieldSet, visit, prefix);
     prefix.pop();
   }
 }
@@ -230,8 +230,14 @@ const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
  * structured-merge-diff value.Compare.
  */
 function compareValues(a: unknown, b: unknown): number {
-  const rank = (v: unknown) =>
-    typeof v === "number" || typeof v === "bigint" ? 0 : typeof v === "string" ? 1 : typeof v === "boolean" ? 2 : 3;
+  const rank = (value: unknown) =>
+    typeof value === "number" || typeof value === "bigint"
+      ? 0
+      : typeof value === "string"
+        ? 1
+        : typeof value === "boolean"
+          ? 2
+          : 3;
   const d = rank(a) - rank(b);
   if (d !== 0) return d;
   if (typeof a === "number" || typeof a === "bigint" || typeof a === "string" || typeof a === "boolean")
@@ -257,10 +263,10 @@ export function keyFields(element: string): KeyFields {
   const fields = parseJson(element.slice(2));
   if (typeof fields !== "object" || fields === null || Array.isArray(fields))
     throw new Error(`expect { or n in ${element}`);
-  const out = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
+  const result = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
   if (parsedKeys.size >= MAX_PARSED) parsedKeys.clear();
-  parsedKeys.set(element, out);
-  return out;
+  parsedKeys.set(element, result);
+  return result;
 }
 
 /** A path element with its parsed sort key. */

@@ -15,15 +15,15 @@ export type FieldsV1 = Record<string, unknown>;
 const ESCAPED = /[<>&\u2028\u2029]/g;
 const escapeOne = (c: string): string => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
-function goJson(v: unknown): string {
-  const text = typeof v === "bigint" ? String(v) : (JSON.stringify(v) ?? "null");
-  return typeof v === "string" ? text.replace(ESCAPED, escapeOne) : text;
+function goJson(value: unknown): string {
+  const text = typeof value === "bigint" ? String(value) : (JSON.stringify(value) ?? "null");
+  return typeof value === "string" ? text.replace(ESCAPED, escapeOne) : text;
 }
 
 /** Builds a field path element, such as `f:replicas`. */
 export const fieldElement = (name: string): string => `f:${name}`;
 /** Builds a set item's path element, such as `v:"example.com/a"`. */
-export const valueElement = (v: unknown): string => `v:${goJson(v)}`;
+export const valueElement = (value: unknown): string => `v:${goJson(value)}`;
 /**
  * Builds a keyed item's path element, such as `k:{"containerPort":80,"protocol":"TCP"}`. The fields must be sorted by
  * name.
@@ -31,7 +31,7 @@ export const valueElement = (v: unknown): string => `v:${goJson(v)}`;
 export const keyElement = (fields: readonly (readonly [string, unknown])[]): string =>
   fields.length === 1
     ? `k:{${goJson(fields[0][0])}:${goJson(fields[0][1])}}`
-    : `k:{${fields.map(([name, v]) => `${goJson(name)}:${goJson(v)}`).join(",")}}`;
+    : `k:{${fields.map(([name, value]) => `${goJson(name)}:${goJson(value)}`).join(",")}}`;
 
 // Decoded sets, cached by the identity of the (frozen) fieldsV1 object. The sets are held weakly: fieldsV1 lives as
 // long as its object, but a set is many times larger.
@@ -73,19 +73,19 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
       if (previous !== undefined) state.canonical = false;
       continue;
     }
-    const pe = canonicalElement(key);
-    if (pe !== key || (previous !== undefined && compareElements(previous, pe) >= 0)) state.canonical = false;
-    if (pe === undefined) continue;
-    previous = pe;
+    const element = canonicalElement(key);
+    if (element !== key || (previous !== undefined && compareElements(previous, element) >= 0)) state.canonical = false;
+    if (element === undefined) continue;
+    previous = element;
     const inner = (node as FieldsV1)[key];
     const child = decodeNode(inner, state);
     if (!child || (inner as FieldsV1)["."] !== undefined) {
       members ??= new Set();
-      members.add(pe);
+      members.add(element);
     }
     if (child) {
       children ??= new Map();
-      children.set(pe, child);
+      children.set(element, child);
     }
   }
   if (!members && !children) {
@@ -110,10 +110,10 @@ function canonicalElement(key: string): string | undefined {
     case "k": {
       const cached = canonicalKeys.get(key);
       if (cached) return cached;
-      const pe = keyElement(keyFields(key));
+      const element = keyElement(keyFields(key));
       if (canonicalKeys.size >= MAX_KEYS) canonicalKeys.clear();
-      canonicalKeys.set(key, pe);
-      return pe;
+      canonicalKeys.set(key, element);
+      return element;
     }
     case "i":
       if (!/^i:[+-]?\d+$/.test(key)) throw new Error(`strconv.Atoi: parsing ${quote(key.slice(2))}: invalid syntax`);
@@ -128,11 +128,11 @@ export function encodeFields(set: FieldSet): FieldsV1 {
   const cached = encoded.get(set);
   if (cached) return cached;
   const node = encodeNode(set, false);
-  const out = isLarge(set) ? node : reuseRecent(node);
-  plainFields.add(out);
-  encoded.set(set, out);
-  decoded.set(out, new WeakRef(set));
-  return out;
+  const result = isLarge(set) ? node : reuseRecent(node);
+  plainFields.add(result);
+  encoded.set(set, result);
+  decoded.set(result, new WeakRef(set));
+  return result;
 }
 
 /** Whether a set is too large to be worth interning. */
@@ -165,39 +165,39 @@ function reuseRecent(fields: FieldsV1): FieldsV1 {
 const LEAF: FieldsV1 = Object.freeze({});
 
 function encodeNode(set: FieldSet, self: boolean): FieldsV1 {
-  const out: FieldsV1 = {};
-  if (self && (set.members.size > 0 || set.children.size > 0)) out["."] = LEAF;
+  const result: FieldsV1 = {};
+  if (self && (set.members.size > 0 || set.children.size > 0)) result["."] = LEAF;
   const elements = [...set.members];
-  for (const pe of set.children.keys()) if (!set.members.has(pe)) elements.push(pe);
-  for (const pe of sortElements(elements)) {
-    const child = set.children.get(pe);
-    out[pe] = child ? encodeNode(child, set.members.has(pe)) : LEAF;
+  for (const element of set.children.keys()) if (!set.members.has(element)) elements.push(element);
+  for (const element of sortElements(elements)) {
+    const child = set.children.get(element);
+    result[element] = child ? encodeNode(child, set.members.has(element)) : LEAF;
   }
-  return out;
+  return result;
 }
 
 /** Formats a value as structured-merge-diff does, with strings quoted. Source: value.ToString. */
-function printValue(v: unknown): string {
-  if (v === null || v === undefined) return "null";
-  if (typeof v === "string") return quote(v);
-  if (Array.isArray(v)) return `[${v.map(printValue).join(",")}]`;
-  if (typeof v === "object") {
-    return Object.entries(v)
+function printValue(value: unknown): string {
+  if (value === null || value === undefined) return "null";
+  if (typeof value === "string") return quote(value);
+  if (Array.isArray(value)) return `[${value.map(printValue).join(",")}]`;
+  if (typeof value === "object") {
+    return Object.entries(value)
       .map(([k, item]) => `${k}=${printValue(item)}`)
       .join("");
   }
-  return goPlain(v);
+  return goPlain(value);
 }
 
 /** Formats a path element, such as `.spec`, `[name="a"]`, `[="x"]` or `[0]`. */
-export function printElement(pe: string): string {
-  const rest = pe.slice(2);
-  switch (pe[0]) {
+export function printElement(element: string): string {
+  const rest = element.slice(2);
+  switch (element[0]) {
     case "f":
       return `.${rest}`;
     case "k":
-      return `[${keyFields(pe)
-        .map(([name, v]) => `${name}=${printValue(v)}`)
+      return `[${keyFields(element)
+        .map(([name, value]) => `${name}=${printValue(value)}`)
         .join(",")}]`;
     case "v":
       return `[=${printValue(parseJson(rest))}]`;

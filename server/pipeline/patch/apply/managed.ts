@@ -43,7 +43,7 @@ export function managerIdentifier(
 
 /** Decodes managedFields; throws an Error when an entry is malformed. */
 export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | undefined): ManagedFields {
-  const out: ManagedFields = new Map();
+  const managed: ManagedFields = new Map();
   (entries ?? []).forEach((entry, i) => {
     const { operation } = entry;
     if (operation !== "Apply" && operation !== "Update") throw new Error("operation must be `Apply` or `Update`");
@@ -53,7 +53,7 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
       throw new Error(`invalid fieldsType ${quote(entry.fieldsType)} in managed fields entry ${i}`);
     const manager = entry.manager ?? "";
     const subresource = entry.subresource ?? "";
-    out.set(managerIdentifier(manager, operation, entry.apiVersion, subresource), {
+    managed.set(managerIdentifier(manager, operation, entry.apiVersion, subresource), {
       manager,
       operation,
       apiVersion: entry.apiVersion,
@@ -63,7 +63,7 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
       source: entry,
     });
   });
-  return out;
+  return managed;
 }
 
 /**
@@ -98,29 +98,29 @@ function compareEntries(p: ManagedFieldsEntry, q: ManagedFieldsEntry): number {
 /** Encodes managers, sorted by operation, time, name, version and subresource; undefined when there are none. */
 export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | undefined {
   if (managed.size === 0) return undefined;
-  const out: ManagedFieldsEntry[] = [];
-  for (const m of managed.values()) {
-    const fieldsV1 = encodeFields(m.set);
+  const result: ManagedFieldsEntry[] = [];
+  for (const manager of managed.values()) {
+    const fieldsV1 = encodeFields(manager.set);
     if (
-      m.source &&
-      m.source.fieldsV1 === fieldsV1 &&
-      (m.source.time ?? undefined) === m.time &&
-      m.source.apiVersion === m.apiVersion
+      manager.source &&
+      manager.source.fieldsV1 === fieldsV1 &&
+      (manager.source.time ?? undefined) === manager.time &&
+      manager.source.apiVersion === manager.apiVersion
     ) {
-      out.push(m.source);
+      result.push(manager.source);
       continue;
     }
     const entry: ManagedFieldsEntry = {};
-    if (m.manager) entry.manager = m.manager;
-    entry.operation = m.operation;
-    entry.apiVersion = m.apiVersion;
-    if (m.time !== undefined) entry.time = m.time;
+    if (manager.manager) entry.manager = manager.manager;
+    entry.operation = manager.operation;
+    entry.apiVersion = manager.apiVersion;
+    if (manager.time !== undefined) entry.time = manager.time;
     entry.fieldsType = "FieldsV1";
     entry.fieldsV1 = fieldsV1;
-    if (m.subresource) entry.subresource = m.subresource;
-    out.push(entry);
+    if (manager.subresource) entry.subresource = manager.subresource;
+    result.push(entry);
   }
-  return out.sort(compareEntries);
+  return result.sort(compareEntries);
 }
 
 const MAX_UPDATE_MANAGERS = 10;
@@ -132,43 +132,43 @@ const ANCIENT = "ancient-changes";
  */
 export function capUpdateManagers(managed: ManagedFields): void {
   let count = 0;
-  for (const m of managed.values()) if (m.operation === "Update") count++;
+  for (const manager of managed.values()) if (manager.operation === "Update") count++;
   if (count <= MAX_UPDATE_MANAGERS) return;
   const updaters = [...managed.entries()]
-    .filter(([, m]) => m.operation === "Update")
-    .sort(([a, p], [b, q]) => seconds(p.time) - seconds(q.time) || (a < b ? -1 : 1));
+    .filter(([, manager]) => manager.operation === "Update")
+    .sort(([a, manager], [b, q]) => seconds(manager.time) - seconds(q.time) || (a < b ? -1 : 1));
   const oldestByVersion = new Map<string, string>();
   const folded = new Map<string, FieldSet[]>();
-  for (const [id, m] of updaters) {
+  for (const [id, manager] of updaters) {
     if (count <= MAX_UPDATE_MANAGERS) break;
-    const oldestId = oldestByVersion.get(m.apiVersion);
+    const oldestId = oldestByVersion.get(manager.apiVersion);
     if (oldestId === undefined) {
-      oldestByVersion.set(m.apiVersion, id);
+      oldestByVersion.set(manager.apiVersion, id);
       continue;
     }
-    const bucket = managerIdentifier(ANCIENT, "Update", m.apiVersion, "");
+    const bucket = managerIdentifier(ANCIENT, "Update", manager.apiVersion, "");
     let into = managed.get(bucket);
     if (!into) {
       into = managed.get(oldestId) as Manager;
       managed.delete(oldestId);
     }
     const sets = folded.get(bucket) ?? [into.set];
-    sets.push(m.set);
+    sets.push(manager.set);
     folded.set(bucket, sets);
     // the time is that of the last merged entry, which is newer
     managed.set(bucket, {
       manager: ANCIENT,
       operation: "Update",
-      apiVersion: m.apiVersion,
+      apiVersion: manager.apiVersion,
       subresource: "",
       set: into.set,
-      time: m.time,
+      time: manager.time,
     });
     managed.delete(id);
     count--;
   }
   for (const [bucket, sets] of folded) {
-    const m = managed.get(bucket);
-    if (m) managed.set(bucket, { ...m, set: unionOf(sets) });
+    const manager = managed.get(bucket);
+    if (manager) managed.set(bucket, { ...manager, set: unionOf(sets) });
   }
 }

@@ -190,10 +190,11 @@ export function reconcileManaged(
 ): void {
   if (type.go) return;
   const convertTo = createManagerConverter(context);
-  for (const [id, m] of managed) {
-    const other = m.apiVersion === context.apiVersion || !convertTo ? { type } : convertTo(live, m.apiVersion, "");
-    const set = other && reconcileFieldSet(other.type, m.set);
-    if (set && set !== m.set) managed.set(id, { ...m, set, source: undefined });
+  for (const [id, manager] of managed) {
+    const other =
+      manager.apiVersion === context.apiVersion || !convertTo ? { type } : convertTo(live, manager.apiVersion, "");
+    const set = other && reconcileFieldSet(other.type, manager.set);
+    if (set && set !== manager.set) managed.set(id, { ...manager, set, source: undefined });
   }
 }
 

@@ -45,7 +45,7 @@ interface MergeResult {
 
 const keep = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefined ? rhs : lhs, leaf: true });
 
-const isBlank = (v: PatchDocument | undefined): boolean => !v || Object.keys(v).length === 0;
+const isBlank = (document: PatchDocument | undefined): boolean => !document || Object.keys(document).length === 0;
 
 /** List items by path element. A duplicate element maps to null, and is not merged. */
 interface IndexedItems {
@@ -78,14 +78,14 @@ class MergeWalker {
       const l = Array.isArray(lhs) ? lhs : undefined;
       const r = Array.isArray(rhs) ? rhs : undefined;
       if (list.atomic || (!l?.length && !r?.length)) return keep(lhs, rhs);
-      const out = this.mergeItems(list, l ?? [], r ?? [], path);
-      return { out: out.length ? out : undefined, leaf: false };
+      const result = this.mergeItems(list, l ?? [], r ?? [], path);
+      return { out: result.length ? result : undefined, leaf: false };
     }
     const map = type.map as MapType;
     const l = isObject(lhs) ? lhs : undefined;
     const r = isObject(rhs) ? rhs : undefined;
     if (map.atomic || (isBlank(l) && isBlank(r))) return keep(lhs, rhs);
-    const out: PatchDocument = {};
+    const result: PatchDocument = {};
     let any = false;
     let same = r === undefined;
     for (const name of new Set([...Object.keys(l ?? {}), ...Object.keys(r ?? {})])) {
@@ -95,37 +95,37 @@ class MergeWalker {
       const of = fieldType(map, name);
       if (rv === undefined || !of) {
         // nothing to merge in: the walk would only copy
-        setOwnProperty(out, name, lv);
+        setOwnProperty(result, name, lv);
         any = true;
         continue;
       }
       const merged = this.mergeValue(of, lv, rv, path + printElement(fieldElement(name))).out;
       if (merged === undefined) continue;
       if (merged !== lv) same = false;
-      setOwnProperty(out, name, merged);
+      setOwnProperty(result, name, merged);
       any = true;
     }
     if (same && l) return { out: l, leaf: false };
-    return { out: any ? out : undefined, leaf: false };
+    return { out: any ? result : undefined, leaf: false };
   }
 
   private indexItems(list: ListType, items: readonly unknown[], allowDuplicates: boolean, path: string): IndexedItems {
     const names: string[] = [];
     const byName = new Map<string, unknown>();
     items.forEach((item, i) => {
-      let pe: string;
+      let element: string;
       try {
-        pe = itemElement(list, item);
+        element = itemElement(list, item);
       } catch (error) {
         this.errors.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
         return;
       }
-      if (byName.has(pe) && !allowDuplicates) {
-        this.errors.push({ path, message: `duplicate entries for key ${printElement(pe)}` });
+      if (byName.has(element) && !allowDuplicates) {
+        this.errors.push({ path, message: `duplicate entries for key ${printElement(element)}` });
         return;
       }
-      byName.set(pe, byName.has(pe) ? null : item);
-      names.push(pe);
+      byName.set(element, byName.has(element) ? null : item);
+      names.push(element);
     });
     return { names, items: byName };
   }
@@ -139,13 +139,13 @@ class MergeWalker {
     const right = this.indexItems(list, rhs, false, path);
     const left = this.indexItems(list, lhs, true, path);
     if (this.errors.length > before) return [];
-    const out: unknown[] = [];
-    const shared = right.names.filter((pe) => left.items.has(pe));
+    const result: unknown[] = [];
+    const shared = right.names.filter((element) => left.items.has(element));
     let next = 0;
     const done = new Set<string>();
-    const put = (pe: string, l: unknown, r: unknown): void => {
-      const merged = this.mergeValue(list.of, l, r, path + printElement(pe)).out;
-      if (merged !== undefined) out.push(merged);
+    const put = (element: string, l: unknown, r: unknown): void => {
+      const merged = this.mergeValue(list.of, l, r, path + printElement(element)).out;
+      if (merged !== undefined) result.push(merged);
     };
     let i = 0;
     let j = 0;
@@ -182,6 +182,6 @@ class MergeWalker {
         if (shared[next] === rpe) next++;
       }
     }
-    return out;
+    return result;
   }
 }

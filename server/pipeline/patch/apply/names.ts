@@ -14,28 +14,28 @@ const FIELD_MANAGER_MAX_LENGTH = 128;
 export function defaultManager(userAgent: string): string {
   const plain = /^[ -.0-~]{0,128}(?=\/|$)/.exec(userAgent);
   if (plain) return plain[0];
-  let out = "";
+  let result = "";
   let bytes = 0;
-  for (const ch of userAgent.split("/", 1)[0] ?? "") {
-    if (!isPrintable(ch)) continue;
-    bytes += Buffer.byteLength(ch);
+  for (const char of userAgent.split("/", 1)[0] ?? "") {
+    if (!isPrintable(char)) continue;
+    bytes += Buffer.byteLength(char);
     if (bytes > FIELD_MANAGER_MAX_LENGTH) break;
-    out += ch;
+    result += char;
   }
-  return out;
+  return result;
 }
 
 /** Validates a field manager name, reporting errors at `path`. */
 export function validateFieldManager(name: string, path = "fieldManager"): FieldError[] {
-  const out: FieldError[] = [];
-  if (Buffer.byteLength(name) > FIELD_MANAGER_MAX_LENGTH) out.push(tooLong(path, FIELD_MANAGER_MAX_LENGTH));
+  const errors: FieldError[] = [];
+  if (Buffer.byteLength(name) > FIELD_MANAGER_MAX_LENGTH) errors.push(tooLong(path, FIELD_MANAGER_MAX_LENGTH));
   let position = 0;
-  for (const ch of name) {
-    if (!isPrintable(ch)) {
-      const code = (ch.codePointAt(0) as number).toString(16).toUpperCase().padStart(4, "0");
-      out.push(invalid(path, name, `invalid character U+${code} (at position ${position})`));
+  for (const char of name) {
+    if (!isPrintable(char)) {
+      const code = (char.codePointAt(0) as number).toString(16).toUpperCase().padStart(4, "0");
+      errors.push(invalid(path, name, `invalid character U+${code} (at position ${position})`));
     }
-    position += Buffer.byteLength(ch);
+    position += Buffer.byteLength(char);
   }
-  return out;
+  return errors;
 }

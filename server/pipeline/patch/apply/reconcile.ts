@@ -30,7 +30,12 @@ function collectNewlyAtomic(
       return;
     }
     const { fields, of } = type.map;
-    descend(set, (pe) => (pe.startsWith("f:") ? fields.get(pe.slice(2))?.type : undefined) ?? of, path, atomicPaths);
+    descend(
+      set,
+      (element) => (element.startsWith("f:") ? fields.get(element.slice(2))?.type : undefined) ?? of,
+      path,
+      atomicPaths,
+    );
   } else if (type.list && !type.scalar) {
     if (!leaf && type.list.atomic) {
       atomicPaths.push(path.slice());
@@ -43,21 +48,21 @@ function collectNewlyAtomic(
 
 function descend(
   set: FieldSet | undefined,
-  typeAt: (pe: string) => MergeType | undefined,
+  typeAt: (element: string) => MergeType | undefined,
   path: string[],
   atomicPaths: string[][],
 ): void {
   if (!set) return;
-  const visit = (pe: string, member: boolean): void => {
-    const type = typeAt(pe);
+  const visit = (element: string, member: boolean): void => {
+    const type = typeAt(element);
     if (!type) return;
-    const child = set.children.get(pe);
-    path.push(pe);
+    const child = set.children.get(element);
+    path.push(element);
     collectNewlyAtomic(type, child, path, member && !child, atomicPaths);
     path.pop();
   };
-  for (const pe of set.children.keys()) if (!set.members.has(pe)) visit(pe, false);
-  for (const pe of set.members) visit(pe, true);
+  for (const element of set.children.keys()) if (!set.members.has(element)) visit(element, false);
+  for (const element of set.members) visit(element, true);
 }
 
 /** Whether a map has free keys whose types are deduced from the values. */

@@ -23,13 +23,13 @@ export function toScaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   paths: ReplicasPaths,
 ): ManagedFieldsEntry[] | undefined {
-  const out: ManagedFields = new Map();
-  for (const [id, m] of decodeManaged(parent)) {
-    const names = paths[m.apiVersion];
-    if (names && has(m.set, toFieldPath(names)))
-      out.set(id, { ...m, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
+  const managed: ManagedFields = new Map();
+  for (const [id, manager] of decodeManaged(parent)) {
+    const names = paths[manager.apiVersion];
+    if (names && has(manager.set, toFieldPath(names)))
+      managed.set(id, { ...manager, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
   }
-  return encodeManaged(out);
+  return encodeManaged(managed);
 }
 
 /**
@@ -43,26 +43,26 @@ export function fromScaleManagedFields(
 ): ManagedFieldsEntry[] | undefined {
   const before = decodeManaged(parent);
   const after = decodeManaged(scale);
-  const out: ManagedFields = new Map();
-  for (const [id, m] of before) {
-    const names = paths[m.apiVersion];
+  const managed: ManagedFields = new Map();
+  for (const [id, manager] of before) {
+    const names = paths[manager.apiVersion];
     if (names === undefined) continue;
-    if (names === null || !has(m.set, toFieldPath(names))) {
-      out.set(id, m);
+    if (names === null || !has(manager.set, toFieldPath(names))) {
+      managed.set(id, manager);
     } else if (after.has(id)) {
-      out.set(id, m);
+      managed.set(id, manager);
       after.delete(id);
     } else {
-      const rest = difference(m.set, setOfFields([names]));
-      if (!isEmpty(rest)) out.set(id, { ...m, set: rest });
+      const rest = difference(manager.set, setOfFields([names]));
+      if (!isEmpty(rest)) managed.set(id, { ...manager, set: rest });
     }
   }
   const replicasPath = paths[apiVersion];
   const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
-  for (const [id, m] of after) {
-    if (!has(m.set, SCALE_PATH)) continue;
+  for (const [id, manager] of after) {
+    if (!has(manager.set, SCALE_PATH)) continue;
     // upstream looks up the time in the resource's entries, so a manager that is new there has none
-    out.set(id, { ...m, apiVersion, set: replicas, time: before.get(id)?.time, source: undefined });
+    managed.set(id, { ...manager, apiVersion, set: replicas, time: before.get(id)?.time, source: undefined });
   }
-  return encodeManaged(out);
+  return encodeManaged(managed);
 }

@@ -34,46 +34,46 @@ function mayMismatch(type: MergeType): boolean {
 }
 
 /** Whether a Go struct contains a list item that lacks its key fields. */
-function hasItemWithoutKey(type: MergeType, v: unknown): boolean {
-  if (typeof v !== "object" || v === null || !mayMismatch(type)) return false;
-  if (Array.isArray(v)) {
+function hasItemWithoutKey(type: MergeType, value: unknown): boolean {
+  if (typeof value !== "object" || value === null || !mayMismatch(type)) return false;
+  if (Array.isArray(value)) {
     const { atomic, keys, of } = type.list as ListType;
     const isMissing = (item: unknown, key: string): boolean => {
       const field = of.map?.fields.get(key);
       const value = isObject(item) ? getOwnValue(item, key) : undefined;
       return (field?.view ? field.view(value) : value) === undefined && field?.default === undefined;
     };
-    return v.some(
+    return value.some(
       (item) =>
         (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item),
     );
   }
-  for (const name in v) {
+  for (const name in value) {
     const of = type.map && fieldType(type.map, name);
-    if (of && hasItemWithoutKey(of, (v as Readonly<Record<string, unknown>>)[name])) return true;
+    if (of && hasItemWithoutKey(of, (value as Readonly<Record<string, unknown>>)[name])) return true;
   }
   return false;
 }
 
 /** A fast check whether a value fits its type: most values do. */
-function matchesType(type: MergeType, v: unknown): boolean {
-  if (v === undefined || v === null) return true;
-  switch (formOf(type, v)) {
+function matchesType(type: MergeType, value: unknown): boolean {
+  if (value === undefined || value === null) return true;
+  switch (formOf(type, value)) {
     case "scalar":
-      return checkScalar(type.scalar as MergeScalar, v) === undefined;
+      return checkScalar(type.scalar as MergeScalar, value) === undefined;
     case "list": {
       const { atomic, keys, of } = type.list as ListType;
       const isIdentifiable = (item: unknown): boolean =>
         atomic ||
         (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0]) !== undefined : typeof item !== "object");
-      return Array.isArray(v) && v.every((item) => isIdentifiable(item) && matchesType(of, item));
+      return Array.isArray(value) && value.every((item) => isIdentifiable(item) && matchesType(of, item));
     }
     case "map": {
-      if (!isObject(v)) return false;
-      for (const name in v) {
-        if (v[name] === undefined) continue;
+      if (!isObject(value)) return false;
+      for (const name in value) {
+        if (value[name] === undefined) continue;
         const of = fieldType(type.map as MapType, name);
-        if (!of || !matchesType(of, v[name])) return false;
+        if (!of || !matchesType(of, value[name])) return false;
       }
       return true;
     }

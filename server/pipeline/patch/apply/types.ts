@@ -52,7 +52,7 @@ export interface StructField {
    * Normalizes a field's value as Go would serialize it. Returns undefined if it is omitted, or the zero value if it is
    * always written. Set only for Go structs.
    */
-  readonly view?: (v: unknown) => unknown;
+  readonly view?: (value: unknown) => unknown;
 }
 
 export const UNTYPED_ATOMIC: { -readonly [K in keyof MergeType]: MergeType[K] } = {
@@ -128,22 +128,22 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
   return type;
 }
 
-function fieldType(f: FieldFact, release: Release): MergeType {
-  const { type } = f;
+function fieldType(field: FieldFact, release: Release): MergeType {
+  const { type } = field;
   if (type.k === "list") {
-    return { list: listType(type.of, f, release) };
+    return { list: listType(type.of, field, release) };
   }
   if (type.k === "map") {
-    return { map: { atomic: f.mapType === "atomic", fields: new Map(), of: refType(type.of, release) } };
+    return { map: { atomic: field.mapType === "atomic", fields: new Map(), of: refType(type.of, release) } };
   }
-  if (type.k === "struct" && f.mapType) {
+  if (type.k === "struct" && field.mapType) {
     const of = typeOfStruct(type.name, release);
     let map: MapType | undefined;
     // a getter, because the struct may not be complete yet when one of its fields refers to it
     return {
       name: type.name,
       get map() {
-        map ??= { ...(of.map as MapType), atomic: f.mapType === "atomic" };
+        map ??= { ...(of.map as MapType), atomic: field.mapType === "atomic" };
         return map;
       },
     };
@@ -152,12 +152,12 @@ function fieldType(f: FieldFact, release: Release): MergeType {
 }
 
 /** Derives a list's merge type from its list type or, failing that, its patch strategy. The default is atomic. */
-function listType(of: TypeRef, f: FieldFact, release: Release): ListType {
+function listType(of: TypeRef, field: FieldFact, release: Release): ListType {
   const item = refType(of, release);
-  if (f.listType === "set") return { atomic: false, keys: [], of: item };
-  if (f.listType === "map") return { atomic: false, keys: f.listMapKeys ?? [], of: item };
-  if (f.listType === undefined && f.patchStrategy?.[0] === "merge")
-    return { atomic: false, keys: f.patchMergeKey ? [f.patchMergeKey] : [], of: item };
+  if (field.listType === "set") return { atomic: false, keys: [], of: item };
+  if (field.listType === "map") return { atomic: false, keys: field.listMapKeys ?? [], of: item };
+  if (field.listType === undefined && field.patchStrategy?.[0] === "merge")
+    return { atomic: false, keys: field.patchMergeKey ? [field.patchMergeKey] : [], of: item };
   return { atomic: true, keys: [], of: item };
 }
 
@@ -178,12 +178,12 @@ function refType(ref: TypeRef, release: Release): MergeType {
 }
 
 const EMPTY_STRUCT = Object.freeze({});
-const identity = (v: unknown): unknown => v;
+const identity = (value: unknown): unknown => value;
 
-function isEmptyContainer(v: unknown): boolean {
-  if (Array.isArray(v)) return v.length === 0;
-  if (typeof v !== "object" || v === null) return false;
-  for (const _ in v) return false;
+function isEmptyContainer(value: unknown): boolean {
+  if (Array.isArray(value)) return value.length === 0;
+  if (typeof value !== "object" || value === null) return false;
+  for (const _ in value) return false;
   return true;
 }
 
@@ -191,32 +191,33 @@ function isEmptyContainer(v: unknown): boolean {
  * Returns a function that normalizes a field's value as Go's JSON encoder would. Source: structured-merge-diff
  * value/structreflect.go, which follows encoding/json.
  */
-function createNormalizer(f: FieldFact): (v: unknown) => unknown {
-  const { type } = f;
-  if (f.pointer) return f.omitempty ? (v) => v ?? undefined : (v) => v ?? null;
+function createNormalizer(field: FieldFact): (value: unknown) => unknown {
+  const { type } = field;
+  if (field.pointer) return field.omitempty ? (value) => value ?? undefined : (value) => value ?? null;
   if (type.k === "list" || type.k === "map" || (type.k === "scalar" && type.name === "bytes")) {
-    if (!f.omitempty) return (v) => v ?? null;
-    return (v) => (v === null || v === undefined || v === "" || isEmptyContainer(v) ? undefined : v);
+    if (!field.omitempty) return (value) => value ?? null;
+    return (value) =>
+      value === null || value === undefined || value === "" || isEmptyContainer(value) ? undefined : value;
   }
   if (type.k === "scalar") {
     const zero = type.name === "string" ? "" : type.name === "bool" ? false : 0;
-    if (f.omitempty) return (v) => (v === zero || v === null ? undefined : v);
-    return (v) => v ?? zero;
+    if (field.omitempty) return (value) => (value === zero || value === null ? undefined : value);
+    return (value) => value ?? zero;
   }
-  if (f.omitzero) return (v) => (v === null || isEmptyContainer(v) ? undefined : v);
-  if (type.k === "struct") return (v) => v ?? EMPTY_STRUCT;
+  if (field.omitzero) return (value) => (value === null || isEmptyContainer(value) ? undefined : value);
+  if (type.k === "struct") return (value) => value ?? EMPTY_STRUCT;
   switch (type.name) {
     case "Quantity":
-      return (v) => v ?? "0";
+      return (value) => value ?? "0";
     case "IntOrString":
-      return (v) => v ?? 0;
+      return (value) => value ?? 0;
     case "Duration":
-      return (v) => v ?? "0s";
+      return (value) => value ?? "0s";
     case "Time":
     case "MicroTime":
-      return (v) => timeOrNull(v as string | undefined);
+      return (value) => timeOrNull(value as string | undefined);
     default:
-      return type.name === "RawExtension" ? (v) => v ?? null : identity;
+      return type.name === "RawExtension" ? (value) => value ?? null : identity;
   }
 }
 
@@ -229,14 +230,14 @@ export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;
   const cached = plain.get(type);
   if (cached) return cached;
-  const out: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: type.name, scalar: type.scalar };
-  plain.set(type, out);
-  if (type.list) out.list = { ...type.list, of: withoutViews(type.list.of) };
+  const result: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: type.name, scalar: type.scalar };
+  plain.set(type, result);
+  if (type.list) result.list = { ...type.list, of: withoutViews(type.list.of) };
   if (type.map) {
     const fields = new Map<string, StructField>();
-    for (const f of type.map.fields.values())
-      fields.set(f.name, { name: f.name, type: withoutViews(f.type), default: f.default });
-    out.map = { atomic: type.map.atomic, fields, of: type.map.of && withoutViews(type.map.of) };
+    for (const field of type.map.fields.values())
+      fields.set(field.name, { name: field.name, type: withoutViews(field.type), default: field.default });
+    result.map = { atomic: type.map.atomic, fields, of: type.map.of && withoutViews(type.map.of) };
   }
-  return out;
+  return result;
 }

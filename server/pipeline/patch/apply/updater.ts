@@ -25,12 +25,12 @@ export interface FieldFilter {
 
 const filterSet = (set: FieldSet, { reset }: FieldFilter): FieldSet => (reset ? recursiveDifference(set, reset) : set);
 
-export function filterComparison(c: Comparison, filter: FieldFilter): Comparison {
-  if (!filter.reset) return c;
+export function filterComparison(comparison: Comparison, filter: FieldFilter): Comparison {
+  if (!filter.reset) return comparison;
   return {
-    removed: filterSet(c.removed, filter),
-    modified: filterSet(c.modified, filter),
-    added: filterSet(c.added, filter),
+    removed: filterSet(comparison.removed, filter),
+    modified: filterSet(comparison.modified, filter),
+    added: filterSet(comparison.added, filter),
   };
 }
 
@@ -62,26 +62,26 @@ function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherV
   const next: [string, Manager | undefined][] = [];
   for (const id of force ? managed.keys() : [...managed.keys()].sort()) {
     if (id === self) continue;
-    const m = managed.get(id) as Manager;
-    const c = changesIn(m.apiVersion);
-    if (!c) {
+    const manager = managed.get(id) as Manager;
+    const comparison = changesIn(manager.apiVersion);
+    if (!comparison) {
       next.push([id, undefined]);
       continue;
     }
-    const lost = intersection(m.set, union(c.modified, c.added));
+    const lost = intersection(manager.set, union(comparison.modified, comparison.added));
     if (!isEmpty(lost) && !force) {
-      iterate(lost, (path) => conflicts.push({ id, manager: m, path: path.slice() }));
+      iterate(lost, (path) => conflicts.push({ id, manager: manager, path: path.slice() }));
       continue;
     }
-    const kept = difference(difference(m.set, lost), c.removed);
-    if (kept !== m.set) next.push([id, { ...m, set: kept, source: undefined }]);
+    const kept = difference(difference(manager.set, lost), comparison.removed);
+    if (kept !== manager.set) next.push([id, { ...manager, set: kept, source: undefined }]);
   }
   if (conflicts.length) throw new FieldConflictsError(conflicts);
-  for (const [id, m] of next) {
-    if (m) managed.set(id, m);
+  for (const [id, manager] of next) {
+    if (manager) managed.set(id, manager);
     else managed.delete(id);
   }
-  for (const [id, m] of managed) if (isEmpty(m.set)) managed.delete(id);
+  for (const [id, manager] of managed) if (isEmpty(manager.set)) managed.delete(id);
 }
 
 /** Takes the fields that an update changed from their managers, and returns them for the writer. Modifies `managed`. */
@@ -94,8 +94,8 @@ export function updateOwnershipAfterWrite(
 ): FieldSet {
   const filteredChanges = filterComparison(changes, filter);
   if (isSame(filteredChanges)) {
-    for (const [id, m] of managed)
-      if (isEmpty(m.set) || (m.apiVersion !== apiVersion && !other(m.apiVersion))) managed.delete(id);
+    for (const [id, manager] of managed)
+      if (isEmpty(manager.set) || (manager.apiVersion !== apiVersion && !other(manager.apiVersion))) managed.delete(id);
     return filteredChanges.modified;
   }
   updateOwnership(managed, "", (version) => (version === apiVersion ? filteredChanges : other(version)), true);
@@ -171,7 +171,7 @@ function prune(
   let pruned = removeItems(type, merged, last);
   const mergedSet = ensureNamedFields(toFieldSet(type, merged), type);
   let owned: FieldSet = now;
-  for (const m of managed.values()) owned = union(owned, m.set);
+  for (const manager of managed.values()) owned = union(owned, manager.set);
   const kept = union(ensureNamedFields(toFieldSet(type, pruned), type), ensureNamedFields(owned, type));
   pruned = removeItems(type, merged, difference(mergedSet, kept));
   const prunedSet = ensureNamedFields(toFieldSet(type, pruned), type);

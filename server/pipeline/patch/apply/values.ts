@@ -11,11 +11,11 @@ export type ValueForm = "map" | "scalar" | "list";
 export type PatchDocument = Record<string, unknown>;
 
 /** Classifies a value as scalar, list or map. Returns undefined if it is null, absent or not allowed by the type. */
-export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
-  if (v === undefined || v === null) return undefined;
-  if (Array.isArray(v)) return type.list ? "list" : undefined;
-  if (v instanceof RawText) return v.isArray ? (type.list ? "list" : undefined) : type.map ? "map" : undefined;
-  if (typeof v === "object") return type.map ? "map" : undefined;
+export function formOf(type: MergeType, value: unknown): ValueForm | undefined {
+  if (value === undefined || value === null) return undefined;
+  if (Array.isArray(value)) return type.list ? "list" : undefined;
+  if (value instanceof RawText) return value.isArray ? (type.list ? "list" : undefined) : type.map ? "map" : undefined;
+  if (typeof value === "object") return type.map ? "map" : undefined;
   return type.scalar ? "scalar" : undefined;
 }
 
@@ -23,8 +23,8 @@ export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
  * Classifies a value as scalar, list or map, falling back to the first that its type allows. Source: typed/helpers.go
  * handleAtom.
  */
-export const formOrDefault = (type: MergeType, v: unknown): ValueForm =>
-  formOf(type, v) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
+export const formOrDefault = (type: MergeType, value: unknown): ValueForm =>
+  formOf(type, value) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
 
 /** Whether a type allows more than one of scalar, list and map. */
 export const allowsSeveralForms = (type: MergeType): boolean =>
@@ -47,8 +47,8 @@ export function itemElement(list: ListType, item: unknown): string {
   if (!isObject(item)) throw new ItemError("associative list with keys may not have non-map elements");
   const fields: (readonly [string, unknown])[] = [];
   for (const key of list.keys) {
-    const v = item[key];
-    if (v !== undefined) fields.push([key, v]);
+    const value = item[key];
+    if (value !== undefined) fields.push([key, value]);
     else {
       const def = list.of.map?.fields.get(key)?.default;
       if (def !== undefined && def !== null) fields.push([key, def]);
@@ -106,37 +106,37 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
  * Normalizes an object as its Go struct would serialize, adding required fields and dropping omitempty ones. Unchanged
  * parts are shared.
  */
-export function goView(type: MergeType | undefined, v: unknown): unknown {
-  if (typeof v !== "object" || v === null || !type || v instanceof RawText) return v;
-  if (Array.isArray(v)) {
+export function goView(type: MergeType | undefined, value: unknown): unknown {
+  if (typeof value !== "object" || value === null || !type || value instanceof RawText) return value;
+  if (Array.isArray(value)) {
     const of = type.list?.of;
-    if (!of) return v;
-    let out: unknown[] | undefined;
-    for (let i = 0; i < v.length; i++) {
-      const item = goView(of, v[i]);
-      if (item === v[i]) continue;
-      out ??= v.slice();
-      out[i] = item;
+    if (!of) return value;
+    let result: unknown[] | undefined;
+    for (let i = 0; i < value.length; i++) {
+      const item = goView(of, value[i]);
+      if (item === value[i]) continue;
+      result ??= value.slice();
+      result[i] = item;
     }
-    return out ?? v;
+    return result ?? value;
   }
   const map = type.map;
-  if (!map) return v;
-  const object = v as PatchDocument;
-  let out: PatchDocument | undefined;
+  if (!map) return value;
+  const object = value as PatchDocument;
+  let result: PatchDocument | undefined;
   for (const name in object) {
     const field = map.fields.get(name);
     const raw = object[name];
     const seen = goView(field?.type ?? map.of, field?.view ? field.view(raw) : raw);
     if (seen === raw) continue;
-    out ??= { ...object };
-    if (seen === undefined) delete out[name];
-    else setOwnProperty(out, name, seen);
+    result ??= { ...object };
+    if (seen === undefined) delete result[name];
+    else setOwnProperty(result, name, seen);
   }
   for (const field of map.always ?? NO_FIELDS) {
     if (object[field.name] !== undefined) continue;
-    out ??= { ...object };
-    out[field.name] = goView(field.type, field.view?.(undefined));
+    result ??= { ...object };
+    result[field.name] = goView(field.type, field.view?.(undefined));
   }
-  return out ?? v;
+  return result ?? value;
 }

@@ -9,54 +9,54 @@ import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { fieldType, formOrDefault, itemElement, type PatchDocument } from "./values.js";
 
 /** Computes the paths of all fields in a value. The value must be valid. Source: typed/tofieldset.go. */
-export function toFieldSet(type: MergeType, v: unknown): FieldSet {
-  const out = new FieldSetBuilder();
-  collect(type, v, [], out);
-  return out;
+export function toFieldSet(type: MergeType, value: unknown): FieldSet {
+  const builder = new FieldSetBuilder();
+  collect(type, value, [], builder);
+  return builder;
 }
 
-function collect(type: MergeType, v: unknown, path: string[], out: FieldSetBuilder): void {
-  switch (formOrDefault(type, v)) {
+function collect(type: MergeType, value: unknown, path: string[], builder: FieldSetBuilder): void {
+  switch (formOrDefault(type, value)) {
     case "scalar":
-      out.insert(path);
+      builder.insert(path);
       return;
     case "list": {
       const list = type.list as ListType;
-      if (list.atomic) out.insert(path);
-      else if (Array.isArray(v)) collectItems(list, v, path, out);
+      if (list.atomic) builder.insert(path);
+      else if (Array.isArray(value)) collectItems(list, value, path, builder);
       return;
     }
     case "map": {
       const map = type.map as MapType;
       if (map.atomic) {
-        out.insert(path);
+        builder.insert(path);
         return;
       }
-      if (!isObject(v)) return;
-      for (const [name, child] of Object.entries(v)) {
+      if (!isObject(value)) return;
+      for (const [name, child] of Object.entries(value)) {
         if (child === undefined) continue;
         const of = fieldType(map, name);
         if (!of) continue;
         path.push(fieldElement(name));
-        collect(of, child, path, out);
+        collect(of, child, path, builder);
         if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
-          out.insert(path);
+          builder.insert(path);
         path.pop();
       }
     }
   }
 }
 
-function collectItems(list: ListType, items: readonly unknown[], path: string[], out: FieldSetBuilder): void {
+function collectItems(list: ListType, items: readonly unknown[], path: string[], builder: FieldSetBuilder): void {
   const names = items.map((item) => itemElement(list, item));
   const count = new Map<string, number>();
-  for (const pe of names) count.set(pe, (count.get(pe) ?? 0) + 1);
+  for (const element of names) count.set(element, (count.get(element) ?? 0) + 1);
   items.forEach((item, i) => {
-    const pe = names[i];
-    path.push(pe);
+    const element = names[i];
+    path.push(element);
     // duplicates are owned as one item, without their fields
-    if (count.get(pe) === 1) collect(list.of, item, path, out);
-    out.insert(path);
+    if (count.get(element) === 1) collect(list.of, item, path, builder);
+    builder.insert(path);
     path.pop();
   });
 }
@@ -69,7 +69,7 @@ export interface TypeValidationError {
 
 /** Formats errors: a single one unchanged, several as a list with a heading. Source: ValidationErrors.Error. */
 export function formatTypeErrors(errors: readonly TypeValidationError[]): string {
-  const texts = errors.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
+  const texts = errors.map((error) => (error.path ? `${error.path}: ${error.message}` : error.message));
   return texts.length === 1 ? texts[0] : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
 }
 
@@ -82,44 +82,44 @@ interface TypeRules {
 /** Checks a value against its type. Source: typed/validate.go; clients of apply get these texts. */
 export function validate(
   type: MergeType,
-  v: unknown,
+  value: unknown,
   allowDuplicates: boolean,
   isUndeclared?: TypeRules["isUndeclared"],
 ): TypeValidationError[] {
-  const out: TypeValidationError[] = [];
-  check(type, v, "", { allowDuplicates, isUndeclared }, out);
-  return out;
+  const errors: TypeValidationError[] = [];
+  check(type, value, "", { allowDuplicates, isUndeclared }, errors);
+  return errors;
 }
 
-function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out: TypeValidationError[]): void {
-  switch (formOrDefault(type, v)) {
+function check(type: MergeType, value: unknown, path: string, rules: TypeRules, errors: TypeValidationError[]): void {
+  switch (formOrDefault(type, value)) {
     case "scalar": {
-      const message = checkScalar(type.scalar as MergeScalar, v);
-      if (message) out.push({ path, message });
+      const message = checkScalar(type.scalar as MergeScalar, value);
+      if (message) errors.push({ path, message });
       return;
     }
     case "list":
-      if (v === null || v === undefined) return;
-      if (!Array.isArray(v)) out.push({ path, message: `expected list, got &{${goPlain(v)}}` });
-      else checkItems(type.list as ListType, v, path, rules, out);
+      if (value === null || value === undefined) return;
+      if (!Array.isArray(value)) errors.push({ path, message: `expected list, got &{${goPlain(value)}}` });
+      else checkItems(type.list as ListType, value, path, rules, errors);
       return;
     case "map": {
-      if (v === null || v === undefined) return;
-      if (!isObject(v)) {
-        out.push({ path, message: `expected map, got &{${goPlain(v)}}` });
+      if (value === null || value === undefined) return;
+      if (!isObject(value)) {
+        errors.push({ path, message: `expected map, got &{${goPlain(value)}}` });
         return;
       }
       const map = type.map as MapType;
-      for (const [name, child] of Object.entries(v)) {
+      for (const [name, child] of Object.entries(value)) {
         if (child === undefined) continue;
         const of = fieldType(map, name);
-        if (!of || rules.isUndeclared?.(v, name)) {
-          out.push({ path: `${path}.${name}`, message: "field not declared in schema" });
+        if (!of || rules.isUndeclared?.(value, name)) {
+          errors.push({ path: `${path}.${name}`, message: "field not declared in schema" });
           return;
         }
         // most values are valid scalars, so their paths are not computed
         if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child))
-          check(of, child, `${path}.${name}`, rules, out);
+          check(of, child, `${path}.${name}`, rules, errors);
       }
     }
   }
@@ -130,41 +130,44 @@ function checkItems(
   items: readonly unknown[],
   path: string,
   rules: TypeRules,
-  out: TypeValidationError[],
+  errors: TypeValidationError[],
 ): void {
   const seen = new Set<string>();
   for (let i = 0; i < items.length; i++) {
     let printed = `[${i}]`;
     if (!list.atomic) {
-      let pe: string;
+      let element: string;
       try {
-        pe = itemElement(list, items[i]);
+        element = itemElement(list, items[i]);
       } catch (error) {
-        out.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
+        errors.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
         return;
       }
-      printed = printElement(pe);
-      if (seen.has(pe) && !rules.allowDuplicates) out.push({ path, message: `duplicate entries for key ${printed}` });
-      seen.add(pe);
+      printed = printElement(element);
+      if (seen.has(element) && !rules.allowDuplicates)
+        errors.push({ path, message: `duplicate entries for key ${printed}` });
+      seen.add(element);
     }
-    check(list.of, items[i], path + printed, rules, out);
+    check(list.of, items[i], path + printed, rules, errors);
   }
 }
 
 /** Type-checks a scalar, and returns the error message, if any. */
-export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined {
-  if (v === null || v === undefined) return undefined;
+export function checkScalar(scalar: MergeScalar, value: unknown): string | undefined {
+  if (value === null || value === undefined) return undefined;
   switch (scalar) {
     case "numeric":
-      return typeof v === "number" || typeof v === "bigint"
+      return typeof value === "number" || typeof value === "bigint"
         ? undefined
-        : `expected numeric (int or float), got ${goTypeOf(v)}`;
+        : `expected numeric (int or float), got ${goTypeOf(value)}`;
     case "string":
-      return typeof v === "string" ? undefined : `expected string, got &value.valueUnstructured{Value:${goSyntax(v)}}`;
+      return typeof value === "string"
+        ? undefined
+        : `expected string, got &value.valueUnstructured{Value:${goSyntax(value)}}`;
     case "boolean":
-      return typeof v === "boolean" ? undefined : `expected boolean, got &{${goPlain(v)}}`;
+      return typeof value === "boolean" ? undefined : `expected boolean, got &{${goPlain(value)}}`;
     case "untyped":
-      return typeof v !== "object" ? undefined : `expected any scalar, got &{${goPlain(v)}}`;
+      return typeof value !== "object" ? undefined : `expected any scalar, got &{${goPlain(value)}}`;
   }
 }
 
@@ -172,38 +175,38 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
  * Returns a value without the paths in `removed`. As upstream, containers that become empty turn into null. Source:
  * typed/remove.go.
  */
-export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unknown {
-  switch (formOrDefault(type, v)) {
+export function removeItems(type: MergeType, value: unknown, removed: FieldSet): unknown {
+  switch (formOrDefault(type, value)) {
     case "scalar":
-      return v;
+      return value;
     case "list": {
-      if (!Array.isArray(v)) return null;
+      if (!Array.isArray(value)) return null;
       const list = type.list as ListType;
       // as upstream, atomic and empty values become null
-      if (list.atomic || v.length === 0) return null;
-      const out: unknown[] = [];
-      for (const item of v) {
-        const pe = itemElement(list, item);
-        if (removed.members.has(pe)) continue;
-        const inner = subtree(removed, pe);
-        out.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
+      if (list.atomic || value.length === 0) return null;
+      const result: unknown[] = [];
+      for (const item of value) {
+        const element = itemElement(list, item);
+        if (removed.members.has(element)) continue;
+        const inner = subtree(removed, element);
+        result.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
       }
-      return out.length ? out : null;
+      return result.length ? result : null;
     }
     case "map": {
-      if (!isObject(v)) return null;
+      if (!isObject(value)) return null;
       const map = type.map as MapType;
-      if (map.atomic || Object.keys(v).length === 0) return null;
-      const out: PatchDocument = {};
-      for (const [name, child] of Object.entries(v)) {
+      if (map.atomic || Object.keys(value).length === 0) return null;
+      const result: PatchDocument = {};
+      for (const [name, child] of Object.entries(value)) {
         if (child === undefined) continue;
-        const pe = fieldElement(name);
-        if (removed.members.has(pe)) continue;
-        const inner = subtree(removed, pe);
+        const element = fieldElement(name);
+        if (removed.members.has(element)) continue;
+        const inner = subtree(removed, element);
         const of = fieldType(map, name);
-        setOwnProperty(out, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
+        setOwnProperty(result, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
       }
-      return Object.keys(out).length ? out : null;
+      return Object.keys(result).length ? result : null;
     }
   }
 }

@@ -43,9 +43,9 @@ const ADDRESS = new RegExp(`^(?:${SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*
 
 /** Source: net/mail ParseAddress, without groups. */
 function isEmail(text: string): boolean {
-  const found = ADDRESS.exec(text);
-  const literal = found?.[1] ?? found?.[2];
-  return found !== null && (literal === undefined || parseIPSloppy(literal)?.leadingZeros === false);
+  const match = ADDRESS.exec(text);
+  const literal = match?.[1] ?? match?.[2];
+  return match !== null && (literal === undefined || parseIPSloppy(literal)?.leadingZeros === false);
 }
 
 /** Units as Scala writes them; names that end in `.*` may have any ending. */

@@ -22,14 +22,14 @@ function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined 
 }
 
 function usage(claim: PersistentVolumeClaim): ResourceList {
-  const out: Record<string, string> = { [CLAIMS]: "1", [COUNT]: "1" };
+  const result: Record<string, string> = { [CLAIMS]: "1", [COUNT]: "1" };
   const storage = storageOf(claim);
-  if (storage !== undefined) out[STORAGE] = storage;
+  if (storage !== undefined) result[STORAGE] = storage;
   const storageClass = storageClassOf(claim);
-  if (!storageClass) return out;
-  out[storageClass + OF_CLASS + CLAIMS] = "1";
-  if (storage !== undefined) out[storageClass + OF_CLASS + STORAGE] = storage;
-  return out;
+  if (!storageClass) return result;
+  result[storageClass + OF_CLASS + CLAIMS] = "1";
+  if (storage !== undefined) result[storageClass + OF_CLASS + STORAGE] = storage;
+  return result;
 }
 
 /** Returns the current, requested and target volume attributes classes of a claim. */

@@ -41,15 +41,15 @@ export function isCharged(pod: Pod, now: number): boolean {
 
 /** Converts requests and limits to quota usage, with names such as `requests.cpu`. */
 function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
-  const out: Record<string, string> = { pods: "1" };
+  const result: Record<string, string> = { pods: "1" };
   for (const [name, amount] of sortedAmounts(requests)) {
     if (COMPUTE.includes(name) || isHugePageName(name)) {
-      out[name] = amount;
-      out[`requests.${name}`] = amount;
-    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS)) out[`requests.${name}`] = amount;
+      result[name] = amount;
+      result[`requests.${name}`] = amount;
+    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS)) result[`requests.${name}`] = amount;
   }
-  for (const [name, amount] of sortedAmounts(limits)) if (COMPUTE.includes(name)) out[`limits.${name}`] = amount;
-  return out;
+  for (const [name, amount] of sortedAmounts(limits)) if (COMPUTE.includes(name)) result[`limits.${name}`] = amount;
+  return result;
 }
 
 export function podUsage(pod: Pod, now: number): ResourceList {
@@ -65,10 +65,11 @@ function missing(required: readonly string[], pod: Pod): string | undefined {
   if (hasPodLevelResources(spec)) return undefined;
   const mandatory = required.filter((name) => MANDATORY.includes(name));
   const byResource = new Map<string, Set<string>>();
-  for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
-    const specified = computeUsage(c.resources?.requests, c.resources?.limits);
+  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
+    const specified = computeUsage(container.resources?.requests, container.resources?.limits);
     for (const name of mandatory)
-      if (specified[name] === undefined) byResource.set(name, (byResource.get(name) ?? new Set()).add(c.name ?? ""));
+      if (specified[name] === undefined)
+        byResource.set(name, (byResource.get(name) ?? new Set()).add(container.name ?? ""));
   }
   if (byResource.size === 0) return undefined;
   const texts = [...byResource]
@@ -82,10 +83,10 @@ const crosses = (term: PodAffinityTerm | undefined): boolean =>
 
 function usesOtherNamespaces({ affinity }: PodSpec): boolean {
   return [affinity?.podAffinity, affinity?.podAntiAffinity].some(
-    (a) =>
-      (a?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(crosses) ||
-      (a?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((w: WeightedPodAffinityTerm) =>
-        crosses(w.podAffinityTerm),
+    (affinity) =>
+      (affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).some(crosses) ||
+      (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).some((term: WeightedPodAffinityTerm) =>
+        crosses(term.podAffinityTerm),
       ),
   );
 }

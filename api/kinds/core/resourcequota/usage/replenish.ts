@@ -10,7 +10,7 @@ import { chargedType } from "./services.js";
 function resized(pod: Pod, old: Pod): boolean {
   return (["containerStatuses", "initContainerStatuses"] as const).some((list) =>
     (old.status?.[list] ?? []).some((oldStatus) => {
-      const newStatus = (pod.status?.[list] ?? []).find((s) => s.name === oldStatus.name);
+      const newStatus = (pod.status?.[list] ?? []).find((status) => status.name === oldStatus.name);
       return newStatus !== undefined && !semanticEqual(oldStatus.resources, newStatus.resources);
     }),
   );

@@ -30,17 +30,22 @@ const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
 const MAX_DEVICES = 32;
 
-const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
+const created = (claim: ResourceClaim): number => Date.parse(claim.metadata.creationTimestamp ?? "") || 0;
 
 /** Returns the extended resource of a device class, or "" for none. */
 const extendedResourceOf = (context: QuotaEvaluationContext, className: string): string =>
-  context.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
+  context.deviceClasses().find((deviceClass) => deviceClass.metadata.name === className)?.spec?.extendedResourceName ??
+  "";
 
 /** Whether any device class provides a resource, through its extendedResourceName or its implicit resource name. */
 const isDeviceResource = (context: QuotaEvaluationContext, resource: string): boolean =>
   context
     .deviceClasses()
-    .some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
+    .some(
+      (deviceClass) =>
+        deviceClass.spec?.extendedResourceName === resource ||
+        `requests.${resource}` === IMPLICIT + deviceClass.metadata.name,
+    );
 
 const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
   allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MAX_DEVICES : 0;
@@ -49,14 +54,14 @@ const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & De
  * Counts the requested devices per class. For `firstAvailable`, it takes each class's maximum across the alternatives.
  */
 function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
-  const out = new Map<string, number>();
+  const result = new Map<string, number>();
   if (firstAvailable?.length) {
     for (const sub of firstAvailable) {
       const n = countDevices(sub);
-      if (n > (out.get(sub.deviceClassName ?? "") ?? 0)) out.set(sub.deviceClassName ?? "", n);
+      if (n > (result.get(sub.deviceClassName ?? "") ?? 0)) result.set(sub.deviceClassName ?? "", n);
     }
-  } else if (exactly) out.set(exactly.deviceClassName ?? "", countDevices(exactly));
-  return out;
+  } else if (exactly) result.set(exactly.deviceClassName ?? "", countDevices(exactly));
+  return result;
 }
 
 /**
@@ -75,9 +80,9 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
   const podClaims = context
     .resourceClaims(namespace)
     .filter(
-      (c) =>
-        c.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
-        c.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
+      (claim) =>
+        claim.metadata.annotations?.[EXTENDED_CLAIM] === "true" &&
+        claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === owner.uid),
     );
   const earlier = (c: ResourceClaim): boolean =>
     created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
@@ -85,22 +90,22 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
 }
 
 function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
-  const out: Record<string, string> = { [COUNT]: "1" };
+  const result: Record<string, string> = { [COUNT]: "1" };
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
-      out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
+      result[className + DEVICES] = formatQuantity(addQuantity(result[className + DEVICES] ?? "0", n));
   const charged = chargedToPod(claim, context);
-  for (const [name, amount] of Object.entries(out)) {
+  for (const [name, amount] of Object.entries(result)) {
     const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
     if (!className) continue;
     const extended = extendedResourceOf(context, className);
     for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
       const rest = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
       if (signQuantity(rest) > 0)
-        out[alias] = out[alias] !== undefined && compareQuantity(out[alias], rest) > 0 ? out[alias] : rest;
+        result[alias] = result[alias] !== undefined && compareQuantity(result[alias], rest) > 0 ? result[alias] : rest;
     }
   }
-  return out;
+  return result;
 }
 
 export const resourceClaimEvaluator: QuotaEvaluator<ResourceClaim> = {

@@ -17,7 +17,7 @@ function nodePorts(spec: Partial<ServiceSpec>): number {
   const ports = spec.ports ?? [];
   if (spec.type === "NodePort") return ports.length;
   if (spec.type !== "LoadBalancer") return 0;
-  return spec.allocateLoadBalancerNodePorts === false ? ports.filter((p) => p.nodePort).length : ports.length;
+  return spec.allocateLoadBalancerNodePorts === false ? ports.filter((port) => port.nodePort).length : ports.length;
 }
 
 export const serviceEvaluator: QuotaEvaluator<Service> = {

@@ -46,9 +46,9 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
   if (isMoved && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
   const range = linesOf(vi, first, last);
   const kept = vi.buffer.text(range.from, range.to);
-  const at = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
+  const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
   const count = last - first + 1;
-  const insert = (): void => void vi.buffer.replace(at, at, to < 0 ? `${kept}\n` : `\n${kept}`);
+  const insert = (): void => void vi.buffer.replace(position, position, to < 0 ? `${kept}\n` : `\n${kept}`);
   const old = vi.registers.get('"');
   insert();
   if (isMoved) {

@@ -81,7 +81,7 @@ export function insertFile(vi: ViSession, path: string, line: number): void {
   }
   if (text === undefined) throw new ViError(`E484: Can't open file ${path}`);
   const added = withoutReturns(text).replace(/\n$/, "");
-  const at = line < 0 ? { line: 0, column: 0 } : { line, column: vi.lines[line].length };
-  vi.buffer.replace(at, at, line < 0 ? `${added}\n` : `\n${added}`);
+  const position = line < 0 ? { line: 0, column: 0 } : { line, column: vi.lines[line].length };
+  vi.buffer.replace(position, position, line < 0 ? `${added}\n` : `\n${added}`);
   vi.cursor = vi.firstNonBlank(line + 1);
 }

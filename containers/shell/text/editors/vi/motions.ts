@@ -24,32 +24,32 @@ const MAX_STEPS = 100_000;
 function repeated(
   count: number | undefined,
   from: TextPosition,
-  next: (at: TextPosition) => TextPosition,
+  next: (position: TextPosition) => TextPosition,
 ): TextPosition {
-  let at = from;
+  let position = from;
   for (let i = 0; i < Math.min(count ?? 1, MAX_STEPS); i++) {
-    const to = next(at);
-    if (to.line === at.line && to.column === at.column) break;
-    at = to;
+    const to = next(position);
+    if (to.line === position.line && to.column === position.column) break;
+    position = to;
   }
-  return at;
+  return position;
 }
 
 function vertical(vi: ViSession, by: number): ViMotion | undefined {
   const { line } = vi.cursor;
   if (by < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
-  const at = vi.clampToCharacter(vi.moves.to(by));
-  vi.moves.correct(at);
-  return lines(at);
+  const position = vi.clampToCharacter(vi.moves.to(by));
+  vi.moves.correct(position);
+  return lines(position);
 }
 
 const horizontal =
   (by: 1 | -1): MoveKey =>
   (vi, count) => {
     const { line } = vi.cursor;
-    const to = repeated(count, vi.cursor, (at) => ({
+    const to = repeated(count, vi.cursor, (position) => ({
       line,
-      column: (by > 0 ? nextCharIndex : previousCharIndex)(vi.line, at.column),
+      column: (by > 0 ? nextCharIndex : previousCharIndex)(vi.line, position.column),
     }));
     return exclusiveMotion(to);
   };
@@ -57,7 +57,7 @@ const horizontal =
 const back = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
   vi.cursor.line + vi.cursor.column === 0
     ? undefined
-    : exclusiveMotion(repeated(count, vi.cursor, (at) => wordBack(vi.lines, at, isBig)));
+    : exclusiveMotion(repeated(count, vi.cursor, (position) => wordBack(vi.lines, position, isBig)));
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
@@ -134,14 +134,15 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
     return inclusiveMotion(vi.clampToCharacter({ line, column: vi.lines[line].length }));
   },
-  w: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, false))),
-  W: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
-  "word right": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
+  w: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, false))),
+  W: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
+  "word right": (vi, count) =>
+    exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
   b: (vi, count) => back(vi, count, false),
   B: (vi, count) => back(vi, count, true),
   "word left": (vi, count) => back(vi, count, true),
-  e: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, false))),
-  E: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, true))),
+  e: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (position) => wordEnd(vi.lines, position, false))),
+  E: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (position) => wordEnd(vi.lines, position, true))),
   G: (vi, count = vi.lines.length) => toLine(vi, count - 1),
   "last line": (vi) => toLine(vi, vi.lines.length - 1),
   "first line": (vi) => toLine(vi, 0),
@@ -196,7 +197,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   if (name === "j" || name === "k") return MOVES[name](vi, count);
   if (name !== "e") return undefined;
   // `ge` moves to the end of the previous word.
-  const isEnd = (at: TextPosition): boolean => isBefore(at, vi.cursor);
+  const isEnd = (position: TextPosition): boolean => isBefore(position, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
   for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false))

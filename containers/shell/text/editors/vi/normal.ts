@@ -109,8 +109,8 @@ const openLine = (isAbove: boolean): CommandRun =>
   function* (vi, { count }) {
     const { line } = vi.cursor;
     const indent = indentOf(vi, line);
-    const at = { line, column: isAbove ? 0 : vi.line.length };
-    vi.buffer.replace(at, at, isAbove ? `${indent}\n` : `\n${indent}`);
+    const position = { line, column: isAbove ? 0 : vi.line.length };
+    vi.buffer.replace(position, position, isAbove ? `${indent}\n` : `\n${indent}`);
     vi.cursor = { line: isAbove ? line : line + 1, column: indent.length };
     yield* insertText(vi, count, "\n");
     return true;

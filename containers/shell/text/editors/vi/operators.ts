@@ -18,8 +18,8 @@ export const linesOf = ({ lines }: ViSession, first: number, last: number): ViRa
 };
 
 /** The range that a motion covers. `isWord` is set for `w`, which excludes the line break. */
-export function rangeOf(vi: ViSession, at: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
-  const [from, end] = inOrder(at, to);
+export function rangeOf(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
+  const [from, end] = inOrder(position, to);
   if (kind === "lines") return linesOf(vi, from.line, end.line);
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
@@ -111,13 +111,14 @@ export function put(vi: ViSession, count: number, isBefore: boolean, name: strin
   const { line, column } = vi.cursor;
   if (register.isLinewise) {
     const text = Array.from({ length: count }, () => register.text).join("\n");
-    const at = isBefore ? { line, column: 0 } : { line, column: vi.line.length };
-    vi.buffer.replace(at, at, isBefore ? `${text}\n` : `\n${text}`);
+    const position = isBefore ? { line, column: 0 } : { line, column: vi.line.length };
+    vi.buffer.replace(position, position, isBefore ? `${text}\n` : `\n${text}`);
     vi.cursor = vi.firstNonBlank(isBefore ? line : line + 1);
     return true;
   }
-  const at = { line, column: isBefore ? column : nextCharIndex(vi.line, column) };
-  const end = vi.buffer.replace(at, at, register.text.repeat(count));
-  vi.cursor = end.line > line ? at : vi.clampToCharacter({ line, column: Math.max(at.column, end.column - 1) });
+  const position = { line, column: isBefore ? column : nextCharIndex(vi.line, column) };
+  const end = vi.buffer.replace(position, position, register.text.repeat(count));
+  vi.cursor =
+    end.line > line ? position : vi.clampToCharacter({ line, column: Math.max(position.column, end.column - 1) });
   return true;
 }

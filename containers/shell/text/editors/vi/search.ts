@@ -52,19 +52,19 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
   const { search } = vi;
   if (!search) throw new ViError("E35: No previous regular expression");
   const isBackward = search.isBackward !== isReversed;
-  let at = vi.cursor;
+  let position = vi.cursor;
   let isWrapped = false;
   // Cap the count, because each repetition may scan the entire buffer.
   for (let i = 0; i < Math.min(count, MAX_STEPS); i++) {
-    const found = findFrom(vi.buffer, regexSearch(search.regex), at, isBackward);
+    const found = findFrom(vi.buffer, regexSearch(search.regex), position, isBackward);
     if (!found) throw new ViError(`E486: Pattern not found: ${search.text}`);
-    at = found.from;
+    position = found.from;
     isWrapped ||= found.isWrapped;
   }
   vi.message = isWrapped
     ? `search hit ${isBackward ? "TOP, continuing at BOTTOM" : "BOTTOM, continuing at TOP"}`
     : `${isBackward ? "?" : "/"}${search.text}`;
-  return at;
+  return position;
 }
 
 /** Prompts for a pattern and searches, for `/` and `?`. Throws ViError or RegexError. */
