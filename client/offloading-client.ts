@@ -178,7 +178,8 @@ export class OffloadingResourceClient implements ResourceClient {
 function createMergePatch(before: WriteDocument, after: WriteDocument): WriteDocument {
   const patch: Record<string, unknown> = {};
   for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    const [oldValue, newValue] = [before[name], after[name]];
+    const oldValue = before[name];
+    const newValue = after[name];
     if (oldValue === newValue) continue;
     if (newValue === undefined || newValue === null) patch[name] = null;
     else if (isObject(oldValue) && isObject(newValue)) {

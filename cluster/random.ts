@@ -25,7 +25,10 @@ const hex16 = (word: number, shift: number): string => HEX[(word >>> (shift + 8)
 /** Generates a version 4 UUID. */
 export function randomUuid(random: () => number): string {
   const draw = (): number => Math.floor(random() * 0x1_0000_0000);
-  const [a, b, c, d] = [draw(), draw(), draw(), draw()];
+  const a = draw();
+  const b = draw();
+  const c = draw();
+  const d = draw();
   const version = (b & 0x0fff) | 0x4000;
   const variant = ((c >>> 16) & 0x3fff) | 0x8000;
   return `${hex16(a, 16)}${hex16(a, 0)}-${hex16(b, 16)}-${hex16(version, 0)}-${hex16(variant, 0)}-${hex16(c, 0)}${hex16(d, 16)}${hex16(d, 0)}`;

@@ -16,7 +16,8 @@ export interface Addresses {
 
 /** Whether an address is in a network such as `10.0.0.0/8`. */
 export function isInCIDR(network: string, address: string): boolean {
-  const [range, ip] = [parseCIDRSloppy(network), parseIPSloppy(address)];
+  const range = parseCIDRSloppy(network);
+  const ip = parseIPSloppy(address);
   return range !== undefined && ip !== undefined && ip.is4 === (range.bits === 32) && cidrContains(range, ip);
 }
 

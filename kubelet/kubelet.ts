@@ -294,7 +294,8 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       if (subject) return whyNode(subject);
       const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
       if (!pod?.spec?.nodeName) return [];
-      const [node, runtime] = [caches.nodes.get("", pod.spec.nodeName), runtimes.find(pod.metadata.uid ?? "")];
+      const node = caches.nodes.get("", pod.spec.nodeName);
+      const runtime = runtimes.find(pod.metadata.uid ?? "");
       return whyPod({
         pod,
         runtime,

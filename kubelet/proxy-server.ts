@@ -27,7 +27,8 @@ interface ProxyServerOptions {
   now(): number;
 }
 
-const [HEALTH_PORT, STATUS_PORT] = [10_256, 10_249];
+const HEALTH_PORT = 10_256;
+const STATUS_PORT = 10_249;
 /** Whether kube-proxy may listen on a port: either a fixed port, or a node port, which health checks use. */
 export const isProxyPort = (port: number): boolean =>
   port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);

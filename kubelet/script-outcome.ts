@@ -83,7 +83,8 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
         name === "wait"
           ? { ...DONE, seconds: Math.max(0, background - total.seconds) }
           : pipelineOutcome(pipeline, predictCommand);
-      const [seconds, unknown] = [total.seconds + outcome.seconds, total.unknown || outcome.unknown];
+      const seconds = total.seconds + outcome.seconds;
+      const unknown = total.unknown || outcome.unknown;
       if (isBackground) {
         background = Math.max(background, seconds);
         total = { ...total, unknown };

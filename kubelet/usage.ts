@@ -80,7 +80,8 @@ export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, 
 }
 
 export const sumOfUsage = (containers: Iterable<ComputeUsage>): ComputeUsage => {
-  let [cpu, memory] = [0, 0];
+  let cpu = 0;
+  let memory = 0;
   for (const usage of containers) {
     cpu += usage.cpu;
     memory += usage.memory;

@@ -103,12 +103,10 @@ export function admissionEnvironment(available: AdmissionVariables): CelEnvironm
       ...(variables ? { variables: "kubernetes.variables" } : {}),
     },
     types: REQUEST_TYPES,
-    dynamicTypes: (name) =>
-      name === "kubernetes.variables" && variables
-        ? { field: (f) => variables.get(f) }
-        : available.patches
-          ? patchType(name)
-          : types?.provider(name),
+    dynamicTypes: (name) => {
+      if (name === "kubernetes.variables" && variables) return { field: (f) => variables.get(f) };
+      return available.patches ? patchType(name) : types?.provider(name);
+    },
     patches: available.patches ?? false,
   });
 }

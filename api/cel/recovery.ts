@@ -48,7 +48,10 @@ class Mismatch extends Error {
 class ParseAborted extends Error {}
 
 const order = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
-const display = (type: CelTokenKind): string => (type === "EOF" ? "<EOF>" : /^[A-Z]/.test(type) ? type : `'${type}'`);
+const display = (type: CelTokenKind): string => {
+  if (type === "EOF") return "<EOF>";
+  return /^[A-Z]/.test(type) ? type : `'${type}'`;
+};
 const quoted = (text: string): string =>
   `'${text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}'`;
 const displayToken = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);

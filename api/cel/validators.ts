@@ -75,7 +75,8 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
     if (!first) continue;
     const value = (entry: typeof first): CelType =>
       entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value);
-    const [keys, values] = [checker.typeOf(first.key), value(first)];
+    const keys = checker.typeOf(first.key);
+    const values = value(first);
     for (const entry of rest) {
       if (!isEquivalent(keys, checker.typeOf(entry.key))) mismatch(entry.key, keys, checker.typeOf(entry.key));
       if (!isEquivalent(values, value(entry))) mismatch(entry.value, values, value(entry));

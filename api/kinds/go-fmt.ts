@@ -73,11 +73,8 @@ export function goTypeOf(value: unknown): string | undefined {
 export function jsonKind(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value) || (value instanceof RawText && value.isArray)) return "array";
-  return typeof value === "boolean"
-    ? "bool"
-    : typeof value === "bigint" || value instanceof NumberText
-      ? "number"
-      : typeof value;
+  if (typeof value === "boolean") return "bool";
+  return typeof value === "bigint" || value instanceof NumberText ? "number" : typeof value;
 }
 
 /** A JSON object: not null, not an array. */

@@ -19,7 +19,12 @@ export function compareVersions(a: string, b: string): number {
   };
   const x = rank(a);
   const y = rank(b);
-  if (!x || !y) return x ? -1 : y ? 1 : a < b ? -1 : a > b ? 1 : 0;
+  if (!x || !y) {
+    if (x) return -1;
+    if (y) return 1;
+    if (a < b) return -1;
+    return a > b ? 1 : 0;
+  }
   return y[0] - x[0] || y[1] - x[1] || y[2] - x[2];
 }
 

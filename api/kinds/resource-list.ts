@@ -81,7 +81,8 @@ export const withoutZeros = (list: ResourceList): ResourceList =>
 
 /** Whether two lists have the same resources and equal quantities, regardless of notation. */
 export function equalLists(a: SomeList, b: SomeList): boolean {
-  const [left, right] = [sortedAmounts(a), sortedAmounts(b)];
+  const left = sortedAmounts(a);
+  const right = sortedAmounts(b);
   return (
     left.length === right.length &&
     left.every(([name, amount], i) => right[i]?.[0] === name && compareQuantity(amount, right[i][1]) === 0)

@@ -1,6 +1,8 @@
 /** Detects a file's encoding. It is UTF-8 unless there is a UTF-16 byte order mark, which Windows PowerShell writes. */
-export const encodingOf = ([first, second]: Uint8Array): string =>
-  first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+export const encodingOf = ([first, second]: Uint8Array): string => {
+  if (first === 0xff && second === 0xfe) return "utf-16le";
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
+};
 
 /** Decodes the text of a file, and removes a byte order mark. Invalid bytes become U+FFFD, or an error if `fatal`. */
 export const decodeText = (bytes: Uint8Array, fatal = false): string =>

@@ -181,7 +181,8 @@ function compare(a: Quantity, b: Quantity): number {
   const scale = Math.min(a.scale, b.scale);
   const x = a.scale === scale ? a.unscaled : a.unscaled * 10n ** BigInt(a.scale - scale);
   const y = b.scale === scale ? b.unscaled : b.unscaled * 10n ** BigInt(b.scale - scale);
-  return x < y ? -1 : x > y ? 1 : 0;
+  if (x < y) return -1;
+  return x > y ? 1 : 0;
 }
 
 /** Compares two quantities and returns -1, 0 or 1. */
@@ -190,7 +191,8 @@ export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => com
 /** Returns the sign as -1, 0 or 1. */
 export function signQuantity(quantity: QuantityLike): number {
   const { unscaled } = toQuantity(quantity);
-  return unscaled < 0n ? -1 : unscaled > 0n ? 1 : 0;
+  if (unscaled < 0n) return -1;
+  return unscaled > 0n ? 1 : 0;
 }
 
 export const isZeroQuantity = (quantity: QuantityLike): boolean => toQuantity(quantity).unscaled === 0n;

@@ -4,8 +4,10 @@ import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
 /** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";
-const classifyRune = (rune: number): Side =>
-  rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other";
+const classifyRune = (rune: number): Side => {
+  if (rune === 10) return "newline";
+  return rune < 128 && includes(WORD, rune) ? "word" : "other";
+};
 
 function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side): boolean {
   switch (assertion) {
@@ -95,7 +97,7 @@ export class RegExpMachine {
   }
 
   /**
-   * Computes the epsilon closure of a step, and appends to `out` the successors of the steps that accept `rune` (-1 at
+   * Computes the epsilon closure of a step, and appends to `result` the successors of the steps that accept `rune` (-1 at
    * the end of the text), in priority order. Returns true if the pattern can end here.
    */
   private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {

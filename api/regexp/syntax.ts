@@ -221,7 +221,8 @@ class RegExpParser {
 
   /** Parses a repetition operator. Returns false if the brace is a literal character instead. */
   private parseRepetition(from: number, repeated: number): boolean {
-    let [min, max] = [0, Number.POSITIVE_INFINITY];
+    let min = 0;
+    let max = Number.POSITIVE_INFINITY;
     const char = this.text[from];
     if (char === "{") {
       const counts = /^\{(0|[1-9]\d*)(,(0|[1-9]\d*)?)?\}/.exec(this.text.slice(from, from + 10_000));

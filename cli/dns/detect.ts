@@ -65,7 +65,8 @@ function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
  * configuration file exists.
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
-  const [config, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];
+  const config = read("/etc/dnsmasq.conf");
+  const service = read("/etc/default/dnsmasq");
   if (config === undefined && service === undefined) return "/etc/dnsmasq.d";
   const settings = [
     ...(config ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),

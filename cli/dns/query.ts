@@ -54,8 +54,10 @@ export function formatDnsQuery({
   const title = (text: string): string => dim(text.padEnd(9));
   const lines = (name: string, list: readonly string[]): string[] =>
     list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
-  const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string =>
-    records > 0 ? `${records} record${records === 1 ? "" : "s"}` : rcode === "NOERROR" ? "nothing of this type" : rcode;
+  const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string => {
+    if (records > 0) return `${records} record${records === 1 ? "" : "s"}`;
+    return rcode === "NOERROR" ? "nothing of this type" : rcode;
+  };
   return [
     ...lines("from", [
       `${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`,

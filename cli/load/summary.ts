@@ -1,8 +1,10 @@
 import type { LoadSummary } from "../../testing/load/report.js";
 import { dim } from "../print.js";
 
-const formatDuration = (ms = 0): string =>
-  ms < 10 ? `${ms.toFixed(1)} ms` : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+const formatDuration = (ms = 0): string => {
+  if (ms < 10) return `${ms.toFixed(1)} ms`;
+  return ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
+};
 
 /** Formats the result of a run: a table of requests, a table of pods, and the errors. */
 export function formatSummary({ seconds, requests, errors, pods }: LoadSummary): readonly string[] {

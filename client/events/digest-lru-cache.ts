@@ -5,7 +5,8 @@ export type Digest = number;
 
 /** Computes a 52-bit hash. The chance of a collision among 10,000 strings is about 1 in 100 million. */
 export function digest(text: string): Digest {
-  let [a, b] = [0x811c9dc5, 0x9747b28c];
+  let a = 0x811c9dc5;
+  let b = 0x9747b28c;
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     a = Math.imul(a ^ unit, 0x01000193);

@@ -102,7 +102,8 @@ export function createDiskFolders(root: string): DiskFolders {
   };
 
   const find = (volume: PersistentVolume): DiskLocation | undefined => {
-    const [disk, name] = [identifyDisk(volume), nameOf(volume)];
+    const disk = identifyDisk(volume);
+    const name = nameOf(volume);
     if (!disk) return name === undefined ? undefined : { folder: name };
     // Imported volumes have no folders, so another volume on the same disk may have created the folder first.
     if (name && disk.isProvisionedAs?.(name))
@@ -113,7 +114,9 @@ export function createDiskFolders(root: string): DiskFolders {
   return {
     find,
     assign(volume) {
-      const [disk, name, location] = [identifyDisk(volume), nameOf(volume), find(volume)];
+      const disk = identifyDisk(volume);
+      const name = nameOf(volume);
+      const location = find(volume);
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
       // the name can be taken by a retained disk whose volume had the same name
@@ -123,7 +126,8 @@ export function createDiskFolders(root: string): DiskFolders {
       return { folder };
     },
     adopt(volume) {
-      const [disk, name] = [identifyDisk(volume), nameOf(volume)];
+      const disk = identifyDisk(volume);
+      const name = nameOf(volume);
       if (!disk || !name) return;
       const isRetained = volume.status?.phase === "Released" && volume.spec.persistentVolumeReclaimPolicy !== "Delete";
       if ((isRetained || !disk.isProvisionedAs?.(name)) && ownsFolder(volume, disk, name)) record(disk, name);

@@ -91,7 +91,8 @@ export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "va
     case "Lt":
     case "Gt": {
       if (!NUMBER.test(toleration.value ?? "") || !NUMBER.test(taint.value ?? "")) return false;
-      const [a, b] = [BigInt(taint.value ?? "0"), BigInt(toleration.value ?? "0")];
+      const a = BigInt(taint.value ?? "0");
+      const b = BigInt(toleration.value ?? "0");
       return toleration.operator === "Lt" ? a < b : a > b;
     }
     default:

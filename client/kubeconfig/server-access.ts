@@ -88,8 +88,10 @@ function parseServerUrl(server: string): string {
   return `${protocol}//${host}${pathname}`.replace(/\/+$/, "");
 }
 
-const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> =>
-  data.length > 0 ? data : file ? readFile(file) : undefined;
+const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefined> => {
+  if (data.length > 0) return data;
+  return file ? readFile(file) : undefined;
+};
 
 async function loadUserCredentials(
   user: KubeconfigUser,

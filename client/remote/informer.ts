@@ -69,7 +69,8 @@ export class RemoteInformer extends IndexedInformer {
   put(object: ApiObject, isReset = false): void {
     const { namespace = "", name = "", uid } = object.metadata;
     const before = this.get(namespace, name);
-    const [newVersion, oldVersion] = [resourceVersionOf(object), resourceVersionOf(before)];
+    const newVersion = resourceVersionOf(object);
+    const oldVersion = resourceVersionOf(before);
     if (before && !(isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion))) return;
     // the object was recreated, and the watch missed its deletion
     if (before && before.metadata.uid !== uid) this.#drop(before);

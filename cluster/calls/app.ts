@@ -11,7 +11,8 @@ const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 export function createRequestHandler({ server, ca, token }: AdminConnection): App {
   let agent: https.Agent | undefined;
   return (rawRequest, rawResponse) => {
-    const [request, response] = [rawRequest as IncomingMessage, rawResponse as ServerResponse];
+    const request = rawRequest as IncomingMessage;
+    const response = rawResponse as ServerResponse;
     // the server closes idle connections
     agent ??= new https.Agent({ ca, keepAlive: true });
     const isLoopback = LOOPBACK.test(request.socket.remoteAddress ?? "");

@@ -15,12 +15,11 @@ import type { ObjectLike } from "./types.js";
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** Ranks pods by preference: ready, then running, then all others. */
-const podRank = ({ status }: Pod): number =>
-  status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True")
-    ? 2
-    : status?.phase === "Running"
-      ? 1
-      : 0;
+const podRank = ({ status }: Pod): number => {
+  if (status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True"))
+    return 2;
+  return status?.phase === "Running" ? 1 : 0;
+};
 
 /**
  * Returns the named pod, or the highest-ranked pod of the named workload. Source: kubectl's polymorphichelpers

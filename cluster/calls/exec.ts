@@ -50,7 +50,8 @@ export const createExecCall = (context: CallContext): Exec =>
     if (!isRunning(pod, target.container))
       throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
     const overflow = createDeferred();
-    const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.fulfill), collectOutput(MAX_OUTPUT, overflow.fulfill)];
+    const stdout = collectOutput(MAX_OUTPUT, overflow.fulfill);
+    const stderr = collectOutput(MAX_OUTPUT, overflow.fulfill);
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
     const session = await context.pods.exec(
       target,

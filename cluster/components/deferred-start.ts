@@ -58,7 +58,8 @@ function* preloadObjects({ store, server }: ControlPlane, resources: readonly st
 /** `ready` resolves when the cluster has reported readiness. */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
   const initialSync = new DeferredInitialSync(store);
-  const [acceptingWork, finished] = [createDeferred(), createDeferred()];
+  const acceptingWork = createDeferred();
+  const finished = createDeferred();
   let isStopped = false;
   const finish = (): void => {
     acceptingWork.fulfill();

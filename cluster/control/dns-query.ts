@@ -52,11 +52,8 @@ async function describeBackingObjects(
     .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
   const kind = (object: Service): string => {
     const { type, clusterIP, externalName } = object.spec;
-    return type === "ExternalName"
-      ? `ExternalName ${externalName}`
-      : clusterIP === "None"
-        ? "headless"
-        : `${clusterIP}`;
+    if (type === "ExternalName") return `ExternalName ${externalName}`;
+    return clusterIP === "None" ? "headless" : `${clusterIP}`;
   };
   return [
     ...items.map((object) => `Service ${namespace}/${service} (${kind(object)})`),

@@ -65,7 +65,8 @@ export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): Cont
   },
   async "POST port-forward"(query) {
     if (!mayOpenPorts) throw badRequest("this cluster opens no ports on its machine: use kubectl port-forward");
-    const [object, port] = [requiredParameter(query, "object"), requiredParameter(query, "port")];
+    const object = requiredParameter(query, "object");
+    const port = requiredParameter(query, "port");
     return { port: await calls.portForward(object, port, { namespace: optional(query, "namespace") }) };
   },
   "POST logs": async (query) => ({

@@ -142,7 +142,8 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     };
     const tokens = remoteTokens({ client, clock, log, isRunning });
     shutdown.add(tokens.stop);
-    const [activity, journal] = [createActivity(), createJournal(clock)];
+    const activity = createActivity();
+    const journal = createJournal(clock);
     const usage = createUsage(pace, () => informers);
     await mkdir(folder, { recursive: true });
     const dns = await startDns({

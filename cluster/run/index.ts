@@ -102,7 +102,8 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
     },
 
     async "POST run/connect"(query) {
-      const [address, port] = [requiredParameter(query, "address"), Number(requiredParameter(query, "port"))];
+      const address = requiredParameter(query, "address");
+      const port = Number(requiredParameter(query, "port"));
       const { network } = requireSession(query);
       const inner = await network?.connect(address, port).catch(() => undefined);
       if (!inner) throw customError(502, "BadGateway", `no program answers at ${address}:${port}`);

@@ -49,7 +49,8 @@ export class WorkerThread {
   #clusters = 0;
 
   constructor() {
-    const [main, sync] = [new MessageChannel(), new MessageChannel()];
+    const main = new MessageChannel();
+    const sync = new MessageChannel();
     this.#port = main.port1;
     this.#syncPort = sync.port1;
     const ports: ThreadPorts = { port: main.port2, now: sync.port2, signal: this.#signal };

@@ -403,7 +403,8 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   addHardLink(name: string, file: FileNode): void {
-    const [from, to] = [file as DiskFile, this.entryForCreate(name)];
+    const from = file as DiskFile;
+    const to = this.entryForCreate(name);
     callHost(() => linkSync(from.hostPath, to.hostPath));
     this.disk.names.markAdded(to.hostPath);
     const { uid, gid, mode } = file.stat();
@@ -420,7 +421,8 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   move(name: string, to: FolderNode, newName: string): void {
-    const [source, target] = [this.childEntry(name), (to as DiskFolder).entryForCreate(newName)];
+    const source = this.childEntry(name);
+    const target = (to as DiskFolder).entryForCreate(newName);
     if (!source.stats) throw new SystemError("ENOENT");
     // renaming between hard links of the same file is a no-op
     if (source.hostPath === target.hostPath || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino))

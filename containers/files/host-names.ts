@@ -46,7 +46,8 @@ export class HostNames {
 
   /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
   path(folder: string, toHostPath: string): string {
-    let [hostPath, isFolder] = [folder, true];
+    let hostPath = folder;
+    let isFolder = true;
     for (const name of toHostPath.split("/").filter((word) => word !== "")) {
       const child: HostEntry | undefined = isFolder ? this.tryEntry(hostPath, name) : undefined;
       hostPath =

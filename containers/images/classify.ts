@@ -44,7 +44,9 @@ const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 export function listPrograms(layer: FolderEntry): ProgramNames {
   const cached = programNamesCache.get(layer);
   if (cached) return cached;
-  const [found, missing, installed] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  const found = new Set<string>();
+  const missing = new Set<string>();
+  const installed = new Set<string>();
   const links: [name: string, target: string][] = [];
   const walk = (entries: Readonly<Record<string, LayerEntry>>, path = ""): void => {
     for (const [name, entry] of Object.entries(entries)) {
@@ -73,11 +75,8 @@ function isLongSleep([name = "", ...args]: readonly string[]): boolean {
   if (baseName(name) !== "sleep") return false;
   const seconds = args.map((word) => {
     const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
-    return number === undefined
-      ? /^inf(?:inity)?$/.test(word)
-        ? Number.POSITIVE_INFINITY
-        : 0
-      : Number(number) * UNITS[unit];
+    if (number !== undefined) return Number(number) * UNITS[unit];
+    return /^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0;
   });
   return seconds.reduce((sum, duration) => sum + duration, 0) >= LONG_SLEEP_SECONDS;
 }

@@ -2,7 +2,8 @@
 
 /** Computes arctan(1/x) in fixed point, multiplied by `scale`. */
 function arcTangent(x: bigint, scale: bigint): bigint {
-  let [sum, power] = [0n, scale / x];
+  let sum = 0n;
+  let power = scale / x;
   for (let i = 1n, sign = 1n; power !== 0n; i += 2n, sign = -sign) {
     sum += (sign * power) / i;
     power /= x * x;

@@ -5,7 +5,8 @@ import { dialHost, NameError, Unreachable } from "../shell/system/connection.js"
 
 /** The longest line that is accepted. */
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
-const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1000, 10_000];
+const MIN_BACKOFF_MS = 1000;
+const MAX_BACKOFF_MS = 10_000;
 
 /**
  * Runs `work`, and rethrows any error from a timer of this process. The error then fails the receiving server, not the

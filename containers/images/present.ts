@@ -114,10 +114,8 @@ const UNSIMULATED_STUB = executable(unsimulatedStub);
  */
 export function withUnsimulatedPrograms(image: Image, name: string): Image {
   if (!Object.hasOwn(IMAGE_PROGRAMS, name)) return markIncomplete(image);
-  const [imagePrograms, basePrograms] = [
-    parseNameSet(IMAGE_PROGRAMS[name]),
-    parseNameSet(isAlpine(image.layer) ? ALPINE_PROGRAMS : DEBIAN_PROGRAMS),
-  ];
+  const imagePrograms = parseNameSet(IMAGE_PROGRAMS[name]);
+  const basePrograms = parseNameSet(isAlpine(image.layer) ? ALPINE_PROGRAMS : DEBIAN_PROGRAMS);
   const { installed } = listPrograms(image.layer);
   const addedEntries = [...imagePrograms, ...basePrograms]
     .filter((program) => program !== "" && !installed.has(program))

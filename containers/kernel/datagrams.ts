@@ -16,7 +16,8 @@ interface UdpSocket {
 }
 
 const LOOPBACK = "127.0.0.1";
-const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
+const FIRST_PORT = 32_768;
+const LAST_PORT = 60_999;
 /** The maximum number of conntrack entries per socket. */
 const MAX_TRACKED_ENDPOINTS = 1000;
 

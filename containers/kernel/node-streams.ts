@@ -57,7 +57,8 @@ export function toByteSink(stream: Writable): ByteSink {
         stop();
         done(isRead);
       };
-      const [drained, closed] = [settle(true), settle(false)];
+      const drained = settle(true);
+      const closed = settle(false);
       stream.on("drain", drained);
       stream.on("close", closed);
       return stop;

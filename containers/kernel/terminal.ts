@@ -27,7 +27,13 @@ export interface OpenTerminal {
 const INPUT_CAPACITY = 65_536;
 const noop = (): void => {};
 const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
-const [CTRL_D, BACKSPACE, NEWLINE, RETURN, KILL_LINE, KILL_WORD, DELETE] = [4, 8, 10, 13, 21, 23, 127];
+const CTRL_D = 4;
+const BACKSPACE = 8;
+const NEWLINE = 10;
+const RETURN = 13;
+const KILL_LINE = 21;
+const KILL_WORD = 23;
+const DELETE = 127;
 
 /** Converts LF to CRLF, like the ONLCR flag. */
 function toCrlf(bytes: Uint8Array): Uint8Array {

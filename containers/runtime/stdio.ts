@@ -42,7 +42,8 @@ export function commandStdio(
   { stdin, stdout, stderr }: ProcessStreams,
   size: WindowSize | undefined,
 ): Stdio {
-  const [source, sink] = [stdin && toByteSource(stdin), stdout && toByteSink(stdout)];
+  const source = stdin && toByteSource(stdin);
+  const sink = stdout && toByteSink(stdout);
   if (size) return terminalStdio(kernel, size, source, sink);
   return createStdio(
     source ? readableDescriptor(source) : DEV_NULL,

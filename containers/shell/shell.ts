@@ -42,7 +42,8 @@ export const createShellProgram =
       const [path, ...positional] = rest;
       if (path === undefined || found.includes("s")) {
         shell.positional = rest;
-        const [input, errors] = [process.descriptors.get(0), process.descriptors.get(2)];
+        const input = process.descriptors.get(0);
+        const errors = process.descriptors.get(2);
         const { terminal } = input ?? {};
         // If the commands come from an attached user, end supervision, so that the user sees errors as under `kubectl
         // exec`.

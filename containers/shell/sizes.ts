@@ -4,7 +4,9 @@ const UNITS = ["", "K", "M", "G", "T", "P", "E"];
 
 /** Formats a size with busybox's rounding, such as `512` or `4.0K`. */
 export function formatHumanSize(bytes: number): string {
-  let [value, tenths, unit] = [Math.floor(bytes), 0, 0];
+  let value = Math.floor(bytes);
+  let tenths = 0;
+  let unit = 0;
   while (value >= 1024) {
     tenths = Math.floor(((value % 1024) * 10 + 512) / 1024);
     value = Math.floor(value / 1024);
@@ -22,7 +24,8 @@ export const formatRoundedSize = (bytes: number): string =>
 
 /** Formats a size as GNU does, rounding up and omitting the fraction from 10 on: `512`, `4.0K`, `12K`. */
 export function formatGnuSize(bytes: number): string {
-  let [value, unit] = [bytes, 0];
+  let value = bytes;
+  let unit = 0;
   for (; value >= 1024; unit++) value /= 1024;
   if (unit === 0) return String(value);
   const tenths = Math.ceil(value * 10) / 10;

@@ -147,7 +147,8 @@ export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
   const surplus = alive.length - (deployment.spec.revisionHistoryLimit ?? 0);
   if (surplus <= 0) return [];
   const compare = (a: ReplicaSet, b: ReplicaSet): number => {
-    const [ra, rb] = [revisionOf(a), revisionOf(b)];
+    const ra = revisionOf(a);
+    const rb = revisionOf(b);
     return ra === undefined || rb === undefined || ra === rb ? byAge(a, b) : compareInt64(ra, rb);
   };
   return alive

@@ -54,10 +54,8 @@ export const deviceTaintEvictionController: Controller = {
         const pod = pods.get(namespace, name);
         if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
         const { uid = "" } = pod.metadata;
-        const [now, due] = [
-          ctx.clock.now(),
-          podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list()),
-        ];
+        const now = ctx.clock.now();
+        const due = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list());
         if (due === Number.POSITIVE_INFINITY) {
           if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;

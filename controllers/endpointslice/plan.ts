@@ -220,7 +220,8 @@ function bestFit(slices: readonly EndpointSlice[], more: number, max: number): E
 }
 
 function isPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
-  const [a, b] = [slice.metadata.labels ?? {}, placeholder.metadata.labels ?? {}];
+  const a = slice.metadata.labels ?? {};
+  const b = placeholder.metadata.labels ?? {};
   const sameLabels = Object.keys({ ...a, ...b }).every((k) => (a[k] ?? "") === (b[k] ?? ""));
   return sameLabels && endpointsOf(slice).length === 0 && (slice.ports ?? []).length === 0;
 }

@@ -146,7 +146,8 @@ function planTransfers(
       { zone: "", count: 0 },
     );
   for (;;) {
-    const [from, to] = [largest(givers, 1), largest(receivers, -1)];
+    const from = largest(givers, 1);
+    const to = largest(receivers, -1);
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { gives, gets };
     add(gives, from.zone, 1);
     add(gets, to.zone, 1);

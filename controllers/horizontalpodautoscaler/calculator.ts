@@ -146,7 +146,9 @@ export function proposeForUtilization(
   const requests = getRequests();
   return propose(input, groups, {
     ratio(samples) {
-      let [used, requested, count] = [0, 0, 0];
+      let used = 0;
+      let requested = 0;
+      let count = 0;
       for (const [pod, { value }] of samples) {
         const request = requests.get(pod);
         if (request === undefined) continue;

@@ -124,7 +124,8 @@ function stabilizeWithBehavior(
   const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
     now - stabilizationWindowSeconds * 1000;
   const within = (cutoff: number): number[] => recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
-  const [upSince, downSince] = [since(up), since(down)];
+  const upSince = since(up);
+  const downSince = since(down);
   const replicas = Math.min(
     Math.max(current, Math.min(desired, ...within(upSince))),
     Math.max(desired, ...within(downSince)),

@@ -36,7 +36,8 @@ export class Indexes {
   }
 
   has(index: number): boolean {
-    let [low, high] = [0, this.intervals.length];
+    let low = 0;
+    let high = this.intervals.length;
     while (high > low) {
       const middle = (low + high) >> 1;
       if (this.intervals[middle][1] >= index) high = middle;
@@ -58,9 +59,12 @@ export class Indexes {
 
   /** How many indexes are in both sets. */
   overlap(other: Indexes): number {
-    let [i, j, count] = [0, 0, 0];
+    let i = 0;
+    let j = 0;
+    let count = 0;
     while (i < this.intervals.length && j < other.intervals.length) {
-      const [a, b] = [this.intervals[i], other.intervals[j]];
+      const a = this.intervals[i];
+      const b = other.intervals[j];
       count += Math.max(0, Math.min(a[1], b[1]) - Math.max(a[0], b[0]) + 1);
       if (a[1] <= b[1]) i++;
       if (b[1] <= a[1]) j++;

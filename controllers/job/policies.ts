@@ -28,7 +28,8 @@ function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement):
     const code = status.state?.terminated?.exitCode;
     if (!code || (rule.containerName !== undefined && rule.containerName !== status.name)) return false;
     const listed = rule.values?.includes(code) ?? false;
-    return rule.operator === "In" ? listed : rule.operator === "NotIn" ? !listed : false;
+    if (rule.operator === "In") return listed;
+    return rule.operator === "NotIn" ? !listed : false;
   };
   return pod.status?.containerStatuses?.find(matches) ?? pod.status?.initContainerStatuses?.find(matches);
 }

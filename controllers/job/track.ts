@@ -24,7 +24,8 @@ export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string
     succeeded: succeeded.filter((uid) => tracked.has(uid)),
     failed: failed.filter((uid) => tracked.has(uid)),
   };
-  const [newlySucceeded, newlyFailed] = [succeeded.length - left.succeeded.length, failed.length - left.failed.length];
+  const newlySucceeded = succeeded.length - left.succeeded.length;
+  const newlyFailed = failed.length - left.failed.length;
   if (newlySucceeded === 0 && newlyFailed === 0) return status;
   return {
     ...status,
@@ -85,7 +86,8 @@ export function planTracking(
   };
   const doneIndexes: number[] = [];
   const release: Pod[] = [];
-  let [changed, more] = [false, false];
+  let changed = false;
+  let more = false;
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isFailed = isPodFailed(pod, job);

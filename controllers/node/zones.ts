@@ -96,7 +96,8 @@ export class Zones {
         this.setEvictionRate(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
       zone.state = state;
     }
-    return isFullyDisrupted ? "stop" : wasFullyDisrupted ? "resume" : undefined;
+    if (isFullyDisrupted) return "stop";
+    return wasFullyDisrupted ? "resume" : undefined;
   }
 
   /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */

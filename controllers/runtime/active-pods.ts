@@ -18,7 +18,8 @@ export const byProgress = (a: Pod, b: Pod): number =>
 
 /** Pods with more restarts first. */
 export function byRestarts(a: Pod, b: Pod): number {
-  const [restartsA, restartsB] = [maxRestarts(a), maxRestarts(b)];
+  const restartsA = maxRestarts(a);
+  const restartsB = maxRestarts(b);
   return restartsB.regular - restartsA.regular || restartsB.sidecar - restartsA.sidecar;
 }
 

@@ -48,7 +48,8 @@ export function enqueueOwnersHandler<T extends ApiObject>({
   return {
     add: enqueueOwners,
     update(dependent, old) {
-      const [now, before] = [controllerOf(dependent), controllerOf(old)];
+      const now = controllerOf(dependent);
+      const before = controllerOf(old);
       if (before && before.uid !== now?.uid) enqueueController(old);
       if (now || before || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
     },

@@ -38,6 +38,7 @@ export function scoreAffinity(
       0,
     );
   const raw = nodes.map(scoreOf);
-  const [min, max] = [Math.min(...raw), Math.max(...raw)];
+  const min = Math.min(...raw);
+  const max = Math.max(...raw);
   return raw.map((score) => (max === min ? 0 : Math.floor((100 * (score - min)) / (max - min))));
 }

@@ -90,7 +90,8 @@ function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
 /** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
 function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
   if (!now || !old) return !now;
-  const [before, after] = [podRequests(old), podRequests(now)];
+  const before = podRequests(old);
+  const after = podRequests(now);
   return ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].some(
     (name) => amountOf(waiting.requests, name) > 0 && amountOf(before, name) > amountOf(after, name),
   );
@@ -153,7 +154,8 @@ function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
     const values = keys.flatMap((key) => node?.metadata.labels?.[key] ?? []);
     return node && values.length === keys.length ? values : undefined;
   };
-  const [before, after] = [domains(old), domains(now)];
+  const before = domains(old);
+  const after = domains(now);
   return !same(before, after) || (!!after && !same(old?.spec?.taints, now?.spec?.taints));
 }
 

@@ -111,7 +111,8 @@ export function scoreSpread(
     }
   }
   const rounded = raw.map(Math.round);
-  const [min, max] = [Math.min(...rounded), Math.max(...rounded)];
+  const min = Math.min(...rounded);
+  const max = Math.max(...rounded);
   const scores = rounded.map((score) => (max === 0 ? 100 : Math.floor((100 * (max + min - score)) / max)));
   if (scored.length === nodes.length) return scores;
   const byNode = new Map(scored.map((node, i) => [node, scores[i]]));

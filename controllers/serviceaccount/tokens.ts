@@ -24,7 +24,8 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
   name: "service-account-token-controller",
   start(ctx: ControllerContext): RunningController {
     const client = ctx.client.as("system:kube-controller-manager", "kube-controller-manager");
-    const [secrets, accounts] = [client.resource(SECRETS), client.resource(SERVICE_ACCOUNTS)];
+    const secrets = client.resource(SECRETS);
+    const accounts = client.resource(SERVICE_ACCOUNTS);
     const [secretInformer, accountInformer]: Informer[] = [
       ctx.informers.informer(SECRETS),
       ctx.informers.informer(SERVICE_ACCOUNTS),

@@ -165,7 +165,8 @@ export function createWriter(client: Client): VolumeWriter {
       if (isVolumeBoundToClaim(planned, claim) && planned.spec.claimRef?.uid === claim.metadata.uid) return planned;
       const volume = await changeVolume(planned, (latest) => {
         const current = latest.spec.claimRef;
-        const [hasUid, isForClaim] = [current?.uid === claim.metadata.uid, isVolumeBoundToClaim(latest, claim)];
+        const hasUid = current?.uid === claim.metadata.uid;
+        const isForClaim = isVolumeBoundToClaim(latest, claim);
         // If another claim has taken the volume, write nothing. The check below reports the conflict.
         if (current && !hasUid && !isForClaim) return undefined;
         if (hasUid && isForClaim) return undefined;

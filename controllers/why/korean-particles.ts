@@ -10,7 +10,8 @@ const RIEUL = 8;
 
 function finalOfHangul(syllable: string): FinalSound {
   const final = (syllable.charCodeAt(0) - FIRST_SYLLABLE) % FINALS;
-  return final === 0 ? "vowel" : final === RIEUL ? "rieul" : "consonant";
+  if (final === 0) return "vowel";
+  return final === RIEUL ? "rieul" : "consonant";
 }
 
 /** A trailing zero is read 영, 십, 백, 천 or 만, which all end with a consonant. */
@@ -20,8 +21,10 @@ const DIGITS = "영일이삼사오육칠팔구";
 function finalOfLatin(word: string): FinalSound {
   const lower = word.toLowerCase();
   // abbreviations are spelled out, and only 엘, 알, 엠 and 엔 end with a consonant
-  if (word === word.toUpperCase() || !/[aeiouy]/.test(lower))
-    return /[lr]$/.test(lower) ? "rieul" : /[mn]$/.test(lower) ? "consonant" : "vowel";
+  if (word === word.toUpperCase() || !/[aeiouy]/.test(lower)) {
+    if (/[lr]$/.test(lower)) return "rieul";
+    return /[mn]$/.test(lower) ? "consonant" : "vowel";
+  }
   if (/le?$/.test(lower)) return "rieul";
   // A final m, n or ng is transcribed as a consonant, as in 시스템, 볼륨, 존 and 스테이징.
   if (/([mn]e?|ng)$/.test(lower)) return "consonant";

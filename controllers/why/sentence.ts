@@ -24,7 +24,8 @@ export const subject = ({ kind, name }: NamedObject): Phrase =>
 /** Formats a duration, rounding up: `20 s`, `4 min 10 s`, `2 h 5 min`. */
 function formatSpan(ms: number): Phrase {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
-  const [minutes, hours] = [Math.floor(seconds / 60), Math.floor(seconds / 3600)];
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(seconds / 3600);
   if (seconds < 60) return say`${seconds} s`;
   if (seconds < 3600) return seconds % 60 ? say`${minutes} min ${seconds % 60} s` : say`${minutes} min`;
   return minutes % 60 ? say`${hours} h ${minutes % 60} min` : say`${hours} h`;

@@ -15,7 +15,9 @@ export function lex(text: string): CorefileToken[] {
   const tokens: CorefileToken[] = [];
   let line = 1;
   let word: { text: string; readonly line: number } | undefined;
-  let [quoted, escaped, comment] = [false, false, false];
+  let quoted = false;
+  let escaped = false;
+  let comment = false;
   const endToken = (): void => {
     if (word) tokens.push(word);
     word = undefined;

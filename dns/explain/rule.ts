@@ -21,7 +21,8 @@ const withoutTarget = (rule: string): DnsExplanation => ({ rule, place: undefine
 
 /** The labels before the cluster's domain; undefined for names outside of it. */
 function relativeLabels(name: string, domain: string): readonly string[] | undefined {
-  const [labels, zone] = [splitLabels(name.toLowerCase()), splitLabels(domain)];
+  const labels = splitLabels(name.toLowerCase());
+  const zone = splitLabels(domain);
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 

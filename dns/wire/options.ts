@@ -10,7 +10,9 @@ const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
   // client subnet (RFC 7871): family, source prefix length, scope prefix length
   8: (bytes) => {
     if (bytes.length < 4) return false;
-    const [family, source, scope] = [bytes.readUInt16BE(0), bytes[2], bytes[3]];
+    const family = bytes.readUInt16BE(0);
+    const source = bytes[2];
+    const scope = bytes[3];
     const maxBits = family === 1 ? 32 : family === 2 ? 128 : undefined;
     return maxBits === undefined ? family === 0 && source === 0 : source <= maxBits && scope <= maxBits;
   },

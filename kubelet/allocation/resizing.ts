@@ -38,7 +38,8 @@ import {
 
 /** How long a container runtime takes to change the resources of a container. */
 const RESIZE_DURATION = { brisk: 300, real: 1500 };
-const [PENDING, IN_PROGRESS] = ["PodResizePending", "PodResizeInProgress"];
+const PENDING = "PodResizePending";
+const IN_PROGRESS = "PodResizeInProgress";
 
 interface Resize {
   /** The resources that the node has allocated to the pod. */
@@ -162,7 +163,8 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
   const actuate = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
     const events: PodEvent[] = [];
     for (const container of runtime.containers) {
-      const [from, to] = [resize.actual.get(container.spec.name), resize.allocated.get(container.spec.name)];
+      const from = resize.actual.get(container.spec.name);
+      const to = resize.allocated.get(container.spec.name);
       if (!to) continue;
       if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, timestamp(now())));
       setResources(container, to);
@@ -183,7 +185,8 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
   return {
     recover(pod, runtime) {
       const allocated = readAllocationFromStatus(pod);
-      const [pending, progress] = [podCondition(pod, PENDING), podCondition(pod, IN_PROGRESS)];
+      const pending = podCondition(pod, PENDING);
+      const progress = podCondition(pod, IN_PROGRESS);
       if (!pending && !progress && isSameAllocation(allocated, readRequestedAllocation(pod))) return;
       resizes.set(runtime, {
         allocated,

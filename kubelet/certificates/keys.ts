@@ -39,7 +39,9 @@ export async function generateKeyAndProof(
 ): Promise<{ readonly privateKey: string; readonly stubPKCS10Request: string }> {
   const type = KEY_TYPES[keyType];
   const { publicKey, privateKey } = await type.generate();
-  const [version, subject, attributes] = [unsigned(Buffer.of(0)), sequence([]), context(0, Buffer.of(), true)];
+  const version = unsigned(Buffer.of(0));
+  const subject = sequence([]);
+  const attributes = context(0, Buffer.of(), true);
   const content = sequence([version, subject, publicKey.export({ type: "spki", format: "der" }), attributes]);
   const request = sequence([content, sequence(type.algorithm), bitString(sign(type.hash, content, privateKey))]);
   return {

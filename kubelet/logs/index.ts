@@ -161,8 +161,10 @@ class OpenLog implements LogWriter {
   }
 }
 
-const parseStreamName = (stream: string | undefined): OutputName | undefined =>
-  stream === "Stdout" ? "stdout" : stream === "Stderr" ? "stderr" : undefined;
+const parseStreamName = (stream: string | undefined): OutputName | undefined => {
+  if (stream === "Stdout") return "stdout";
+  return stream === "Stderr" ? "stderr" : undefined;
+};
 
 /**
  * Removes a log directory synchronously. An asynchronous removal could delete logs that a snapshot restore has since

@@ -62,8 +62,10 @@ const uuid = (hex: string): string =>
 /** Returns the node's allocatable resources, even before its first status report. */
 export const allocatableOf = ({
   status: { allocatable, capacity } = {},
-}: Pick<Node, "status">): Record<string, string> =>
-  isNonEmpty(allocatable) ? allocatable : isNonEmpty(capacity) ? capacity : DEFAULT_CAPACITY;
+}: Pick<Node, "status">): Record<string, string> => {
+  if (isNonEmpty(allocatable)) return allocatable;
+  return isNonEmpty(capacity) ? capacity : DEFAULT_CAPACITY;
+};
 
 /**
  * Recomputes `allocatable` after a client changes an extended resource's capacity, such as `nvidia.com/gpu`. Returns

@@ -55,12 +55,12 @@ function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phra
 type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
 
 /** What the user can do about a fault. */
-const suggestRemedy = (message: string): Phrase =>
-  /not found|non-existent|couldn't find|matched zero/.test(message)
-    ? say`the missing object is created`
-    : /^(Mount|Map)Volume\./.test(message)
-      ? say`the cause is fixed; it is retried with backoff`
-      : say`the pod spec is fixed`;
+const suggestRemedy = (message: string): Phrase => {
+  if (/not found|non-existent|couldn't find|matched zero/.test(message)) return say`the missing object is created`;
+  return /^(Mount|Map)Volume\./.test(message)
+    ? say`the cause is fixed; it is retried with backoff`
+    : say`the pod spec is fixed`;
+};
 
 function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase {
   if (message.includes("PodCertificateRequest was permanently")) return say`the pod is deleted and created again`;

@@ -59,12 +59,12 @@ function explainBlockedConnection(
   { to: place, protocol, since }: TrackedConnection,
   about: NamedObject,
 ): DecisionStatement {
-  const peerName = ({ address, pod: peerPod }: PolicyPeer): Phrase =>
-    peerPod
-      ? peerPod.namespace === about.namespace
-        ? verbatim(peerPod.name)
-        : say`${peerPod.name} in namespace ${peerPod.namespace}`
-      : verbatim(address);
+  const peerName = ({ address, pod: peerPod }: PolicyPeer): Phrase => {
+    if (!peerPod) return verbatim(address);
+    return peerPod.namespace === about.namespace
+      ? verbatim(peerPod.name)
+      : say`${peerPod.name} in namespace ${peerPod.namespace}`;
+  };
   const port = say`port ${place.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
   const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
   const traffic = direction === "Egress" ? say`traffic from ${pod.name}` : say`traffic to ${pod.name}`;

@@ -34,7 +34,8 @@ export async function run(
   skipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
-  const [result, error] = [collector(), collector()];
+  const result = collector();
+  const error = collector();
   const execution = container.exec(command, { stdout: result.stream, stderr: error.stream }, undefined, skipped);
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {

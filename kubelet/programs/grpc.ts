@@ -55,7 +55,8 @@ export function checkHealth(
       "user-agent": userAgent,
     });
     const chunks: Buffer[] = [];
-    let [code, text] = [0, ""];
+    let code = 0;
+    let text = "";
     const readStatus = (headers: Record<string, unknown>): void => {
       code = Number(headers["grpc-status"] ?? code);
       text = String(headers["grpc-message"] ?? text);

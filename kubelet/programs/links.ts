@@ -16,7 +16,9 @@ export type HostPathOf = (folder: string, path: string) => string;
 export function kindOf(path: string): FileKind | undefined {
   try {
     const stats = lstatSync(path);
-    return stats.isDirectory() ? "directory" : stats.isFile() ? "file" : stats.isSymbolicLink() ? "link" : undefined;
+    if (stats.isDirectory()) return "directory";
+    if (stats.isFile()) return "file";
+    return stats.isSymbolicLink() ? "link" : undefined;
   } catch {
     return undefined;
   }

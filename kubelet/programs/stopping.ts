@@ -108,10 +108,8 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     };
     const stopInOrder = async (): Promise<void> => {
       if (starts.length > 0) await grace.wait(Promise.all(starts));
-      const [regularContainers, sidecars] = [
-        toStop.filter((container) => !isSidecar(container)),
-        toStop.filter(isSidecar),
-      ];
+      const regularContainers = toStop.filter((container) => !isSidecar(container));
+      const sidecars = toStop.filter(isSidecar);
       const ended = Promise.all(regularContainers.map(terminateAfterHook));
       if (sidecars.length > 0) await grace.wait(ended);
       for (const container of sidecars) await grace.wait(terminateAfterHook(container));

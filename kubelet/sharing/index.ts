@@ -40,7 +40,8 @@ export interface Sharing {
   stop(): Promise<void>;
 }
 
-const [RENEWING_MS, SHARING_MS] = [1000, 2000];
+const RENEWING_MS = 1000;
+const SHARING_MS = 2000;
 /** Renewals are spread over this time. */
 const SPREAD_MS = 10_000;
 /** The label of the Leases of processes. */

@@ -46,7 +46,8 @@ export class HeldLeases {
 
   /** Returns the latest known version of a Lease. */
   find(name: string): NodeLease | undefined {
-    const [cached, handedOver] = [this.options.informer.get(LEASE_NAMESPACE, name), this.handedOver.get(name)];
+    const cached = this.options.informer.get(LEASE_NAMESPACE, name);
+    const handedOver = this.handedOver.get(name);
     if (handedOver && (!cached || versionOf(cached) <= versionOf(handedOver))) return handedOver;
     this.handedOver.delete(name);
     return cached;

@@ -78,8 +78,10 @@ export function createOwnNodes(all: Informers): OwnNodes {
   const localNodes = new Set<string>();
   const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", localNodes);
   const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", localNodes);
-  const informerFor = (ref: ResourceRef): unknown =>
-    isSame(ref, NODES) ? nodes : isSame(ref, PODS) ? pods : all.informer(ref);
+  const informerFor = (ref: ResourceRef): unknown => {
+    if (isSame(ref, NODES)) return nodes;
+    return isSame(ref, PODS) ? pods : all.informer(ref);
+  };
   return {
     informers: { informer: (ref) => informerFor(ref) as never, stop: () => all.stop() },
     has: (node) => localNodes.has(node),

@@ -210,7 +210,8 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
     ...foreignFields(old),
   };
   // InPlacePodLevelResourcesVerticalScaling (on in 1.36): every pod reports its pod-level resources.
-  const [requests, limits] = [podRequirements(pod, "requests"), podRequirements(pod, "limits")];
+  const requests = podRequirements(pod, "requests");
+  const limits = podRequirements(pod, "limits");
   if (Object.keys(requests).length > 0) status.allocatedResources = requests;
   status.resources = {
     ...(Object.keys(limits).length > 0 ? { limits } : {}),

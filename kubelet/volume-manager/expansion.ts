@@ -31,7 +31,8 @@ const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 export function nodeExpansionSize(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
   if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
-  const [claimSize, volumeSize] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
+  const claimSize = claim.status.capacity?.storage;
+  const volumeSize = volume.spec.capacity?.storage;
   if (claimSize === undefined || volumeSize === undefined || compareQuantity(claimSize, volumeSize) >= 0)
     return undefined;
   const state = resizeState(claim);

@@ -14,7 +14,8 @@ interface VolumeUses {
 
 /** The names of the volumes that containers mount, and of those that they use as devices. */
 function collectVolumeUses({ spec }: Pod): VolumeUses {
-  const [mounts, devices] = [new Set<string>(), new Set<string>()];
+  const mounts = new Set<string>();
+  const devices = new Set<string>();
   for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
     for (const container of list ?? []) {
       for (const { name } of container.volumeMounts ?? []) mounts.add(name);
@@ -67,8 +68,10 @@ export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
 export const claimOf = (
   pod: Pick<Pod, "metadata">,
   { name, persistentVolumeClaim, ephemeral }: core.Volume,
-): string | undefined =>
-  persistentVolumeClaim ? persistentVolumeClaim.claimName : ephemeral ? `${pod.metadata.name}-${name}` : undefined;
+): string | undefined => {
+  if (persistentVolumeClaim) return persistentVolumeClaim.claimName;
+  return ephemeral ? `${pod.metadata.name}-${name}` : undefined;
+};
 
 /** The claims that the pod needs on its node. */
 export const claimsOf = (pod: Pod): string[] =>

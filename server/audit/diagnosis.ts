@@ -45,7 +45,8 @@ export function noteIgnoredStatus(
   current?: ApiObject,
 ): void {
   if (kind.schema.builtIn || !kind.status || subresource || !ctx.annotate) return;
-  const [sent, stored] = [fieldOf(object, "status"), fieldOf(current, "status")];
+  const sent = fieldOf(object, "status");
+  const stored = fieldOf(current, "status");
   if (sent === stored || typeof sent !== "object" || sent === null) return;
   const changed = Object.entries(sent).filter(([name, value]) => hasNewValue(value, fieldOf(stored, name)));
   annotatePaths(

@@ -118,7 +118,10 @@ export function createAuthenticator({
         () =>
           then(
             firstSuccess(authenticators, (authenticate) => authenticate(request)),
-            (user) => (user ? addAuthenticatedGroup(user) : anonymous ? ANONYMOUS : undefined),
+            (user) => {
+              if (user) return addAuthenticatedGroup(user);
+              return anonymous ? ANONYMOUS : undefined;
+            },
           ),
         onFailure,
       ),

@@ -24,6 +24,7 @@ export const bootstrapTokenAuthenticator =
   };
 
 function constantTimeEqual(expected: string, actual: string): boolean {
-  const [a, b] = [Buffer.from(expected), Buffer.from(actual)];
+  const a = Buffer.from(expected);
+  const b = Buffer.from(actual);
   return a.length === b.length && timingSafeEqual(a, b);
 }

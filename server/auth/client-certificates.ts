@@ -66,7 +66,8 @@ export function clientCertificateAuthenticator(
       client = parsePeerCertificates(certificates);
       connections.set(socket, client);
     }
-    const [time, current] = [now(), authorities()];
+    const time = now();
+    const current = authorities();
     let { verification } = client;
     if (verification?.authorities !== current || time < verification.from || verification.until < time) {
       verification = verifyClientCertificate(client, current, time);
@@ -92,10 +93,8 @@ function verifyClientCertificate(
   // cache the failure only briefly, because the certificate may become valid later
   if ("fault" in verdict) return { fault: verdict.fault, authorities, from: now, until: now + FAILURE_CACHE_MS };
   const { chain } = verdict;
-  const [from, until] = [
-    Math.max(...chain.map(({ notBefore }) => notBefore)),
-    Math.min(...chain.map(({ notAfter }) => notAfter)),
-  ];
+  const from = Math.max(...chain.map(({ notBefore }) => notBefore));
+  const until = Math.min(...chain.map(({ notAfter }) => notAfter));
   return { user: userFromCertificate(certificate), authorities, from, until };
 }
 

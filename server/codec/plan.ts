@@ -203,11 +203,15 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
   const go = goType(type);
   switch (type.name) {
     case "string":
-      return (value, tracker) =>
-        typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, tracker);
+      return (value, tracker) => {
+        if (typeof value === "string") return value;
+        return value === null ? undefined : typeMismatch(value, go, tracker);
+      };
     case "bool":
-      return (value, tracker) =>
-        typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, tracker);
+      return (value, tracker) => {
+        if (typeof value === "boolean") return value;
+        return value === null ? undefined : typeMismatch(value, go, tracker);
+      };
     case "float64":
       return (value, tracker) => {
         if (typeof value === "number" || typeof value === "bigint") return Number(value);

@@ -77,8 +77,10 @@ function isPlain(value: ExactJson): boolean {
 }
 
 /** Decodes a free-form field losslessly. */
-const decodeRaw = (value: ExactJson): unknown =>
-  isPlain(value) ? value : value instanceof RawText ? value : new RawText(stringifyLossless(value));
+const decodeRaw = (value: ExactJson): unknown => {
+  if (isPlain(value)) return value;
+  return value instanceof RawText ? value : new RawText(stringifyLossless(value));
+};
 
 /** Caches the FieldsV1 values that are known to be plain JSON. */
 export const plainFields = new WeakSet<object>();

@@ -96,11 +96,8 @@ function escapeCharacter(c: string): string {
   if (known) return `\\${known}`;
   const code = c.codePointAt(0) as number;
   const hex = code.toString(16).toUpperCase();
-  return code <= 0xff
-    ? `\\x${hex.padStart(2, "0")}`
-    : code <= 0xffff
-      ? `\\u${hex.padStart(4, "0")}`
-      : `\\U${hex.padStart(8, "0")}`;
+  if (code <= 0xff) return `\\x${hex.padStart(2, "0")}`;
+  return code <= 0xffff ? `\\u${hex.padStart(4, "0")}` : `\\U${hex.padStart(8, "0")}`;
 }
 
 type Style = "plain" | "single" | "double" | "literal";
@@ -310,9 +307,11 @@ export function compareNaturally(a: string, b: string): number {
   const x = [...a];
   const y = [...b];
   for (let i = 0; i < x.length && i < y.length; i++) {
-    const [p, q] = [x[i], y[i]];
+    const p = x[i];
+    const q = y[i];
     if (p === q) continue;
-    const [pl, ql] = [isLetter(p), isLetter(q)];
+    const pl = isLetter(p);
+    const ql = isLetter(q);
     if (pl !== ql) return pl ? 1 : -1;
     const codes = (p.codePointAt(0) as number) - (q.codePointAt(0) as number);
     if (pl) return codes;

@@ -9,9 +9,13 @@ interface Login {
 }
 
 const VERSION = 5;
-const [NO_LOGIN, PASSWORD, NO_ACCEPTABLE_METHODS] = [0, 2, 0xff];
+const NO_LOGIN = 0;
+const PASSWORD = 2;
+const NO_ACCEPTABLE_METHODS = 0xff;
 const CONNECT = 1;
-const [IPV4, NAME, IPV6] = [1, 3, 4];
+const IPV4 = 1;
+const NAME = 3;
+const IPV6 = 4;
 
 const REPLY_ERRORS = [
   "general SOCKS server failure",
@@ -54,7 +58,8 @@ function check(version: number | undefined): void {
 }
 
 async function logIn(socket: Duplex, reader: ProxyResponseReader, { name, password }: Login): Promise<void> {
-  const [user, secret] = [Buffer.from(name), Buffer.from(password)];
+  const user = Buffer.from(name);
+  const secret = Buffer.from(password);
   if (user.length > 255 || secret.length > 255) throw new Error("invalid username/password");
   socket.write(Buffer.from([1, user.length, ...user, secret.length, ...secret]));
   const [version, status] = await reader.readBytes(2);

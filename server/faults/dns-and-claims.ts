@@ -87,7 +87,8 @@ export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, s
   if (!operations.includes(operation)) throw invalidFault(`operation must be ${oneOf(operations)}`);
   if ("message" in input && typeof input.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
-  const [name, namespace] = [anyOf(fault.claim, compilePattern), anyOf(fault.namespace, compilePattern)];
+  const name = anyOf(fault.claim, compilePattern);
+  const namespace = anyOf(fault.namespace, compilePattern);
   return {
     ...fault,
     effect: fault.message ?? CLAIM_ERRORS[operation],

@@ -35,7 +35,8 @@ const splitGroup = (word: string): readonly [string, string | undefined] => {
 /** Matches a resource by its plural name, which may end with a wildcard. */
 function matchPlural(word: string): ResourceMatcher {
   const [name, qualifier] = splitGroup(word);
-  const [resource, group] = [compilePattern(name), qualifier === undefined ? () => true : compilePattern(qualifier)];
+  const resource = compilePattern(name);
+  const group = qualifier === undefined ? () => true : compilePattern(qualifier);
   return (request) => resource(request.resource) && group(request.group);
 }
 
@@ -60,7 +61,8 @@ function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatch
 /** Compiles a resource pattern such as `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale` or `pod*`. */
 export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
   const [word, subresourceName] = splitSubresource(text);
-  const [byPlural, meant] = [matchPlural(word), word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds)];
+  const byPlural = matchPlural(word);
+  const meant = word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds);
   const subresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
   return (request) => subresource(request.subresource) && (byPlural(request) || meant(request));
 }

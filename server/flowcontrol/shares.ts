@@ -50,7 +50,9 @@ export function allocate(
   const demands = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const minimums = levels.map(({ least }) => least);
-  const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(minimums), sumOf(demands)];
+  const rest = total - Math.max(exempt.least, exempt.peak);
+  const least = sumOf(minimums);
+  const most = sumOf(demands);
   if (rest <= least) return minimums;
   if (rest <= most)
     return levels.map(
@@ -78,7 +80,9 @@ function fairShares(sum: number, all: readonly Bounded[]): number[] {
   const marks = all.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
   const next = marks.findIndex((mark) => total(mark) >= sum);
   if (next < 0) return share(marks.at(-1) ?? 0);
-  const [from, to] = [marks[next - 1] ?? 0, marks[next]];
-  const [low, high] = [total(from), total(to)];
+  const from = marks[next - 1] ?? 0;
+  const to = marks[next];
+  const low = total(from);
+  const high = total(to);
   return share(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);
 }

@@ -126,7 +126,10 @@ export class ServerHealth {
       name: key.split(" ")[0],
       type: key.split(" ")[1],
     }));
-    all.sort((a, b) => (a.name === b.name ? (a.type < b.type ? -1 : 1) : a.name < b.name ? -1 : 1));
+    all.sort((a, b) => {
+      if (a.name === b.name) return a.type < b.type ? -1 : 1;
+      return a.name < b.name ? -1 : 1;
+    });
     const gauges = all.map(
       ({ name, type, last }) => `kubernetes_healthcheck{name="${name}",type="${type}"} ${last ? 1 : 0}`,
     );

@@ -200,7 +200,8 @@ export function parseWriteQuery(
  * Parses preconditions in the URL of a DELETE without a body. Source: meta/v1 Convert_url_Values_To_v1_DeleteOptions.
  */
 function parsePreconditions(query: URLSearchParams): DeleteParameters["preconditions"] {
-  const [uid, resourceVersion] = [query.get("uid") || undefined, query.get("resourceVersion") || undefined];
+  const uid = query.get("uid") || undefined;
+  const resourceVersion = query.get("resourceVersion") || undefined;
   return uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
 }
 

@@ -17,7 +17,10 @@ import { collectStateMetrics } from "./state.js";
 const EXPONENTIAL_BUCKETS = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
 /** Source: endpoints/filters/metrics.go compressUsername. */
 const KNOWN_USERS = new Set(["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"]);
-const userLabel = (name: string): string => (KNOWN_USERS.has(name) ? name : name.includes("@") ? "email_id" : "other");
+const userLabel = (name: string): string => {
+  if (KNOWN_USERS.has(name)) return name;
+  return name.includes("@") ? "email_id" : "other";
+};
 
 const SAMPLE_INTERVAL = 32;
 type AuthenticationResult = "success" | "failure";
@@ -44,7 +47,8 @@ export class ServerMetrics {
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
     // reading the clock costs more than authentication, so only every nth request is timed; the others reuse its
     // duration
-    let [requestCount, seconds] = [0, 0];
+    let requestCount = 0;
+    let seconds = 0;
     const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
       const result: AuthenticationResult = user ? "success" : "failure";
       if (startTime !== undefined) seconds = (performance.now() - startTime) / 1000;

@@ -58,7 +58,8 @@ function canonicalVerb(
 /** Source: cleanDryRun. */
 function cleanDryRun(query: URLSearchParams): string {
   const values = query.getAll("dryRun");
-  return values.length === 0 ? "" : values.every((value) => value === "All") ? "All" : "invalid";
+  if (values.length === 0) return "";
+  return values.every((value) => value === "All") ? "All" : "invalid";
 }
 
 export class RequestMetrics {

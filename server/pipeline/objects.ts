@@ -368,7 +368,8 @@ export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
     return false;
   if (a instanceof RawText || b instanceof RawText) return sameJson(a, b);
   if (Array.isArray(a) && a.length !== (b as unknown[]).length) return false;
-  const [x, y] = [a as Record<string, unknown>, b as Record<string, unknown>];
+  const x = a as Record<string, unknown>;
+  const y = b as Record<string, unknown>;
   for (const key in x) if (!equalIgnoringEmpty(x[key], y[key])) return false;
   for (const key in y) if (x[key] === undefined && !isEmpty(y[key])) return false;
   return true;

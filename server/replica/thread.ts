@@ -34,7 +34,8 @@ export class ReplicaThread {
   hasEnded = false;
 
   constructor(options: ReplicaThreadOptions) {
-    const [main, now] = [new MessageChannel(), new MessageChannel()];
+    const main = new MessageChannel();
+    const now = new MessageChannel();
     this.#port = main.port1;
     this.#syncPort = now.port1;
     this.#worker = new Worker(options.script, {

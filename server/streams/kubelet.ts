@@ -102,7 +102,8 @@ const run: Serve = async (call, { pod, target, query }) => {
   const command = (await formValue(request.raw, query, "cmd")).split(" ");
   if (!isRunning(pod, target.container))
     return sendKubeletError(call, 500, `container not found ("${target.container}")`);
-  const [stdout, stderr] = [collectOutput(MAX_OUTPUT_BYTES), collectOutput(MAX_OUTPUT_BYTES)];
+  const stdout = collectOutput(MAX_OUTPUT_BYTES);
+  const stderr = collectOutput(MAX_OUTPUT_BYTES);
   const session = await pods.exec(target, command, { stdout: stdout.stream, stderr: stderr.stream }, undefined);
   reply.raw.once("close", () => session.end());
   const code = await session.exited;

@@ -28,7 +28,8 @@ export async function forwardChannels(
   socket.on("close", () => open.delete(stop));
   const channels = new Channels(opened, 2 * ports.length, clock);
   const forward = async (port: number, index: number): Promise<void> => {
-    const [data, error] = [2 * index, 2 * index + 1];
+    const data = 2 * index;
+    const error = 2 * index + 1;
     const source = channels.reader(data);
     const sink = channels.writer(data);
     const number = Buffer.alloc(2);

@@ -15,7 +15,12 @@ export interface StreamOptions {
   readonly tty: boolean;
 }
 
-const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
+const ERROR = 3;
+const RESIZE = 4;
+const CHANNELS = 5;
 const V5 = "v5.channel.k8s.io";
 /** The protocols of container runtimes. */
 const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];

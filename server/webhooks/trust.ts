@@ -102,7 +102,8 @@ const hasSigned = (authority: X509Certificate, certificate: X509Certificate, now
   certificate.verify(authority.publicKey);
 
 function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
-  const [from, to] = [new Date(validFrom), new Date(validTo)];
+  const from = new Date(validFrom);
+  const to = new Date(validTo);
   if (now >= from && now <= to) return undefined;
   const where = now > to ? `after ${timeText(to)}` : `before ${timeText(from)}`;
   return `x509: certificate has expired or is not yet valid: current time ${timeText(now)} is ${where}`;

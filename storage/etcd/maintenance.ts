@@ -35,7 +35,8 @@ export function createMaintenanceService({ store, contents, size }: EtcdOptions)
     alarm: unary(() => ({ header: header() })),
     defragment: unary(() => ({ header: header() })),
     status: unary(() => {
-      const [bytes, index] = [BigInt(size()), BigInt(store.revision)];
+      const bytes = BigInt(size());
+      const index = BigInt(store.revision);
       return {
         header: header(),
         version: ETCD_VERSION,

@@ -68,7 +68,8 @@ export async function toClusterOptions(
 
 /** Extracts the audit log flags. As in kube-apiserver, there is no audit log without a policy. */
 export function toAuditFlags(flags: EnvtestFlags, cwd: string): AuditFlags | undefined {
-  const [log, policy] = [getFlagValue(flags, "audit-log-path"), getFlagValue(flags, "audit-policy-file")];
+  const log = getFlagValue(flags, "audit-log-path");
+  const policy = getFlagValue(flags, "audit-policy-file");
   if (!log || !policy) return undefined;
   const value = (name: string): string => getFlagValue(flags, name) ?? FLAGS[name];
   return {

@@ -121,7 +121,8 @@ export function openMounts(
   volumes: readonly PlacedVolume[],
   hostname = "",
 ): Promise<NamespaceHolder> {
-  const [root, list] = [path.join(folder, "mounted"), path.join(folder, "fstab")];
+  const root = path.join(folder, "mounted");
+  const list = path.join(folder, "fstab");
   // Use nofail, because a host file may be deleted before it is mounted.
   const lines = prepareRoot(root, volumes).map(
     ([source, target]) => `${escapeFstabPath(source)} ${escapeFstabPath(target)} none rbind,nofail 0 0\n`,

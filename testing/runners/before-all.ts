@@ -38,7 +38,8 @@ function* enclosingSuites(inner: Suite): Iterable<Suite> {
 /** Finds the fixture that a hook destructures by parsing its source, as Vitest does. */
 export function requestedFixture(hook: (...args: never[]) => unknown): FixtureName | undefined {
   const [, pattern = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
-  return /\bthreadCluster\b/.test(pattern) ? "threadCluster" : /\bcluster\b/.test(pattern) ? "cluster" : undefined;
+  if (/\bthreadCluster\b/.test(pattern)) return "threadCluster";
+  return /\bcluster\b/.test(pattern) ? "cluster" : undefined;
 }
 
 /** Builds a hook's fixtures argument. Accessing any other fixture throws, because it is not available. */

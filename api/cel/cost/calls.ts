@@ -36,7 +36,8 @@ const estimateListTraversal: Estimate = (args) => {
 /** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
 const replace: Estimate = (args) => {
   const { size } = args[0];
-  const [from, to] = [args[1].size, args[2].size];
+  const from = args[1].size;
+  const to = args[2].size;
   const upper =
     from.min === 0
       ? [Math.min(size.max + 1, MAX_COST), size.max]
@@ -115,7 +116,8 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
 
 /** Returns the cost of comparing two values of a Kubernetes library type, or undefined for other types. */
 function libraryEqualityCost(args: Arguments): CostRange | undefined {
-  const [a, b] = [args[0], args[1]];
+  const a = args[0];
+  const b = args[1];
   if (a.type.name !== b.type.name) return undefined;
   if (a.type.name === "kubernetes.NamedFormat") return scale({ min: 1, max: MAX_FORMAT_NAME_LENGTH }, STRING_FACTOR);
   if (a.type.name === "kubernetes.URL") return scale({ min: 1, max: b.isComputed ? b.size.max : 1 }, STRING_FACTOR);

@@ -186,7 +186,8 @@ class Estimator {
   }
 
   private loop(comprehension: Comprehension): CostRange {
-    const [range, init] = [this.cost(comprehension.range), this.cost(comprehension.init)];
+    const range = this.cost(comprehension.range);
+    const init = this.cost(comprehension.init);
     const accu: [string, Local] = [comprehension.accu, this.local(comprehension.init)];
     const iteration = this.withLocals([accu, ...this.variables(comprehension)], () =>
       add(this.cost(comprehension.condition), this.cost(comprehension.step)),
@@ -268,7 +269,8 @@ class Estimator {
   }
 
   private joinEntries(expr: Expr, a: Expr, b: Expr): void {
-    const [x, y] = [this.entryOf(a), this.entryOf(b)];
+    const x = this.entryOf(a);
+    const y = this.entryOf(b);
     if (x && y)
       this.entries.set(expr, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
   }

@@ -50,14 +50,10 @@ function toUint(value: CelValue): CelValue {
 /** Parses a float like Go's strconv.ParseFloat. Returns undefined if it is invalid or out of range. */
 function parseFloat64(text: string): number | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
-  if (special)
-    return special[2]
-      ? special[1] === "-"
-        ? Number.NEGATIVE_INFINITY
-        : Number.POSITIVE_INFINITY
-      : special[1]
-        ? undefined
-        : Number.NaN;
+  if (special) {
+    if (special[2]) return special[1] === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+    return special[1] ? undefined : Number.NaN;
+  }
   // An underscore may appear only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
   const plain = text.replaceAll("_", "");

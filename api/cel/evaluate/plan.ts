@@ -244,7 +244,8 @@ export class Planner {
   private loop(comprehension: Comprehension, scope: CelScope): PlanNode {
     const range = this.plan(comprehension.range, scope).run;
     const init = this.plan(comprehension.init, scope);
-    const [accu, iter] = [this.slotCount++, this.slotCount++];
+    const accu = this.slotCount++;
+    const iter = this.slotCount++;
     const iter2 = comprehension.iter2 === undefined ? undefined : this.slotCount++;
     const withAccu = new Map([...scope, [comprehension.accu, { slot: accu, init: init.run }]]);
     const inner = new Map([...withAccu, [comprehension.iter, { slot: iter }]]);
@@ -316,7 +317,8 @@ function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
 
 /** Compiles `a ? b : c`. The operator itself is free. */
 function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
-  const [then, otherwise] = [yes.inner, no.inner];
+  const then = yes.inner;
+  const otherwise = no.inner;
   return PlanNode.attribute(() => (frame) => {
     const value = test(frame);
     if (value === true) return then(frame);

@@ -21,7 +21,10 @@ function plainNumber(value: number): string {
 
 /** Formats a float64 as Go does, with an exponent below 1e-4 and from 1e6 upward. */
 export function goNumber(value: number): string {
-  if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
+  if (!Number.isFinite(value)) {
+    if (Number.isNaN(value)) return "NaN";
+    return value > 0 ? "+Inf" : "-Inf";
+  }
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [mantissa, power] = value.toExponential().split("e") as [string, string];
   const exponent = Number(power);

@@ -34,7 +34,8 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
     number,
     number,
   ];
-  const [offsetHour, offsetMinute] = [Number(match[9] ?? 0), Number(match[10] ?? 0)];
+  const offsetHour = Number(match[9] ?? 0);
+  const offsetMinute = Number(match[10] ?? 0);
   if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month) || hour > 23 || minute > 59 || second > 59)
     return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;

@@ -19,8 +19,11 @@ function rounded(value: number, places: number): bigint {
   return rest > denominator || (rest === denominator && whole % 2n === 1n) ? whole + 1n : whole;
 }
 
-const special = (value: number): string | undefined =>
-  Number.isNaN(value) ? "NaN" : Number.isFinite(value) ? undefined : value > 0 ? "∞" : "-∞";
+const special = (value: number): string | undefined => {
+  if (Number.isNaN(value)) return "NaN";
+  if (Number.isFinite(value)) return undefined;
+  return value > 0 ? "∞" : "-∞";
+};
 const signOf = (value: number): string => (value < 0 ? "-" : "");
 
 /** Splits digits into the integer part and the last `places` digits. */

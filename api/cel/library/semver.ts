@@ -79,7 +79,8 @@ const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(
 /** Compares prerelease identifiers. Numeric identifiers sort before alphanumeric ones. */
 function compareIdentifiers(a: Identifier, b: Identifier): number {
   if (typeof a !== typeof b) return typeof a === "bigint" ? -1 : 1;
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 export function compareVersions(a: Semver, b: Semver): number {

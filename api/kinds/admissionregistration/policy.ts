@@ -33,7 +33,8 @@ export const admissionKind = (kind: string) =>
 function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
   if (apiVersion === "" || apiVersion === "/") return ["", ""];
   const parts = apiVersion.split("/");
-  return parts.length === 1 ? ["", apiVersion] : parts.length === 2 ? [parts[0], parts[1]] : undefined;
+  if (parts.length === 1) return ["", apiVersion];
+  return parts.length === 2 ? [parts[0], parts[1]] : undefined;
 }
 
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {

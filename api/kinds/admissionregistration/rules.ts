@@ -46,7 +46,8 @@ function validateResources(resources: readonly string[], path: string): FieldErr
       plain = resource !== "*";
       continue;
     }
-    const [name, sub] = [resource.slice(0, slash), resource.slice(slash + 1)];
+    const name = resource.slice(0, slash);
+    const sub = resource.slice(slash + 1);
     if (wholeResources.has(name))
       errors.push(invalid(`${path}[${i}]`, resource, `if '${name}/*' is present, must not specify ${resource}`));
     if (anyResource.has(sub))

@@ -26,7 +26,8 @@ export const webhookWarnings = (object: WebhookOwner, _old?: WebhookOwner, relea
 const virtualResourceWarnings = ({ webhooks }: WebhookOwner): string[] =>
   (webhooks ?? []).flatMap(({ rules }, i) =>
     (rules ?? []).flatMap((rule, j) => {
-      const [groups, resources] = [new Set(rule.apiGroups), new Set(rule.resources)];
+      const groups = new Set(rule.apiGroups);
+      const resources = new Set(rule.resources);
       if (groups.has("*") || resources.has("*")) return [];
       return [...groups]
         .filter((group) => VIRTUAL_RESOURCES.has(group))

@@ -44,7 +44,8 @@ const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 const webhooksOf = (object: WebhookConfiguration): Webhook[] => object.webhooks ?? [];
 
 function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration): WebhookStrictness {
-  const [webhooks, oldWebhooks] = [webhooksOf(object), webhooksOf(old)];
+  const webhooks = webhooksOf(object);
+  const oldWebhooks = webhooksOf(old);
   const isInvalid = (selector: Webhook["namespaceSelector"]): boolean =>
     validateLabelSelector(selector, {}, "").length > 0;
   return {

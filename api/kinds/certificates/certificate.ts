@@ -62,7 +62,8 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   // The version field has a context-specific tag, and is absent from version 1 certificates.
   const version =
     fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
-  const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
+  const notBefore = Date.parse(validFrom);
+  const notAfter = Date.parse(validTo);
   const [, , issuer, , subject, publicKey, ...others] = fields;
   if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
     throw new DerError("x509: malformed certificate");

@@ -198,7 +198,8 @@ export function parseBoolean(content: Buffer): boolean {
 /** Checks that an integer is minimally encoded, and returns its bytes. Source: checkInteger. */
 function parseInteger(content: Buffer): Buffer {
   if (content.length === 0) throw structure("empty integer");
-  const [first, second] = [content[0], content[1]];
+  const first = content[0];
+  const second = content[1];
   if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
     throw structure("integer not minimally-encoded");
   return content;

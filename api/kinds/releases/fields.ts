@@ -17,8 +17,10 @@ type RemovalPlan = readonly { readonly name: string; readonly type: TypeRef; rea
 /** Returns a function that plans the removal of `names` from a struct, so that a write visits only relevant fields. */
 const getPlanner = compiled((names: FieldNames) => {
   const plans = new Map<string, RemovalPlan>();
-  const planType = (type: TypeRef): RemovalPlan =>
-    type.k === "struct" ? planStruct(type.name) : "of" in type ? planType(type.of) : [];
+  const planType = (type: TypeRef): RemovalPlan => {
+    if (type.k === "struct") return planStruct(type.name);
+    return "of" in type ? planType(type.of) : [];
+  };
   function planStruct(struct: string): RemovalPlan {
     let plan = plans.get(struct);
     if (plan) return plan;
@@ -82,7 +84,12 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
 
 /** Formats a field path, such as `spec.containers[0].restartPolicyRules`. */
 export const stepsText = (steps: FieldSteps): string =>
-  steps.map((step, at) => (typeof step === "number" ? `[${step}]` : at > 0 ? `.${step}` : step)).join("");
+  steps
+    .map((step, at) => {
+      if (typeof step === "number") return `[${step}]`;
+      return at > 0 ? `.${step}` : step;
+    })
+    .join("");
 
 const CONTAINERS: FieldNames = { "io.k8s.api.core.v1.PodSpec": ["containers"] };
 

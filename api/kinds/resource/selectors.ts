@@ -91,16 +91,15 @@ export function validateBindingConditions(
   }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
-  const [at, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
+  const at = `${path}.bindingConditions`;
+  const failedAt = `${path}.bindingFailureConditions`;
   const errors = [
     ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, at),
     ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
   ];
-  const [isDuplicate, isDuplicateFailure, all] = [
-    repeats(conditions ?? []),
-    repeats(failed ?? []),
-    new Set(conditions),
-  ];
+  const isDuplicate = repeats(conditions ?? []);
+  const isDuplicateFailure = repeats(failed ?? []);
+  const all = new Set(conditions);
   for (const [i, name] of (conditions ?? []).entries()) if (isDuplicate[i]) errors.push(duplicate(`${at}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
     if (isDuplicateFailure[i]) errors.push(duplicate(`${failedAt}[${i}]`, name));
@@ -109,7 +108,8 @@ export function validateBindingConditions(
         invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
       );
   }
-  const [conditionCount, failureCount] = [conditions?.length ?? 0, failed?.length ?? 0];
+  const conditionCount = conditions?.length ?? 0;
+  const failureCount = failed?.length ?? 0;
   if (conditionCount === 0 && failureCount > 0)
     errors.push(invalid(at, conditions, "bindingConditions are required to use bindingFailureConditions"));
   if (failureCount === 0 && conditionCount > 0)

@@ -30,8 +30,10 @@ export const validatePathSegment = (value: string | undefined, path: string): Fi
   validateRequired(value, (text) => nameIsPathSegment(text, false), path);
 
 /** Checks that a string is set and is one of the supported values. */
-export const validateOneOf = (value: string | undefined, supported: readonly string[], path: string): FieldError[] =>
-  !value ? [required(path)] : supported.includes(value) ? [] : [notSupported(path, value, supported)];
+export const validateOneOf = (value: string | undefined, supported: readonly string[], path: string): FieldError[] => {
+  if (!value) return [required(path)];
+  return supported.includes(value) ? [] : [notSupported(path, value, supported)];
+};
 
 /** Validates a port number or name. */
 export function validatePortNumOrName(port: number | string, path: string): FieldError[] {

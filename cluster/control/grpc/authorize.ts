@@ -27,7 +27,8 @@ export async function runAuthorized<T>(
   run: () => T | Promise<T>,
 ): Promise<T> {
   const [method = "", name = ""] = route.split(" ");
-  const [verb, path] = [method.toLowerCase(), `/mockube/${name}`];
+  const verb = method.toLowerCase();
+  const path = `/mockube/${name}`;
   const { authenticator, services } = server;
   const recording: RequestAudit | undefined = externalAudit.isEmpty
     ? undefined

@@ -36,7 +36,8 @@ const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
 
 /** Computes the changes that turn `current` into `desired`, by key. */
 export function diffObjects(current: StoredObjects, desired: StoredObjects): Map<string, WriteDecision> {
-  const [currentEntries, desiredEntries] = [entriesByKey(current), entriesByKey(desired)];
+  const currentEntries = entriesByKey(current);
+  const desiredEntries = entriesByKey(desired);
   const changes = new Map<string, WriteDecision>();
   for (const [key, found] of desiredEntries) {
     const existing = currentEntries.get(key);

@@ -8,7 +8,8 @@ import type { Snapshot, SnapshotContent } from "./types.js";
 /** Takes a snapshot synchronously. Call `end` to release it. */
 export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
   pods?.flushLogs();
-  const [store, folder] = [origin.fork(), copyPodDataToTemp(from)];
+  const store = origin.fork();
+  const folder = copyPodDataToTemp(from);
   const end = async (): Promise<void> => {
     await store.close();
     await removeFolder(folder);

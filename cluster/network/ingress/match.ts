@@ -9,7 +9,13 @@ export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string)
 
 /** Common suffixes of path patterns, and the groups that `rewrite-target` can use from each. */
 const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) => readonly string[] | undefined])[] = [
-  ["(/|$)(.*)", (rest) => (rest === "" ? ["", ""] : rest.startsWith("/") ? ["/", rest.slice(1)] : undefined)],
+  [
+    "(/|$)(.*)",
+    (rest) => {
+      if (rest === "") return ["", ""];
+      return rest.startsWith("/") ? ["/", rest.slice(1)] : undefined;
+    },
+  ],
   ["/?(.*)", (rest) => [rest.replace(/^\//, "")]],
   ["/(.*)", (rest) => (rest.startsWith("/") ? [rest.slice(1)] : undefined)],
   ["(.*)", (rest) => [rest]],

@@ -13,7 +13,12 @@ import { MessageWriter } from "../../../server/streams/message-writer.js";
 import type { CommandStreams, ContainerSession, TerminalSize } from "../../../server/streams/pods.js";
 import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 
-const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
+const ERROR = 3;
+const RESIZE = 4;
+const CHANNELS = 5;
 /** Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 /** The v5 protocol's signal for closing a channel. */
@@ -99,7 +104,8 @@ export async function execOverWebSocket(
   };
 }
 
-const [DATA, PORT_ERROR] = [0, 1];
+const DATA = 0;
+const PORT_ERROR = 1;
 /** The first message on the data and error channels is the port number, in two bytes. */
 const PORT_BYTES = 2;
 

@@ -16,7 +16,8 @@ import { readReview } from "./reviews.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
-const [V1, V2] = ["stable.example.com/v1", "stable.example.com/v2"];
+const V1 = "stable.example.com/v1";
+const V2 = "stable.example.com/v2";
 const REVIEWS = ["apiextensions.k8s.io/v1", "apiextensions.k8s.io/v1beta1"];
 
 /** A failed conversion, as a Status. */

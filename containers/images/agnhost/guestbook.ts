@@ -43,11 +43,9 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   };
 
   const handleRequest: WebHandler = async ({ path, query }, child) => {
-    const [cmd, key, value] = [
-      (query.get("cmd") ?? "").toLowerCase(),
-      query.get("key") ?? "",
-      query.get("value") ?? "",
-    ];
+    const cmd = (query.get("cmd") ?? "").toLowerCase();
+    const key = query.get("key") ?? "";
+    const value = query.get("value") ?? "";
     if (path === "/register") {
       const host = query.get("host") ?? "";
       await log(child, `GET /register?host=${host}`);

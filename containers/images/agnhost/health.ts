@@ -17,8 +17,11 @@ const FLAGS = {
   "tls-cert-file": "",
   "tls-private-key-file": "",
 };
-const [SERVING, NOT_SERVING] = [1, 2];
-const [OK, NOT_FOUND, UNIMPLEMENTED] = [0, 5, 12];
+const SERVING = 1;
+const NOT_SERVING = 2;
+const OK = 0;
+const NOT_FOUND = 5;
+const UNIMPLEMENTED = 12;
 const PREFIX = 5;
 
 /** Extracts the service name from a HealthCheckRequest, skipping gRPC's five-byte message prefix. */
@@ -68,12 +71,10 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
     return await serve(process, [
       [
         flags["http-port"],
-        ({ path }, child) =>
-          path === "/make-not-serving"
-            ? setHealth(true)(child)
-            : path === "/make-serving"
-              ? setHealth(false)(child)
-              : notFound(),
+        ({ path }, child) => {
+          if (path === "/make-not-serving") return setHealth(true)(child);
+          return path === "/make-serving" ? setHealth(false)(child) : notFound();
+        },
       ],
     ]);
   } finally {

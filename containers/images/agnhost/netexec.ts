@@ -132,16 +132,14 @@ export async function netexec(process: Process, words: readonly string[]): Promi
     "/hostname": withLog("GET /hostname", hostname),
     "/hostName": withLog("GET /hostName", hostname),
     "/healthz": withLog("GET /healthz", () => createTextResponse("", isReady ? 200 : 412)),
-    "/readyz": withLog("GET /readyz", () =>
-      isStopping
-        ? createTextResponse("shutting down", 503)
-        : isReady
-          ? createTextResponse("ok")
-          : createTextResponse("", 412),
-    ),
+    "/readyz": withLog("GET /readyz", () => {
+      if (isStopping) return createTextResponse("shutting down", 503);
+      return isReady ? createTextResponse("ok") : createTextResponse("", 412);
+    }),
     "/dial": dial,
     async "/echo"(child, request) {
-      const [msg, code] = [formValue(request, "msg"), formValue(request, "code")];
+      const msg = formValue(request, "msg");
+      const code = formValue(request, "code");
       await log(child, `GET /echo?msg=${msg}&code=${code}`);
       const status = code === "" ? 200 : readInt(code);
       return status === undefined
@@ -159,13 +157,12 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       return createTextResponse(marshalJson(Object.fromEntries(named)));
     },
     async "/exit"(child, request) {
-      const [code, timeout, wait] = [
-        formValue(request, "code"),
-        formValue(request, "timeout"),
-        formValue(request, "wait"),
-      ];
+      const code = formValue(request, "code");
+      const timeout = formValue(request, "timeout");
+      const wait = formValue(request, "wait");
       await log(child, `GET /exit?code=${code}&timeout=${timeout}&wait=${wait}`);
-      const [ms, number] = [wait === "" ? 0 : readDuration(wait), code === "" ? 0 : readInt(code)];
+      const ms = wait === "" ? 0 : readDuration(wait);
+      const number = code === "" ? 0 : readInt(code);
       const allowed = timeout === "" ? 0 : readDuration(timeout);
       if (allowed === undefined)
         return createTextResponse(
@@ -189,7 +186,8 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       return createTextResponse("");
     },
     async "/redirect"(child, request) {
-      const [location, code] = [formValue(request, "location"), formValue(request, "code")];
+      const location = formValue(request, "location");
+      const code = formValue(request, "code");
       await log(child, `${request.method} /redirect?msg=${location}&code=${code}`);
       const status = code === "" ? 302 : readInt(code);
       return status === undefined

@@ -15,7 +15,10 @@ import { fetchFromApi } from "./service-account.js";
 import { serve } from "./serving.js";
 
 const FLAGS = { port: 8080, peers: 8, service: "nettest", namespace: "default", "delay-shutdown": 0 };
-const [PAUSE_MS, TIMEOUT_MS, ROUNDS, MAX_LINES] = [5000, 300_000, 15, 500];
+const PAUSE_MS = 5000;
+const TIMEOUT_MS = 300_000;
+const ROUNDS = 15;
+const MAX_LINES = 500;
 
 /** The state that `/read` returns. To match Go's JSON, the fields keep this order and empty collections are null. */
 interface NettestState {

@@ -7,7 +7,8 @@ import type { TlsIdentity } from "../../kernel/secure.js";
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
 const ORGANIZATION = "2.5.4.10";
 const ALTERNATIVE_NAMES = "2.5.29.17";
-const [DNS_NAME, ADDRESS] = [2, 7];
+const DNS_NAME = 2;
+const ADDRESS = 7;
 
 const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(value)]);
 

@@ -118,7 +118,8 @@ const UDP_PORT = /^SERVE_UDP_PORT_(\d+)$/;
 export const porter: AgnhostCommand = async (process, words) => {
   const { flags } = readFlags(words, { "json-response": false });
   const { env, files } = process;
-  const [cert, key] = [env.get("CERT_FILE"), env.get("KEY_FILE")];
+  const cert = env.get("CERT_FILE");
+  const key = env.get("KEY_FILE");
   let identity: TlsIdentity | undefined;
   const getIdentity = (): TlsIdentity =>
     (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());

@@ -11,6 +11,7 @@ const TUNING =
   /^(?:worker_|tcp_|keepalive|sendfile|log_|ssl_(?:session|prefer|protocols|ciphers))|_(?:timeout|buffers?|buffering|buffers?_size|bucket_size|max_size|temp_path)$|^(?:error_log|multi_accept|types|use|zone)$/;
 
 export const ignoredDirectives = (directives: readonly NginxDirective[]): string[] =>
-  directives.flatMap(({ name, block = [] }) =>
-    IMPLEMENTED.has(name) ? ignoredDirectives(block) : TUNING.test(name) ? [] : [name],
-  );
+  directives.flatMap(({ name, block = [] }) => {
+    if (IMPLEMENTED.has(name)) return ignoredDirectives(block);
+    return TUNING.test(name) ? [] : [name];
+  });

@@ -11,7 +11,8 @@ export const base64: Program = async (process) => {
   const fullLinePattern = new RegExp(`.{${Math.max(width, 1)}}(?=.)`, "g");
   let code = 0;
   const failed = await eachInput(process, options.rest.slice(0, 1), async (input) => {
-    let [text, isEmpty] = ["", true];
+    let text = "";
+    let isEmpty = true;
     let leftover: Uint8Array = Buffer.alloc(0);
     for await (const bytes of readChunks(input)) {
       if (options.has("d")) {

@@ -66,17 +66,19 @@ export const dd: Program = async (process) => {
   const size = numberOperand("bs", numberOperand("ibs", 512));
   if (size < 1 || size > MAX_BLOCK_SIZE)
     throw new UsageError(`invalid number '${settings.get("bs") ?? settings.get("ibs")}'`);
-  const [max, skip, seek] = [
-    numberOperand("count", Number.POSITIVE_INFINITY),
-    numberOperand("skip", 0),
-    numberOperand("seek", 0),
-  ];
+  const max = numberOperand("count", Number.POSITIVE_INFINITY);
+  const skip = numberOperand("skip", 0);
+  const seek = numberOperand("seek", 0);
   const started = process.now();
-  const [source, path] = [settings.get("if") ?? "-", settings.get("of")];
+  const source = settings.get("if") ?? "-";
+  const path = settings.get("of");
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
   const output = openOutput(process, path, seek * size, /notrunc/.test(settings.get("conv") ?? ""));
-  let [fullBlocks, partialBlocks, bytes, blocksRead] = [0, 0, 0, 0];
+  let fullBlocks = 0;
+  let partialBlocks = 0;
+  let bytes = 0;
+  let blocksRead = 0;
   if (max > 0)
     for await (const block of readBlocks(process, source, size)) {
       if (blocksRead++ < skip) continue;

@@ -58,8 +58,10 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
   const minWidths = [14, 4, 5, 5, 5, 4, 0];
   const table = [head, ...rows];
   const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
-  const cell = (text: string, i: number): string =>
-    i === 6 ? text : i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
+  const cell = (text: string, i: number): string => {
+    if (i === 6) return text;
+    return i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
+  };
   const shown = (_: string, i: number): boolean => i !== 1 || options.has("T");
   return table.map((row) => `${row.map(cell).filter(shown).join(" ")}\n`).join("");
 }

@@ -13,8 +13,10 @@ export const install: Program = async (process) => {
   );
   const { files } = process;
   const mode = applyModeSpec(options.value("m") ?? "755", 0);
-  const [owner, group] = [options.value("o"), options.value("g")];
-  const [uid, gid] = [owner && lookUpId(readUsers(files), owner), group && lookUpId(readGroups(files), group)];
+  const owner = options.value("o");
+  const group = options.value("g");
+  const uid = owner && lookUpId(readUsers(files), owner);
+  const gid = group && lookUpId(readGroups(files), group);
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);
   if ((owner && uid === undefined) || (group && gid === undefined))
     throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);

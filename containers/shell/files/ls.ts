@@ -63,7 +63,8 @@ function sortFiles(items: readonly LsFile[], options: CommandOptions): readonly 
 function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
   if (kind === "directory") return options.has("F") || options.has("p") ? "/" : "";
   if (!options.has("F")) return "";
-  return kind === "link" ? "@" : mode & 0o111 ? "*" : "";
+  if (kind === "link") return "@";
+  return mode & 0o111 ? "*" : "";
 }
 
 /**
@@ -72,8 +73,14 @@ function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
  */
 function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefined {
   if (kind === "link") return isGnu ? "01;36" : "1;36";
-  if (!isGnu) return kind === "directory" ? "1;34" : mode & 0o111 ? "1;32" : "0;0";
-  if (kind === "directory") return mode & 0o2 ? (mode & 0o1000 ? "30;42" : "34;42") : mode & 0o1000 ? "37;44" : "01;34";
+  if (!isGnu) {
+    if (kind === "directory") return "1;34";
+    return mode & 0o111 ? "1;32" : "0;0";
+  }
+  if (kind === "directory") {
+    if (mode & 0o2) return mode & 0o1000 ? "30;42" : "34;42";
+    return mode & 0o1000 ? "37;44" : "01;34";
+  }
   if (pipe) return "33";
   if (mode & 0o4000) return "37;41";
   return mode & 0o111 ? "01;32" : undefined;
@@ -123,7 +130,8 @@ class Listing {
 
   readEntries(path: string): readonly LsFile[] {
     const { options, process } = this;
-    const [showsDotEntries, showsHidden] = [options.has("a"), options.has("a") || options.has("A")];
+    const showsDotEntries = options.has("a");
+    const showsHidden = options.has("a") || options.has("A");
     const isShown = (name: string): boolean =>
       (showsHidden || !name.startsWith(".")) && !(options.has("B") && name.endsWith("~"));
     const names = [...(showsDotEntries ? [".", ".."] : []), ...process.files.names(path).filter(isShown)];
@@ -253,13 +261,11 @@ export const ls: Program = async (process) => {
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");
-  const [files, listFolders] = [
-    sortFiles(
-      found.filter((item) => !isFolder(item)),
-      options,
-    ),
-    sortFiles(found.filter(isFolder), options),
-  ];
+  const files = sortFiles(
+    found.filter((item) => !isFolder(item)),
+    options,
+  );
+  const listFolders = sortFiles(found.filter(isFolder), options);
   if (files.length > 0) await process.stdout.write(listing.text(files));
   const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
   await listing.listFolders(listFolders, heading);

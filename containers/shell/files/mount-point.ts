@@ -19,5 +19,6 @@ export const mountpoint: Program = async (process) => {
   const real = files.real(path);
   const isMounted = files.mounts().some((mount) => mount.path === real);
   if (!options.has("q")) await process.stdout.write(`${path} is ${isMounted ? "" : "not "}a mountpoint\n`);
-  return isMounted ? 0 : isGnu(files) ? 32 : 1;
+  if (isMounted) return 0;
+  return isGnu(files) ? 32 : 1;
 };

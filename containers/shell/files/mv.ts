@@ -19,7 +19,8 @@ export const mv: Program = async (process) => {
   let failed = 0;
   const move = async (from: string): Promise<void> => {
     const to = targetOf(from);
-    const [source, target] = [files.lstat(from), lstatIfExists(files, to)];
+    const source = files.lstat(from);
+    const target = lstatIfExists(files, to);
     if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
       await printError(process, `'${from}' and '${to}' are the same file`);
       failed = 1;

@@ -44,11 +44,14 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
   const name = baseName(path);
   const parent = missing === "any" ? realPath(files, parentOf(path), missing) : files.real(parentOf(path));
-  return name === ".." ? parentOf(parent) : name === "." ? parent : join(parent, name);
+  if (name === "..") return parentOf(parent);
+  return name === "." ? parent : join(parent, name);
 }
 
-const missingBy = (options: CommandOptions): MissingNames =>
-  options.has("e") ? "none" : options.has("m") ? "any" : "last";
+const missingBy = (options: CommandOptions): MissingNames => {
+  if (options.has("e")) return "none";
+  return options.has("m") ? "any" : "last";
+};
 
 /** Returns the relative path from `folder` to `path`. Both must already have their symlinks resolved. */
 export function relativePath(folder: string, path: string): string {

@@ -64,8 +64,10 @@ async function changeOwner(
   paths: readonly string[],
 ): Promise<number> {
   const { files } = process;
-  const [users, groups] = [readUsers(files), readGroups(files)];
-  const [uid, gid] = [owner && lookUpId(users, owner), group && lookUpId(groups, group)];
+  const users = readUsers(files);
+  const groups = readGroups(files);
+  const uid = owner && lookUpId(users, owner);
+  const gid = group && lookUpId(groups, group);
   if ((owner && uid === undefined) || (group && gid === undefined))
     throw new CommandError(
       owner && group
@@ -76,7 +78,8 @@ async function changeOwner(
     );
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
-    const [newUid, newGid] = [typeof uid === "number" ? uid : stat.uid, typeof gid === "number" ? gid : stat.gid];
+    const newUid = typeof uid === "number" ? uid : stat.uid;
+    const newGid = typeof gid === "number" ? gid : stat.gid;
     files.setOwner(path, newUid, newGid);
     if (!options.has("v") && !(options.has("c") && (newUid !== stat.uid || newGid !== stat.gid))) return;
     const names = (userId: number, groupId: number): string =>

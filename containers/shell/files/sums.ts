@@ -13,7 +13,8 @@ async function computeChecksum(input: ProgramInput, algorithm: string): Promise<
 
 /** Checks files against a list of their checksums. */
 async function verifyChecksums(process: Process, path: string, algorithm: string, isSilent: boolean): Promise<number> {
-  let [total, failures] = [0, 0];
+  let total = 0;
+  let failures = 0;
   const length = createHash(algorithm).digest().length * 2;
   for await (const { line } of readTextLines(process, openInput(process, path))) {
     const [, expected, name] = /^([\da-f]+) [ *](.*)$/i.exec(line) ?? [];

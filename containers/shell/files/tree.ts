@@ -26,7 +26,8 @@ async function draw(drawing: Drawing, path: string, indent: string, depth: numbe
         (isAll || !name.startsWith(".")) && (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
     );
   for (const [i, name] of shown.entries()) {
-    const [at, isLast] = [join(path, name), i === shown.length - 1];
+    const at = join(path, name);
+    const isLast = i === shown.length - 1;
     const { kind } = files.lstat(at);
     await process.stdout.write(
       `${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(at)}` : ""}\n`,

@@ -85,7 +85,8 @@ function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
 
 function power(base: bigint, exponent: bigint): bigint {
   let result = 1n;
-  let [square, left] = [base, exponent];
+  let square = base;
+  let left = exponent;
   for (; left > 0n; left >>= 1n) {
     if (left & 1n) result = wrap(result * square);
     square = wrap(square * square);
@@ -160,7 +161,8 @@ class ArithmeticParser {
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     let result = this.conditional();
     while (this.accept(",")) {
-      const [first, second] = [result, this.conditional()];
+      const first = result;
+      const second = this.conditional();
       result = (context) => {
         first(context);
         return second(context);
@@ -187,7 +189,9 @@ class ArithmeticParser {
     for (let operator = this.token; operator !== undefined && LEVELS[level].includes(operator); operator = this.token) {
       this.advance();
       const { from } = this;
-      const [a, b, by] = [left, this.binary(level + 1), operator];
+      const a = left;
+      const b = this.binary(level + 1);
+      const by = operator;
       if (by === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
       else if (by === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
       else left = (context) => combine(by, a(context), b(context), from);

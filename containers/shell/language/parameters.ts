@@ -42,7 +42,8 @@ function* plainValue(shell: Shell, parameter: Parameter): Steps<ParameterValue> 
     return keysOf(variable).map((key) => variable.items?.get(key) ?? "");
   }
   const key = yield* expandSubscript(shell, name, index);
-  return variable?.items ? variable.items.get(key) : key === "0" ? shell.get(name) : undefined;
+  if (variable?.items) return variable.items.get(key);
+  return key === "0" ? shell.get(name) : undefined;
 }
 
 /** Expands a subscript to a key, for an associative or indexed array. */

@@ -210,7 +210,8 @@ export class ShellParser extends ShellLexer {
     if (this.isBash && this.isSign("(") && this.text[this.peek().from + 1] === "(") {
       this.position = this.peek().from + 2;
       this.token = undefined;
-      const [start, test] = [this.expression(";"), this.expression(";")];
+      const start = this.expression(";");
+      const test = this.expression(";");
       const step = this.expression("))");
       if (!start || !test || !step) throw this.syntaxError("Bad for loop");
       return { kind: "count", expressions: [start, test, step], body: this.doGroup() } as const;

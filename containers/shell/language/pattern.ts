@@ -62,7 +62,8 @@ function parseBracketExpression(
     const first = next();
     if (text[at] === "-" && text[at + 1] !== "]" && at + 1 < text.length) {
       at++;
-      const [low, high] = [first.codePointAt(0) ?? 0, next().codePointAt(0) ?? 0];
+      const low = first.codePointAt(0) ?? 0;
+      const high = next().codePointAt(0) ?? 0;
       tests.push((char) => {
         const code = char.codePointAt(0) ?? 0;
         return code >= low && code <= high;
@@ -141,7 +142,8 @@ function search(
 export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: number, isLongest: boolean): number {
   if (ends) {
     const all = [...ends(text, from)];
-    return all.length === 0 ? -1 : isLongest ? Math.max(...all) : Math.min(...all);
+    if (all.length === 0) return -1;
+    return isLongest ? Math.max(...all) : Math.min(...all);
   }
   let end = matchSegment(segments[0], text, from);
   if (end < 0) return -1;

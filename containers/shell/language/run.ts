@@ -190,7 +190,8 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
 }
 
 function formatElapsed(ms: number, isBash: boolean): string {
-  const [minutes, seconds] = [Math.floor(ms / 60_000), (ms % 60_000) / 1000];
+  const minutes = Math.floor(ms / 60_000);
+  const seconds = (ms % 60_000) / 1000;
   if (isBash) return `\nreal\t${minutes}m${seconds.toFixed(3)}s\nuser\t0m0.000s\nsys\t0m0.000s\n`;
   return `real\t${minutes}m ${seconds.toFixed(2)}s\nuser\t0m 0.00s\nsys\t0m 0.00s\n`;
 }

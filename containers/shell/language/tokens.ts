@@ -211,7 +211,10 @@ export abstract class ShellLexer extends ShellScanner {
     for (const { redirection, isIndented } of this.pendingHereDocs.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
       const end = redirection.target.parts
-        .map((part) => (part.kind === "text" ? part.text : part.kind === "quotes" ? joinLiteralParts(part.parts) : ""))
+        .map((part) => {
+          if (part.kind === "text") return part.text;
+          return part.kind === "quotes" ? joinLiteralParts(part.parts) : "";
+        })
         .join("");
       let text = "";
       for (;;) {

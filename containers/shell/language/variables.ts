@@ -27,8 +27,10 @@ function sizeOf({ value = "", items }: Variable): number {
 
 export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
 
-const recased = ({ recase }: Variable, text: string): string =>
-  recase === undefined ? text : recase === "lower" ? text.toLowerCase() : text.toUpperCase();
+const recased = ({ recase }: Variable, text: string): string => {
+  if (recase === undefined) return text;
+  return recase === "lower" ? text.toLowerCase() : text.toUpperCase();
+};
 
 export class ShellVariables {
   private readonly byName = new Map<string, Variable>();

@@ -23,7 +23,8 @@ export const date = printingProgram((process) => {
   );
   const { files, env } = process;
   const zone = options.has("u") ? UTC : parseTimeZone(env.get("TZ"));
-  const [text, reference] = [options.value("d"), options.value("r")];
+  const text = options.value("d");
+  const reference = options.value("r");
   const [format = "+%a %b %e %H:%M:%S %Z %Y", ...others] = options.rest;
   const newDate = options.value("s") ?? (format.startsWith("+") ? undefined : format);
   if (newDate !== undefined) {

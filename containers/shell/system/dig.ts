@@ -29,7 +29,10 @@ const NAME_FIELDS: Readonly<Record<string, readonly number[]>> = {
 
 const formatRecordData = ({ type, fields }: DnsRecord): string =>
   fields
-    .map((field, i) => (type === "TXT" ? `"${field}"` : NAME_FIELDS[type]?.includes(i) ? toFqdn(field) : field))
+    .map((field, i) => {
+      if (type === "TXT") return `"${field}"`;
+      return NAME_FIELDS[type]?.includes(i) ? toFqdn(field) : field;
+    })
     .join(" ");
 const formatRecord = (record: DnsRecord): string =>
   `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${formatRecordData(record)}\n`;

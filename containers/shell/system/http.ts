@@ -115,7 +115,8 @@ export async function sendRequest(
   for (;;) {
     const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
     if (version === undefined) throw new HttpProtocolError("no status line");
-    const [status, responseHeaders] = [Number(digits), await readHeaders(input)];
+    const status = Number(digits);
+    const responseHeaders = await readHeaders(input);
     // skips interim responses such as 100 Continue
     if (status < 200 && status !== 101) continue;
     const header = (name: string): string | undefined =>

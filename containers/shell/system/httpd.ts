@@ -121,7 +121,8 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
       ...(request.body.length > 0 ? { CONTENT_LENGTH: String(request.body.length) } : {}),
     }),
   ]);
-  const [input, output] = [pipe(), pipe()];
+  const input = pipe();
+  const output = pipe();
   output.reader.hold();
   input.writer.hold();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);

@@ -13,7 +13,8 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   const options = readOptions(args, "u,user g,group G,groups n,name r,real");
   const { files } = process;
   process.trace?.onUserRead();
-  const [users, groups] = [readUsers(files), readGroups(files)];
+  const users = readUsers(files);
+  const groups = readGroups(files);
   const [userName] = options.rest;
   const namedUser =
     users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);

@@ -41,7 +41,8 @@ interface IpOptions {
 
 /** Parses the options of `ip`. Throws UsageError for an unsupported option. */
 function optionsOf(args: readonly string[]): IpOptions {
-  let [isOneLine, isBrief] = [false, false];
+  let isOneLine = false;
+  let isBrief = false;
   let family: string | undefined;
   let at = 1;
   for (; args[at]?.startsWith("-"); at++) {

@@ -51,7 +51,8 @@ const upSince = (process: Process): number =>
 
 function uptimeLine(process: Process): string {
   const minutes = Math.floor((process.now() - upSince(process)) / 60_000);
-  const [days, hours] = [Math.floor(minutes / 1440), Math.floor(minutes / 60) % 24];
+  const days = Math.floor(minutes / 1440);
+  const hours = Math.floor(minutes / 60) % 24;
   const clock =
     hours > 0 ? `${String(hours).padStart(2)}:${String(minutes % 60).padStart(2, "0")}` : `${minutes % 60} min`;
   const day = days > 0 ? `${days} day${days === 1 ? "" : "s"}, ` : "";

@@ -14,7 +14,8 @@ export const ncat: Program = withErrorReporting(async (process) => {
     "l,listen k,keep-open v,verbose u,udp c,sh-exec: e,exec: w,wait: i,idle-timeout: m,max-conns: p,source-port: n,nodns --recv-only --send-only 4 6 z",
   );
   const { stdout, stderr } = process;
-  const [line, program] = [options.value("c"), options.value("e")];
+  const line = options.value("c");
+  const program = options.value("e");
   const command = line !== undefined ? ["/bin/sh", "-c", line] : program !== undefined ? program.split(" ") : [];
   if (options.has("l")) {
     const port = parsePort(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);

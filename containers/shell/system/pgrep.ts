@@ -26,18 +26,17 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
   const all = process.machine
     .processes()
     .filter((info) => info.pid !== process.pid && matches(info) !== options.has("v"));
-  return options.has("n") ? all.slice(-1) : options.has("o") ? all.slice(0, 1) : all;
+  if (options.has("n")) return all.slice(-1);
+  return options.has("o") ? all.slice(0, 1) : all;
 }
 
 export const pgrep: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const all = findProcesses(process, options);
-  const line = (info: ProcessInfo): string =>
-    options.has("a") || (options.has("l") && options.has("f"))
-      ? `${info.pid} ${commandOf(info)}`
-      : options.has("l")
-        ? `${info.pid} ${shortName(info)}`
-        : `${info.pid}`;
+  const line = (info: ProcessInfo): string => {
+    if (options.has("a") || (options.has("l") && options.has("f"))) return `${info.pid} ${commandOf(info)}`;
+    return options.has("l") ? `${info.pid} ${shortName(info)}` : `${info.pid}`;
+  };
   await process.stdout.write(options.has("c") ? `${all.length}\n` : all.map((info) => `${line(info)}\n`).join(""));
   return all.length > 0 ? 0 : 1;
 };

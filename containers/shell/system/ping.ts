@@ -30,7 +30,9 @@ export const ping: Program = async (process) => {
   const size = Number(options.value("s") ?? 56);
   const wait = parseDuration(options.value("i") ?? "1");
   const end = process.now() + parseDuration(options.value("w") ?? "infinity");
-  let [sent, received, isStopped] = [0, 0, false];
+  let sent = 0;
+  let received = 0;
+  let isStopped = false;
   let stop = (): void => {};
   const stopped = new Promise<void>((resolve) => {
     stop = resolve;

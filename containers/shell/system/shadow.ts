@@ -35,7 +35,8 @@ export const useradd: Program = (process) => {
 N,no-user-group U,user-group o,non-unique l,no-log-init",
   );
   const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
-  const [users, groups] = [readUsers(process.files), readGroups(process.files)];
+  const users = readUsers(process.files);
+  const groups = readGroups(process.files);
   if (users.some((account) => account.name === name)) throw new CommandError(`user '${name}' already exists`);
   const createsUserGroup = !options.has("g") && !options.has("N");
   if (createsUserGroup && groups.some((account) => account.name === name))

@@ -72,7 +72,8 @@ async function fetchResponse(
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
   const first = parseUrl(text);
   if (!first) throw new CommandError(`bad address '${text}'`);
-  let [url, authority] = [first, authorityOf(text)];
+  let url = first;
+  let authority = authorityOf(text);
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);

@@ -27,7 +27,8 @@ export interface FullScreen {
 function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
-    const [before, after] = [old?.rows[row] ?? "", next.rows[row] ?? ""];
+    const before = old?.rows[row] ?? "";
+    const after = next.rows[row] ?? "";
     if (old && before === after) continue;
     // if text was only appended to a row, send just that
     const isLonger = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);

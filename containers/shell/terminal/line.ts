@@ -190,7 +190,8 @@ export class LineEditor {
   private renderLine(): { readonly text: string; readonly after: string } {
     const start = this.positionAfter(this.promptChars, START);
     const last = this.positionAfter(this.chars, start);
-    const [end, position] = [this.positionAt(this.chars.length), this.positionAt(this.cursor)];
+    const end = this.positionAt(this.chars.length);
+    const position = this.positionAt(this.cursor);
     this.end = end;
     this.row = position.row;
     const text = this.renderChars(this.chars, start) + (last.column >= this.width ? "\n" : "");

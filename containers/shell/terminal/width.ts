@@ -7,7 +7,8 @@ const WIDE =
 /** Returns a character's width in columns: 0, 1 or 2. Control characters are shown as `^A`. */
 export function charWidth(char: string): number {
   if (char < "\u0300") return char < " " || char === "\x7f" ? 2 : 1;
-  return COMBINING.test(char) ? 0 : WIDE.test(char) ? 2 : 1;
+  if (COMBINING.test(char)) return 0;
+  return WIDE.test(char) ? 2 : 1;
 }
 
 export function textWidth(text: string): number {
@@ -18,7 +19,8 @@ export function textWidth(text: string): number {
 
 /** The longest prefix that fits into the given width. */
 export function prefixWithin(text: string, columns: number): string {
-  let [width, length] = [0, 0];
+  let width = 0;
+  let length = 0;
   for (const char of text) {
     width += charWidth(char);
     if (width > columns) break;

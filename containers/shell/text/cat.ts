@@ -24,7 +24,8 @@ async function printFormatted(
   has: (letter: string) => boolean,
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
-  const [ends, tabs] = [has("e") || has("E") || has("A"), has("t") || has("T") || has("A")];
+  const ends = has("e") || has("E") || has("A");
+  const tabs = has("t") || has("T") || has("A");
   const isVisible = has("v") || has("e") || has("t") || has("A");
   let number = 0;
   let isEmpty = false;

@@ -12,7 +12,8 @@ const next = (sum: number, byte: number): number => (sum << 8) ^ TABLE[((sum >>>
 
 export const cksum: Program = (process) =>
   eachInput(process, process.args.slice(1), async (input, path) => {
-    let [sum, size] = [0, 0];
+    let sum = 0;
+    let size = 0;
     for await (const bytes of readChunks(input)) {
       for (const byte of bytes) sum = next(sum, byte);
       size += bytes.length;

@@ -7,7 +7,8 @@ import { parseCount } from "./numbers.js";
 export const cmp: Program = withErrorExitCode(2, async (process) => {
   const options = readOptions(process.args, "l,verbose s,quiet,silent n,bytes:");
   const [leftPath, rightPath = "-", ...skips] = options.rest;
-  const [isSilent, isList] = [options.has("s"), options.has("l")];
+  const isSilent = options.has("s");
+  const isList = options.has("l");
   if (leftPath === undefined) throw new UsageError("missing operand");
   const inputs: ProgramInput[] = [];
   for (const [i, path] of [leftPath, rightPath].entries()) {
@@ -16,10 +17,13 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
-  let [at, line, code] = [0, 1, 0];
+  let at = 0;
+  let line = 1;
+  let code = 0;
   let left = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
   while (left > 0) {
-    const [first, second] = [await inputs[0].read(), await inputs[1].read()];
+    const first = await inputs[0].read();
+    const second = await inputs[1].read();
     if (!first || !second) {
       if (!first && !second) return code;
       if (!isSilent) await printError(process, `EOF on ${first ? rightPath : leftPath}`);

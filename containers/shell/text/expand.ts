@@ -22,7 +22,9 @@ export const expand = tabCommand("i,initial t,tabs:", (line, stop, has) => {
 /** Replaces spaces with tabs: at the beginning of a line, or at every tab stop. */
 export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, stop, has) => {
   const isAll = (has("a") || has("t")) && !has("f");
-  let [text, column, blanks] = ["", 0, 0];
+  let text = "";
+  let column = 0;
+  let blanks = 0;
   for (let at = 0; at < line.length; at++) {
     const char = line[at];
     if (char !== " " && char !== "\t") {

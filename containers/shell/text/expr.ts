@@ -29,7 +29,10 @@ function matchPrefix(text: string, pattern: string): string {
 
 function combine(operator: string, left: string, right: string): string {
   if (operator === ":") return matchPrefix(left, right);
-  if (operator === "|") return !isFalse(left) ? left : isFalse(right) ? "0" : right;
+  if (operator === "|") {
+    if (!isFalse(left)) return left;
+    return isFalse(right) ? "0" : right;
+  }
   if (operator === "&") return isFalse(left) || isFalse(right) ? "0" : left;
   const areWhole = isInteger(left) && isInteger(right);
   if (Object.hasOwn(RELATIONS, operator))
@@ -78,11 +81,14 @@ class ExprEvaluator {
     if (word === "length") return String(this.simple().length);
     if (word === "match") return matchPrefix(this.simple(), this.simple());
     if (word === "index") {
-      const [text, chars] = [this.simple(), this.simple()];
+      const text = this.simple();
+      const chars = this.simple();
       return String([...text].findIndex((char) => chars.includes(char)) + 1);
     }
     if (word === "substr") {
-      const [text, from, length] = [this.simple(), Number(this.simple()), Number(this.simple())];
+      const text = this.simple();
+      const from = Number(this.simple());
+      const length = Number(this.simple());
       return from > 0 && length > 0 ? text.slice(from - 1, from - 1 + length) : "";
     }
     if (word === ")") throw new CommandError("syntax error");

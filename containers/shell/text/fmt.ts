@@ -9,7 +9,8 @@ export const fmt: Program = async (process) => {
   const width = parseCount(options.value("w") ?? "75");
   const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input) => {
-    let [line, indent] = ["", ""];
+    let line = "";
+    let indent = "";
     const end = async (): Promise<void> => {
       if (line !== "") await output.add(`${line}\n`);
       line = "";

@@ -18,7 +18,8 @@ export const fold: Program = async (process) => {
     return line.length;
   };
   return mapLines(process, options.rest, (line) => {
-    let [text, from] = ["", 0];
+    let text = "";
+    let from = 0;
     for (let end = endOf(line, 0); end < line.length; end = endOf(line, from)) {
       text += `${line.slice(from, end)}\n`;
       from = end;

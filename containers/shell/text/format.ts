@@ -52,12 +52,12 @@ export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();
     const places = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
-    const [isInteger, isSigned, isAlternateForm] = [
-      Object.hasOwn(BASES, type),
-      !"uox".includes(type),
-      flags.includes("#"),
-    ];
-    let [text, isNegative, padFlags] = ["", false, flags];
+    const isInteger = Object.hasOwn(BASES, type);
+    const isSigned = !"uox".includes(type);
+    const isAlternateForm = flags.includes("#");
+    let text = "";
+    let isNegative = false;
+    let padFlags = flags;
     if (isInteger) {
       const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
       isNegative = isSigned && number < 0n;

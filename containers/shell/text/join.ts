@@ -37,10 +37,8 @@ export const join: Program = async (process) => {
   if (rightPath === undefined) throw new UsageError("missing operand");
   const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
   const fields = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
-  const [first, second] = [
-    groups(process, leftPath, fields[0], separator),
-    groups(process, rightPath, fields[1], separator),
-  ];
+  const first = groups(process, leftPath, fields[0], separator);
+  const second = groups(process, rightPath, fields[1], separator);
   const unpaired = [...options.values("a"), ...options.values("v")];
   const list = options.value("o")?.split(/[ ,]+/);
   const empty = toBinaryString(options.value("e") ?? "");

@@ -10,7 +10,8 @@ export const nl: Program = async (process) => {
   );
   const style = options.value("b") ?? "t";
   if (!["a", "t", "n"].includes(style)) throw new UsageError(`invalid body numbering style: '${style}'`);
-  const [step, width] = [Number(options.value("i") ?? 1), checkedWidth(Number(options.value("w") ?? 6))];
+  const step = Number(options.value("i") ?? 1);
+  const width = checkedWidth(Number(options.value("w") ?? 6));
   const separator = toBinaryString(options.value("s") ?? "\t");
   let number = Number(options.value("v") ?? 1);
   const empty = " ".repeat(width + separator.length);

@@ -13,7 +13,9 @@ export const strings: Program = (process) => {
   if (!base) throw new UsageError(`invalid argument '${options.value("t")}' to 't'`);
   const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input, path) => {
-    let [text, at, start] = ["", 0, 0];
+    let text = "";
+    let at = 0;
+    let start = 0;
     let isShown = false;
     const begin = (): string =>
       (options.has("f") ? `${path}: ` : "") +

@@ -154,7 +154,8 @@ export const tail: Program = async (process) => {
   const title = (path: string): string => (hasTitles ? `\n==> ${path === "-" ? "standard input" : path} <==\n` : "");
   const files: TailFile[] = [];
   const withGnu = isGnu(process.files);
-  let [code, isUnread] = [0, false];
+  let code = 0;
+  let isUnread = false;
   for (const path of paths)
     try {
       const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };

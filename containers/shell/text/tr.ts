@@ -46,7 +46,8 @@ function expand(word: string): number[] {
 export const tr: Program = async (process) => {
   const options = readOptions(process.args, "+ c,complement d,delete s,squeeze-repeats t,truncate-set1 C");
   const [first, second] = options.rest;
-  const [deletes, squeezes] = [options.has("d"), options.has("s")];
+  const deletes = options.has("d");
+  const squeezes = options.has("s");
   if (first === undefined || (deletes && squeezes && second === undefined)) throw new UsageError("missing operand");
   if (second === undefined && !deletes && !squeezes) throw new UsageError(`missing operand after '${first}'`);
   if (options.rest.length > (deletes && !squeezes ? 1 : 2))

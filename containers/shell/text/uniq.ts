@@ -11,7 +11,8 @@ export const uniq: Program = async (process) => {
   );
   const [source = "-", target = "-"] = options.rest;
   const end = options.has("z") ? "\0" : "\n";
-  const [fields, chars] = [parseCount(options.value("f") ?? "0"), parseCount(options.value("s") ?? "0")];
+  const fields = parseCount(options.value("f") ?? "0");
+  const chars = parseCount(options.value("s") ?? "0");
   const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
   /** The part of a line that is compared. */
   const keyOf = (line: string): string => {

@@ -84,7 +84,8 @@ export function podEndpointsChanged(pod: Pod, old: Pod): boolean {
 }
 
 export function labelsChanged(a: ApiObject, b: ApiObject): boolean {
-  const [x, y] = [a.metadata.labels ?? {}, b.metadata.labels ?? {}];
+  const x = a.metadata.labels ?? {};
+  const y = b.metadata.labels ?? {};
   const keys = Object.keys(x);
   return keys.length !== Object.keys(y).length || keys.some((k) => x[k] !== y[k]);
 }

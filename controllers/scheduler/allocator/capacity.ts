@@ -17,7 +17,8 @@ import type { SharedDevice } from "./allocated.js";
 function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange): string {
   if (compareQuantity(wanted, min) < 0) return min;
   if (!step) return wanted;
-  const [minValue, stepValue] = [quantityValue(min), quantityValue(step)];
+  const minValue = quantityValue(min);
+  const stepValue = quantityValue(step);
   const amount = minValue + stepValue * Math.ceil((quantityValue(wanted) - minValue) / stepValue);
   return formatQuantity({ unscaled: BigInt(amount), scale: 0, format: "BinarySI" });
 }

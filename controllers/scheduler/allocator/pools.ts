@@ -112,7 +112,9 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
     else if (newer === 0) existing?.push(slice);
   }
   const pools = [...slicesByPool.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
-  const order = (a: DevicePool, b: DevicePool): number =>
-    a.driver === b.driver ? (a.name < b.name ? -1 : 1) : a.driver < b.driver ? -1 : 1;
+  const order = (a: DevicePool, b: DevicePool): number => {
+    if (a.driver === b.driver) return a.name < b.name ? -1 : 1;
+    return a.driver < b.driver ? -1 : 1;
+  };
   return pools.sort((a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || order(a, b));
 }

@@ -57,7 +57,8 @@ export function checkEbsModify(handle: string, parameters: Parameters): void {
 
 /** EC2's error for a volume that is too large for its type; undefined if it fits. */
 function sizeError(operation: string, bytes: number, parameters: Parameters): string | undefined {
-  const [size, max] = [Math.ceil(bytes / 2 ** 30), MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB];
+  const size = Math.ceil(bytes / 2 ** 30);
+  const max = MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB;
   if (size <= max) return undefined;
   return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${size}GiB is too large; maximum is ${max}GiB.`;
 }

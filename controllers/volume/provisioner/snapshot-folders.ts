@@ -48,7 +48,8 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
    * (kubelet/programs/folders.ts).
    */
   const createAtomically = (name: string, fill: (folder: string) => void): void => {
-    const [staging, target] = [join(root, `.${name}.gone`), join(root, name)];
+    const staging = join(root, `.${name}.gone`);
+    const target = join(root, name);
     for (const old of [staging, target]) rmSync(old, { recursive: true, force: true });
     mkdirSync(staging, { recursive: true });
     fill(staging);

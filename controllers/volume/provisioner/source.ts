@@ -80,7 +80,8 @@ export function claimSource(
   if (from.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
   if (from.spec.storageClassName === undefined)
     throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
-  const [wanted, minimum] = [bytesOf(claim), bytesOf(from)];
+  const wanted = bytesOf(claim);
+  const minimum = bytesOf(from);
   if (wanted < minimum)
     throw new Error(
       `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${minimum}`,
@@ -120,7 +121,8 @@ export function snapshotSource(
   if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
-  const [wanted, minimum] = [bytesOf(claim), Math.ceil(amount(snapshot.status.restoreSize))];
+  const wanted = bytesOf(claim);
+  const minimum = Math.ceil(amount(snapshot.status.restoreSize));
   if (wanted < minimum)
     throw new Error(`requested volume size ${wanted} is less than the size ${minimum} for the source snapshot ${name}`);
   const refused = modeChangeError(claim, content);

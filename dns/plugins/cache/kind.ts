@@ -90,7 +90,8 @@ export function classifyResponse(
   switch (rcode) {
     case RCODE.NOERROR:
       if (answers.length > 0) return soa && !answersQuestion(answer, name, question) ? "nodata" : "success";
-      return soa ? "nodata" : hasType(authorities, TYPE.NS) ? "delegation" : "success";
+      if (soa) return "nodata";
+      return hasType(authorities, TYPE.NS) ? "delegation" : "success";
     case RCODE.NXDOMAIN:
       return answers.length > 0 ? "other" : "nxdomain";
     case RCODE.SERVFAIL:

@@ -137,7 +137,10 @@ function createForwarder(
     const deadline = now() + DEADLINE_MS;
     const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
     let error = "no healthy proxies";
-    let [index, down, attempts, failovers] = [0, 0, 0, 0];
+    let index = 0;
+    let down = 0;
+    let attempts = 0;
+    let failovers = 0;
     while (now() < deadline && (maxAttempts === 0 || attempts < maxAttempts)) {
       if (index >= order.length) [index, down] = [0, 0];
       let server = order[index++];

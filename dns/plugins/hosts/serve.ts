@@ -78,7 +78,8 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
         return found.length > 0 ? buildAnswer(request, RCODE.NOERROR, found) : next(request);
       }
       if (!zones.some((zone) => isInZone(name, zone))) return next(request);
-      const [ipv4, ipv6] = [addressRecords(name, 4), addressRecords(name, 6)];
+      const ipv4 = addressRecords(name, 4);
+      const ipv6 = addressRecords(name, 6);
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
       if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
       if (ipv4.length + ipv6.length > 0)

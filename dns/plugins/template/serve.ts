@@ -101,11 +101,9 @@ export function template(
       texts.map((text) => parseRecord(text.render(data)));
     let rendered: DnsAnswer;
     try {
-      const [answers, additionals, authorities] = [
-        render(rule.answers),
-        render(rule.additionals),
-        render(rule.authorities),
-      ];
+      const answers = render(rule.answers);
+      const additionals = render(rule.additionals);
+      const authorities = render(rule.authorities);
       const dependsOnClient = [...rule.answers, ...rule.additionals, ...rule.authorities].some(
         (text) => text.dependsOnClient,
       );

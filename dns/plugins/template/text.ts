@@ -58,7 +58,8 @@ export function parseTemplate(template: string): AnswerTemplate {
     const end = rest.indexOf("}}", start);
     if (end < 0) throw new Error("unclosed action");
     const inner = rest.slice(start + 2, end);
-    const [left, right] = [/^-\s/.test(inner), /\s-$/.test(inner)];
+    const left = /^-\s/.test(inner);
+    const right = /\s-$/.test(inner);
     const before = rest.slice(0, start);
     const plain = left ? before.trimEnd() : before;
     parts.push(() => plain);

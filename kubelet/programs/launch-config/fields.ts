@@ -78,7 +78,8 @@ export function resourceField(
   defaults: SomeList,
 ): string {
   const dot = resource.indexOf(".");
-  const [list, name] = [resource.slice(0, dot) as "limits" | "requests", resource.slice(dot + 1)];
+  const list = resource.slice(0, dot) as "limits" | "requests";
+  const name = resource.slice(dot + 1);
   let amount = amountOf(resources[list], name) ?? "0";
   if (list === "limits" && WITH_DEFAULT.has(name) && isZeroQuantity(amount))
     amount = amountOf(defaults, name) ?? amount;

@@ -22,10 +22,8 @@ function resolveUser(
   { securityContext: containerContext = {} }: Container,
   podContext: PodSecurityContext = {},
 ): Pick<LaunchConfig, "uid" | "gid" | "groups"> {
-  const [uid, gid] = [
-    containerContext.runAsUser ?? podContext.runAsUser,
-    containerContext.runAsGroup ?? podContext.runAsGroup,
-  ];
+  const uid = containerContext.runAsUser ?? podContext.runAsUser;
+  const gid = containerContext.runAsGroup ?? podContext.runAsGroup;
   const groups = [
     ...(podContext.fsGroup === undefined ? [] : [podContext.fsGroup]),
     ...(podContext.supplementalGroups ?? []),

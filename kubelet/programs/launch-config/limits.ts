@@ -41,7 +41,8 @@ export function computeLimits(pod: Pod, container: Container, node: Node | undef
   const { requests, limits } = container.resources ?? {};
   const limit = (name: string): string | undefined =>
     amountOf(limits, name) ?? amountOf(pod.spec.resources?.limits, name);
-  const [cpu, memory] = [quantityMilliValue(limit("cpu") ?? "0"), quantityValue(limit("memory") ?? "0")];
+  const cpu = quantityMilliValue(limit("cpu") ?? "0");
+  const memory = quantityValue(limit("memory") ?? "0");
   const cpuRequest = amountOf(requests, "cpu");
   return {
     cpuShares: milliCpuToShares(cpuRequest === undefined ? cpu : quantityMilliValue(cpuRequest)),

@@ -31,8 +31,10 @@ function mountSourceKind(
   podEnv: PodEnvironment,
 ): "file" | "directory" | undefined {
   const { hostPath, emptyDir } = volume;
-  if (hostPath?.type)
-    return subPath || subPathExpr ? undefined : hostPath.type.startsWith("Directory") ? "directory" : "file";
+  if (hostPath?.type) {
+    if (subPath || subPathExpr) return undefined;
+    return hostPath.type.startsWith("Directory") ? "directory" : "file";
+  }
   if (hostPath || subPathExpr) return undefined;
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;

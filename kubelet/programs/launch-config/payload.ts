@@ -118,7 +118,8 @@ export function buildVolumeFiles(
   const mode = (configMap ?? secret ?? downwardAPI ?? projected)?.defaultMode ?? DEFAULT_MODE;
   const projectObject = (kind: ConfigKind, source: ConfigMapProjection): VolumeFile[] | undefined => {
     const object = read(() => find(kind, source.name ?? ""));
-    return object ? objectFiles(decodeContents(kind, object), source, mode) : source.optional ? [] : undefined;
+    if (object) return objectFiles(decodeContents(kind, object), source, mode);
+    return source.optional ? [] : undefined;
   };
 
   const tokenFiles = ({

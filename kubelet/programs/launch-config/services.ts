@@ -20,7 +20,8 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
   for (const port of ports) if (port.name) yield [`${name}_SERVICE_PORT_${variableName(port.name)}`, `${port.port}`];
   // The variables of Docker's former container links.
   for (const [i, { port, protocol = "TCP" }] of ports.entries()) {
-    const [prefix, scheme] = [`${name}_PORT_${port}_${protocol.toUpperCase()}`, protocol.toLowerCase()];
+    const prefix = `${name}_PORT_${port}_${protocol.toUpperCase()}`;
+    const scheme = protocol.toLowerCase();
     if (i === 0) yield [`${name}_PORT`, `${scheme}://${host}:${port}`];
     yield [prefix, `${scheme}://${host}:${port}`];
     yield [`${prefix}_PROTO`, scheme];

@@ -5,8 +5,10 @@ import type { SecretClaims } from "./secret-tokens.js";
 
 type TokenPayload = Readonly<Record<string, unknown>>;
 
-const jsonTypeName = (value: unknown): string =>
-  Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
+const jsonTypeName = (value: unknown): string => {
+  if (Array.isArray(value)) return "array";
+  return typeof value === "boolean" ? "bool" : typeof value;
+};
 
 const mismatch = (value: unknown, type: string): InvalidCredentialsError =>
   new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);

@@ -65,7 +65,8 @@ export function validateSecretToken(
 
   const secret = find("secrets", namespace, secretName);
   if (!secret || secret.metadata.deletionTimestamp) reject("Token has been invalidated");
-  const [stored, presented] = [Buffer.from(secret.data?.token ?? "", "base64"), Buffer.from(token)];
+  const stored = Buffer.from(secret.data?.token ?? "", "base64");
+  const presented = Buffer.from(token);
   if (stored.length !== presented.length || !timingSafeEqual(stored, presented))
     reject("Token does not match server's copy");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts "${name}" not found`);

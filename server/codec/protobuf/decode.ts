@@ -154,7 +154,8 @@ function readEntry(reader: ProtobufCursor, of: TypeRef, into: DecodedFields): vo
 function zeroValue(type: TypeRef): unknown {
   if (type.k === "struct") return {};
   if (type.k !== "scalar") return null;
-  return type.name === "string" || type.name === "bytes" ? "" : type.name === "bool" ? false : 0;
+  if (type.name === "string" || type.name === "bytes") return "";
+  return type.name === "bool" ? false : 0;
 }
 
 function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: DecodedFields): void {

@@ -30,7 +30,10 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
 /** Source: strconv.FormatFloat(f, 'g', -1, 32): the shortest text for the same float32. */
 function singleFloat(value: number): string {
   const single = Math.fround(value);
-  if (!Number.isFinite(single)) return Number.isNaN(single) ? ".nan" : single > 0 ? ".inf" : "-.inf";
+  if (!Number.isFinite(single)) {
+    if (Number.isNaN(single)) return ".nan";
+    return single > 0 ? ".inf" : "-.inf";
+  }
   for (let digits = 1; ; digits++) {
     const short = Number(single.toPrecision(digits));
     if (Math.fround(short) === single) return goFloat(short);

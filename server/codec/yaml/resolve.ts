@@ -37,7 +37,10 @@ export function resolvePlain(text: string): YamlScalar {
   const c = text.charCodeAt(0);
   if (c > 57) return text;
   if (text.length < 16 && /^(?:0|[1-9]\d*)$/.test(text)) return Number(text);
-  if (INFINITE.test(text)) return /nan$/i.test(text) ? Number.NaN : text.startsWith("-") ? -Infinity : Infinity;
+  if (INFINITE.test(text)) {
+    if (/nan$/i.test(text)) return Number.NaN;
+    return text.startsWith("-") ? -Infinity : Infinity;
+  }
   // after a dot Go accepts underscores only between digits
   const digits = c === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
   const integer = parseYamlInteger(digits);

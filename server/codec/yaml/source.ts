@@ -46,8 +46,12 @@ function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
 }
 
 /** Returns the length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
-const utf8Size = (c: number): number =>
-  c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0xd800 || c > 0xdfff ? 3 : c < 0xdc00 ? 4 : 0;
+const utf8Size = (c: number): number => {
+  if (c < 0x80) return 1;
+  if (c < 0x800) return 2;
+  if (c < 0xd800 || c > 0xdfff) return 3;
+  return c < 0xdc00 ? 4 : 0;
+};
 
 /** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
 const CHUNK = 512;

@@ -30,7 +30,8 @@ interface YamlCollection {
  * allowedAliasRatio.
  */
 function aliasShare(reads: number): number {
-  const [low, high] = [400_000, 4_000_000];
+  const low = 400_000;
+  const high = 4_000_000;
   if (reads <= low) return 0.99;
   return reads >= high ? 0.1 : 0.99 - (0.89 * (reads - low)) / (high - low);
 }

@@ -39,8 +39,10 @@ const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text
  * Returns the indefinite article for a noun, padded with spaces. Plurals get only a space. Source:
  * installer.GetArticleForNoun.
  */
-const article = (noun: string): string =>
-  noun.endsWith("s") && !noun.endsWith("ss") ? " " : /^[aeiou]/i.test(noun) ? " an " : " a ";
+const article = (noun: string): string => {
+  if (noun.endsWith("s") && !noun.endsWith("ss")) return " ";
+  return /^[aeiou]/i.test(noun) ? " an " : " a ";
+};
 
 /** The definitions for a kind. */
 interface Definitions {

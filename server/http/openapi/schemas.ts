@@ -226,5 +226,6 @@ function dropUndefined(doc: OpenApiDocument): OpenApiDocument {
 function zeroOf(ref: TypeRef): unknown {
   if (ref.k === "struct") return {};
   if (ref.k !== "scalar" || ref.name === "bytes") return undefined;
-  return ref.name === "string" ? "" : ref.name === "bool" ? false : 0;
+  if (ref.name === "string") return "";
+  return ref.name === "bool" ? false : 0;
 }

@@ -52,7 +52,8 @@ export const certificateSigning: AdmissionPlugin = {
   operations: ["UPDATE"],
   validate(attributes, ctx, services) {
     if (!isWriteOf(attributes, SIGNING_REQUESTS, "status") || !attributes.old) return;
-    const [oldStatus, newStatus] = [attributes.old.status, attributes.object.status];
+    const oldStatus = attributes.old.status;
+    const newStatus = attributes.object.status;
     if (
       (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "") &&
       semanticEqual(oldStatus?.conditions, newStatus?.conditions)

@@ -88,7 +88,8 @@ export const podResize: AdmissionPlugin = {
       );
     const requests = podRequirements(attributes.object, "requests");
     const exceeded = AMOUNTS.flatMap(([resource, amountOf]) => {
-      const [requested, allocatable] = [requests[resource] ?? "0", node.status?.allocatable?.[resource] ?? "0"];
+      const requested = requests[resource] ?? "0";
+      const allocatable = node.status?.allocatable?.[resource] ?? "0";
       return compareQuantity(requested, allocatable) > 0
         ? `${resource}, requested: ${amountOf(requested)}, allocatable: ${amountOf(allocatable)}`
         : [];

@@ -92,7 +92,8 @@ function isSuperset(ss: Toleration, toleration: Toleration): boolean {
     effect: x.effect ?? "",
     seconds: x.tolerationSeconds,
   });
-  const [wide, narrow] = [normalize(ss), normalize(toleration)];
+  const wide = normalize(ss);
+  const narrow = normalize(toleration);
   // an empty key with Exists matches all keys
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;

@@ -313,11 +313,8 @@ function resolveIndex(list: readonly unknown[], key: string): number {
 }
 
 function get(container: PatchContainer, key: string): unknown {
-  return Array.isArray(container)
-    ? container[resolveIndex(container, key)]
-    : Object.hasOwn(container, key)
-      ? container[key]
-      : undefined;
+  if (Array.isArray(container)) return container[resolveIndex(container, key)];
+  return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 
 /** Like `get`, but returns undefined for an invalid index. */

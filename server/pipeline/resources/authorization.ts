@@ -90,7 +90,8 @@ function validateSelector(
   if (!requirements.length)
     return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
   const bad = requirements.filter((requirement) => fails(() => check(requirement))).length;
-  return bad === 0 ? undefined : bad === requirements.length ? "all" : "some";
+  if (bad === 0) return undefined;
+  return bad === requirements.length ? "all" : "some";
 }
 
 const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {

@@ -52,7 +52,8 @@ function kindsOfRule(
 
 const byName = (a: Kind, b: Kind): number => {
   const [x, y] = [a, b].map(({ group, version, kind }) => [group, version, kind].join("\n")) as [string, string];
-  return x < y ? -1 : x > y ? 1 : 0;
+  if (x < y) return -1;
+  return x > y ? 1 : 0;
 };
 
 /** Returns the distinct kinds that a policy's rules name. Stops after the first rule that names too many kinds. */

@@ -88,7 +88,8 @@ export function readConvertedObject(original: ApiObject, objects: readonly unkno
     throw invalid(`object at index 0: invalid kind (expected ${kind}, received ${text(object.kind)})`);
   const converted = isMap(object.metadata) ? object.metadata : {};
   for (const [field, name] of IMMUTABLE_FIELDS) {
-    const [expected, actual] = [metadata[field] ?? "", text(converted[field])];
+    const expected = metadata[field] ?? "";
+    const actual = text(converted[field]);
     if (expected !== actual) throw invalid(`object: must have the same ${name}: ${expected} != ${actual}`);
   }
   try {

@@ -35,8 +35,11 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const fieldPath = "status.storedVersions";
   if (!stored?.length) return [invalid(fieldPath, stored, "must have at least one stored version")];
   const versions = versionsOf(object);
-  const [oldFormats, names] = [new Set(stored), versions.map(({ name }) => name)];
-  const [isDuplicate, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
+  const oldFormats = new Set(stored);
+  const names = versions.map(({ name }) => name);
+  const isDuplicate = repeats(names);
+  const served = new Set(names);
+  const last = new Map(stored.map((name, i) => [name, i]));
   const missing = versions.filter(({ name, storage }, i) => storage && (!oldFormats.has(name) || isDuplicate[i]));
   const removed = stored
     .map((name, i) => ({ name, i }))
@@ -95,7 +98,8 @@ export function validateDefinitionUpdate(
   old: CustomResourceDefinition,
   { features }: Release,
 ): FieldError[] {
-  const [spec, before] = [specOf(object.spec), specOf(old.spec)];
+  const spec = specOf(object.spec);
+  const before = specOf(old.spec);
   const options = optionsForUpdate(spec, before, isConditionTrue(old, "Established"));
   return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),

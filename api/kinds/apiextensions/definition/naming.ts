@@ -36,7 +36,8 @@ export function nameDefinition(
     requested.listKind,
     ...(requested.shortNames ?? []),
   ]);
-  const [resources, kinds] = [new Set<string>(), new Set<string>()];
+  const resources = new Set<string>();
+  const kinds = new Set<string>();
   for (const peer of peers()) {
     if (peer.spec.group !== definition.spec.group) continue;
     const { plural, singular = "", shortNames = [], kind, listKind = "" } = acceptedOf(peer);

@@ -38,7 +38,8 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   if (!scale) return [];
   const out: FieldError[] = [];
   const below = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
-    const [at, value] = [`${path}.scale.${field}`, scale[field] ?? ""];
+    const at = `${path}.scale.${field}`;
+    const value = scale[field] ?? "";
     const errors = value === "" ? [required(at)] : simplePath(at, value);
     if (errors.length === 0 && !value.startsWith(`${root}.`))
       errors.push(invalid(at, value, `should be a json path under ${root}`));

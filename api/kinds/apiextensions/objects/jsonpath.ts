@@ -102,14 +102,14 @@ const member =
   (values) =>
     values.flatMap((value) => (isMap(value) && has(value, name) ? [value[name]] : []));
 
-const partsOf = (value: unknown): unknown[] =>
-  Array.isArray(value)
-    ? value
-    : isMap(value)
-      ? Object.keys(value)
-          .sort()
-          .map((key) => value[key])
-      : [];
+const partsOf = (value: unknown): unknown[] => {
+  if (Array.isArray(value)) return value;
+  return isMap(value)
+    ? Object.keys(value)
+        .sort()
+        .map((key) => value[key])
+    : [];
+};
 
 const wildcard: JsonPathStep = (values) => values.flatMap(partsOf);
 
@@ -189,7 +189,8 @@ const kindOf = (value: unknown): string =>
 function compare(left: unknown, operator: string, right: unknown): boolean {
   const kind = kindOf(left);
   if (kind !== kindOf(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
-  const [a, b] = [left as string, right as string];
+  const a = left as string;
+  const b = right as string;
   if (operator === "==") return a === b;
   if (operator === "!=") return a !== b;
   if (kind === "boolean") throw new JsonPathMismatch();

@@ -47,8 +47,10 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
  */
 function formatCell(value: unknown, type: string, ctx: PrintContext): TableCell {
   if (type === "string") return typeof value === "object" && value !== null ? canonicalJson(value) : printed(value);
-  if (typeof value === "number" || typeof value === "bigint")
-    return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
+  if (typeof value === "number" || typeof value === "bigint") {
+    if (type === "integer") return Number(toInt64(value));
+    return type === "number" ? Number(value) : null;
+  }
   if (typeof value === "boolean") return type === "boolean" ? value : null;
   return type === "date" && typeof value === "string" ? formatAge(value, ctx) : null;
 }

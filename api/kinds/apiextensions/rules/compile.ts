@@ -90,7 +90,10 @@ function formatFieldPath(path: string | undefined, node: Structural): string {
   if (!path) return "";
   const found = fieldPath(path, node);
   if ("error" in found) return "";
-  return found.steps.reduce((text, { name, key }) => (key ? `${text}[${name}]` : text ? `${text}.${name}` : name), "");
+  return found.steps.reduce((text, { name, key }) => {
+    if (key) return `${text}[${name}]`;
+    return text ? `${text}.${name}` : name;
+  }, "");
 }
 
 /** Compiles rules for the node whose values they validate. */

@@ -78,8 +78,10 @@ const number: ValueReader = (value) =>
 /** Wraps a reader so that a null field is treated as absent. */
 const unlessNull =
   (read: ValueReader | undefined): ((value: CelValue) => CelValue | CelError | undefined) =>
-  (value) =>
-    value === null ? undefined : read ? read(value) : value;
+  (value) => {
+    if (value === null) return undefined;
+    return read ? read(value) : value;
+  };
 
 function objectReader(node: Structural, use: Use, keepListTypes: boolean): ValueReader | undefined {
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];

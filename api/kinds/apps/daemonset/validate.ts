@@ -41,7 +41,8 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
     ...validateAtMost100Percent(maxSurge, `${fieldPath}.maxSurge`),
   ];
-  const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0];
+  const unavailable = intOrPercentValue(maxUnavailable) !== 0;
+  const surge = intOrPercentValue(maxSurge) !== 0;
   if (unavailable && surge)
     errors.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
   if (!unavailable && !surge) errors.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));

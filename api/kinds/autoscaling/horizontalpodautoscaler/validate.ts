@@ -106,7 +106,8 @@ const SOURCES: Readonly<
   },
   external(source, path) {
     const { metric, target } = source as NonNullable<MetricSpec["external"]>;
-    const [value, average] = [has(target, "value"), has(target, "averageValue")];
+    const value = has(target, "value");
+    const average = has(target, "averageValue");
     return [
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
@@ -150,7 +151,8 @@ const SOURCES: Readonly<
 };
 
 function validateResourceTarget(target: PartialMetricTarget, path: string): FieldError[] {
-  const [utilization, average] = [has(target, "averageUtilization"), has(target, "averageValue")];
+  const utilization = has(target, "averageUtilization");
+  const average = has(target, "averageValue");
   return [
     ...validateTarget(target, `${path}.target`),
     ...(utilization || average

@@ -64,7 +64,9 @@ function parseRange(text: string, bounds: CronBounds, values: Set<number>): bool
   const [range = "", ...steps] = text.split("/");
   const [low = "", ...highs] = range.split("-");
   let star = low === "*" || low === "?";
-  let [start, end, step] = [bounds.min, bounds.max, 1];
+  let start = bounds.min;
+  let end = bounds.max;
+  let step = 1;
   if (!star) {
     start = numberOrName(low, bounds);
     if (highs.length > 1) throw new ScheduleError(`too many hyphens: ${text}`);
@@ -175,7 +177,8 @@ const MINUTE = 60_000;
  * match is enough.
  */
 function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
-  const [a, b] = [day.values.has(local.getUTCDate()), weekday.values.has(local.getUTCDay())];
+  const a = day.values.has(local.getUTCDate());
+  const b = weekday.values.has(local.getUTCDay());
   return day.star || weekday.star ? a && b : a || b;
 }
 

@@ -63,10 +63,13 @@ export function overlapAt(completed: string, failed: string, completions: number
         return [];
       }
     });
-  const [a, b] = [wellFormed(completed), wellFormed(failed)];
-  let [i, j] = [0, 0];
+  const a = wellFormed(completed);
+  const b = wellFormed(failed);
+  let i = 0;
+  let j = 0;
   while (i < a.length && j < b.length) {
-    const [interval, f] = [a[i], b[j]];
+    const interval = a[i];
+    const f = b[j];
     if (interval[0] <= f[1] && f[0] <= interval[1]) return Math.max(interval[0], f[0]);
     if (interval[0] <= f[0]) i++;
     else j++;

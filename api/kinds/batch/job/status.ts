@@ -78,7 +78,8 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
     if (!status.completionTime && complete)
       errors.push(required("status.completionTime", "completionTime is required for Complete jobs"));
   }
-  const [start, end] = [time(status.startTime), time(status.completionTime)];
+  const start = time(status.startTime);
+  const end = time(status.completionTime);
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
     errors.push(
       invalid("status.completionTime", timeOrNull(status.completionTime), "must be equal to or after `startTime`"),
@@ -153,12 +154,10 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
 
 function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
   const is = (type: string): boolean => isConditionTrue(status.conditions, type);
-  const [complete, failed, failureTarget, successCriteriaMet] = [
-    is("Complete"),
-    is("Failed"),
-    is("FailureTarget"),
-    is("SuccessCriteriaMet"),
-  ];
+  const complete = is("Complete");
+  const failed = is("Failed");
+  const failureTarget = is("FailureTarget");
+  const successCriteriaMet = is("SuccessCriteriaMet");
   const errors = [
     ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
     ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),

@@ -143,7 +143,8 @@ export const validateJob = (job: Job, release: Release): FieldError[] => validat
 export function validateJobUpdate(job: Job, oldJob: Job, release: Release): FieldError[] {
   const options = optionsFor(release, oldJob);
   const skipsCreate = release.features.JobUpdateSkipsCreateValidation;
-  const [spec, old] = [job.spec, oldJob.spec];
+  const spec = job.spec;
+  const old = oldJob.spec;
   return [
     ...(skipsCreate
       ? []

@@ -20,8 +20,10 @@ function lowercaseKeys(value: unknown): unknown {
 
 const isFields = (value: unknown): value is AnnotationFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
-const jsonTypeName = (value: unknown): string =>
-  Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
+const jsonTypeName = (value: unknown): string => {
+  if (Array.isArray(value)) return "array";
+  return typeof value === "boolean" ? "bool" : typeof value;
+};
 const mismatch = (value: unknown, where: string): string =>
   `json: cannot unmarshal ${jsonTypeName(value)} into Go ${where}`;
 

@@ -88,7 +88,8 @@ function validateResizePolicy(
   const seen = new Set<string>();
   return (policies ?? []).flatMap((policy, i) => {
     const errors: FieldError[] = [];
-    const [resource, restart] = [policy.resourceName ?? "", policy.restartPolicy ?? ""];
+    const resource = policy.resourceName ?? "";
+    const restart = policy.restartPolicy ?? "";
     if (seen.has(resource)) errors.push(duplicate(`${path}[${i}]`, typed(resource)));
     seen.add(resource);
     errors.push(...validateOneOf(resource, ["cpu", "memory"], path));

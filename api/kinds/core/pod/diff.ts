@@ -35,7 +35,9 @@ interface ComparedLines {
 }
 
 function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo: number, bhi: number): DiffMatch {
-  let [bestA, bestB, size] = [alo, blo, 0];
+  let bestA = alo;
+  let bestB = blo;
+  let size = 0;
   let lengths = new Map<number, number>();
   for (let i = alo; i < ahi; i++) {
     const next = new Map<number, number>();
@@ -80,7 +82,8 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   }
   merged.push({ a: a.length, b: b.length, size: 0 });
   const codes: OpCode[] = [];
-  let [i, j] = [0, 0];
+  let i = 0;
+  let j = 0;
   for (const match of merged) {
     if (i < match.a && j < match.b) codes.push(["replace", i, match.a, j, match.b]);
     else if (i < match.a) codes.push(["delete", i, match.a, j, match.b]);

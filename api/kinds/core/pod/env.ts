@@ -116,7 +116,8 @@ export function validateResourceFieldSelector(ref: ResourceFieldSelector, path: 
 }
 
 function validateKeySelector(ref: { name?: string; key?: string }, path: string): FieldError[] {
-  const [name, key] = [ref.name ?? "", ref.key ?? ""];
+  const name = ref.name ?? "";
+  const key = ref.key ?? "";
   const errors = validateDNS1123Subdomain(name, `${path}.name`);
   errors.push(...validateRequired(key, isConfigMapKey, `${path}.key`));
   return errors;
@@ -124,7 +125,9 @@ function validateKeySelector(ref: { name?: string; key?: string }, path: string)
 
 function validateFileKeyRef(ref: FileKeySelector, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const [key, volume, file] = [ref.key ?? "", ref.volumeName ?? "", ref.path ?? ""];
+  const key = ref.key ?? "";
+  const volume = ref.volumeName ?? "";
+  const file = ref.path ?? "";
   errors.push(...validateRequired(key, isRelaxedEnvVarName, `${path}.key`));
   errors.push(...validateRequired(volume, isDNS1123Label, `${path}.volumeName`));
   if (file === "") errors.push(required(`${path}.path`));

@@ -43,7 +43,8 @@ export function validateVolumeMounts(container: Container, volumes: VolumesByNam
   const errors: FieldError[] = [];
   for (const [i, mount] of (container.volumeMounts ?? []).entries()) {
     const itemPath = `${path}[${i}]`;
-    const [name, mountPath] = [mount.name ?? "", mount.mountPath ?? ""];
+    const name = mount.name ?? "";
+    const mountPath = mount.mountPath ?? "";
     if (name === "") errors.push(required(`${itemPath}.name`));
     if (!volumes.has(name)) errors.push(notFound(`${itemPath}.name`, name));
     if (mountPath === "") errors.push(required(`${itemPath}.mountPath`));
@@ -74,7 +75,8 @@ export function validateVolumeDevices(container: Container, volumes: VolumesByNa
   return (container.volumeDevices ?? []).flatMap((device, i) => {
     const itemPath = `${path}[${i}]`;
     const errors: FieldError[] = [];
-    const [name, devicePath] = [device.name ?? "", device.devicePath ?? ""];
+    const name = device.name ?? "";
+    const devicePath = device.devicePath ?? "";
     const volume = volumes.get(name);
     if (name === "") errors.push(required(`${itemPath}.name`));
     if (names.has(name)) errors.push(invalid(`${itemPath}.name`, name, "must be unique"));

@@ -29,7 +29,10 @@ type OverlapPair = readonly [later: number, earlier: number];
  */
 function overlapping(paths: readonly string[]): OverlapPair[] {
   const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
-  sorted.sort((a, b) => (a.path < b.path ? -1 : a.path > b.path ? 1 : a.place - b.place));
+  sorted.sort((a, b) => {
+    if (a.path < b.path) return -1;
+    return a.path > b.path ? 1 : a.place - b.place;
+  });
   /** Returns the number of pairs among the first `limit` paths. */
   const count = (limit: number, visit?: (a: number, b: number) => void): number => {
     const ancestors: typeof sorted = [];
@@ -43,7 +46,8 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
     }
     return pairs;
   };
-  let [low, limit] = [0, paths.length];
+  let low = 0;
+  let limit = paths.length;
   if (count(limit) > MAX_WARNINGS)
     while (limit - low > 1) {
       const middle = (low + limit) >> 1;

@@ -9,7 +9,10 @@ const goPort = (port: ContainerPort): string =>
 
 /** Returns the kind of conflict between two ports. */
 function conflict(a: ContainerPort, b: ContainerPort): string {
-  const [ipA, ipB, portA, portB] = [a.hostIP ?? "", b.hostIP ?? "", a.hostPort ?? 0, b.hostPort ?? 0];
+  const ipA = a.hostIP ?? "";
+  const ipB = b.hostIP ?? "";
+  const portA = a.hostPort ?? 0;
+  const portB = b.hostPort ?? 0;
   if (ipA === ipB && portA === portB) return "duplicate";
   return portA === 0 || portB === 0 ? "overlapping" : "dangerously ambiguous";
 }

@@ -259,12 +259,10 @@ export function validateTolerations(
   return (tolerations ?? []).flatMap((toleration, i) => {
     const errors: FieldError[] = [];
     const itemPath = `${path}[${i}]`;
-    const [key, operator, value, effect] = [
-      toleration.key ?? "",
-      toleration.operator ?? "",
-      toleration.value ?? "",
-      toleration.effect ?? "",
-    ];
+    const key = toleration.key ?? "";
+    const operator = toleration.operator ?? "";
+    const value = toleration.value ?? "";
+    const effect = toleration.effect ?? "";
     if (key) errors.push(...validateLabelName(key, `${itemPath}.key`));
     else if (operator !== "Exists")
       errors.push(
@@ -339,11 +337,9 @@ export function validateTopologySpreadConstraints(
   return (constraints ?? []).flatMap((constraint, i) => {
     const itemPath = `${path}[${i}]`;
     const errors: FieldError[] = [];
-    const [topologyKey, action, maxSkew] = [
-      constraint.topologyKey ?? "",
-      constraint.whenUnsatisfiable ?? "",
-      constraint.maxSkew ?? 0,
-    ];
+    const topologyKey = constraint.topologyKey ?? "";
+    const action = constraint.whenUnsatisfiable ?? "";
+    const maxSkew = constraint.maxSkew ?? 0;
     if (maxSkew <= 0) errors.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
     if (topologyKey === "") errors.push(required(`${itemPath}.topologyKey`, "can not be empty"));
     if (!SPREAD_ACTIONS.includes(action))

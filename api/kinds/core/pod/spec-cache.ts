@@ -38,7 +38,8 @@ function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: stri
     return (
       Array.isArray(b) && a.length === b.length && a.every((item, i) => equalIgnoringToken(item, b[i], tokenA, tokenB))
     );
-  const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
+  const left = a as Record<string, unknown>;
+  const right = b as Record<string, unknown>;
   let count = 0;
   for (const key in left) {
     if (left[key] === undefined) continue;

@@ -89,8 +89,10 @@ function validateContainerUpdates(
 }
 
 function onlyAdditions(next: NodeSelectorTerm, old: NodeSelectorTerm): boolean {
-  const [oldExpressions, oldFields] = [old.matchExpressions ?? [], old.matchFields ?? []];
-  const [expressions, fields] = [next.matchExpressions ?? [], next.matchFields ?? []];
+  const oldExpressions = old.matchExpressions ?? [];
+  const oldFields = old.matchFields ?? [];
+  const expressions = next.matchExpressions ?? [];
+  const fields = next.matchFields ?? [];
   if (oldExpressions.length === 0 && oldFields.length === 0) return expressions.length === 0 && fields.length === 0;
   const grew = (a: unknown[], b: unknown[]) =>
     a.length >= b.length && internalEqual("[]NodeSelectorRequirement", a.slice(0, b.length), b);
@@ -183,7 +185,8 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
     errors.push(...found);
     if (stop) return errors;
   }
-  const [deadline, oldDeadline] = [pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds];
+  const deadline = pod.spec.activeDeadlineSeconds;
+  const oldDeadline = old.spec.activeDeadlineSeconds;
   if (deadline !== undefined) {
     const path = "spec.activeDeadlineSeconds";
     if (deadline < 0 || deadline > MAX_INT32) return [...errors, invalid(path, deadline, inclusiveRange(0, MAX_INT32))];

@@ -138,7 +138,8 @@ function isOnlyResized(container: Container, old: Container | undefined, feature
 
 function validateOrder(pod: Pod, old: Pod): FieldError[] {
   return (["containers", "initContainers"] as const).flatMap((field) => {
-    const [next, before] = [pod.spec[field] ?? [], old.spec[field] ?? []];
+    const next = pod.spec[field] ?? [];
+    const before = old.spec[field] ?? [];
     if (next.length !== before.length)
       return [forbidden(`spec.${field}`, `${field} may not be added or removed on resize`)];
     return before.flatMap((container, i) =>
@@ -150,7 +151,8 @@ function validateOrder(pod: Pod, old: Pod): FieldError[] {
 }
 
 function validatePodLevel(pod: Pod, old: Pod): FieldError[] {
-  const [next, before] = [pod.spec.resources, old.spec.resources];
+  const next = pod.spec.resources;
+  const before = old.spec.resources;
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
   const errors: FieldError[] = [];
   for (const field of ["requests", "limits"] as const)

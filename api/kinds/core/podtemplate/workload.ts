@@ -125,7 +125,8 @@ export function validateCollisionCount(
   status: { collisionCount?: number } | undefined,
   old: { collisionCount?: number } | undefined,
 ): FieldError[] {
-  const [next, before] = [status?.collisionCount, old?.collisionCount];
+  const next = status?.collisionCount;
+  const before = old?.collisionCount;
   return before !== undefined && (next === undefined || next < before)
     ? [invalid("status.collisionCount", next ?? 0, "cannot be decremented")]
     : [];

@@ -13,7 +13,10 @@ export type IPFamily = string;
 
 const POLICY = "spec.ipFamilyPolicy";
 const otherFamily = (family: IPFamily): IPFamily => (family === "IPv4" ? "IPv6" : "IPv4");
-const familyOf = (ip: string): IPFamily => (isIPv4String(ip) ? "IPv4" : isIPv6String(ip) ? "IPv6" : "unknown");
+const familyOf = (ip: string): IPFamily => {
+  if (isIPv4String(ip)) return "IPv4";
+  return isIPv6String(ip) ? "IPv6" : "unknown";
+};
 const fewer = (after: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
   (after?.length ?? 0) > 0 && (after?.length ?? 0) < (before?.length ?? 0);
 

@@ -70,7 +70,8 @@ function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
   // errors print the internal type
-  const [newFields, oldFields] = [internal("Event", core), internal("Event", before)];
+  const newFields = internal("Event", core);
+  const oldFields = internal("Event", before);
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMetaUpdate(core.metadata, before.metadata),

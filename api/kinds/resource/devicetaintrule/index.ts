@@ -41,7 +41,8 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
   },
   prepareForUpdate(rule, old, { now }) {
     keepStatus(rule, old);
-    const [taint, oldTaint] = [taintOf(rule), taintOf(old)];
+    const taint = taintOf(rule);
+    const oldTaint = taintOf(old);
     // A new effect restarts tolerationSeconds, unless the client has changed the time too.
     if (!taint.timeAdded || (taint.effect !== oldTaint.effect && taint.timeAdded === oldTaint.timeAdded))
       taint.timeAdded = formatTime(now);

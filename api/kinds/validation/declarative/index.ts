@@ -108,7 +108,8 @@ function validateList(
 
 function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, path: string): FieldError[] {
   const { name, type, tags } = field;
-  const [value, old] = [asStruct(struct)[name], asStruct(oldStruct)[name]];
+  const value = asStruct(struct)[name];
+  const old = asStruct(oldStruct)[name];
   // an update is not rejected for a value that it keeps
   if (oldStruct && isUnchanged(field, value, old)) return [];
   const errors: FieldError[] = [];

@@ -29,7 +29,8 @@ export function isUnchanged(field: TypedField, value: unknown, old: unknown): bo
       isUnchanged(child, asStruct(value)[child.name], asStruct(old)[child.name]),
     );
   if (type.k === "list" || type.k === "map") {
-    const [entries, oldEntries] = [Object.entries(value ?? {}), new Map(Object.entries(old ?? {}))];
+    const entries = Object.entries(value ?? {});
+    const oldEntries = new Map(Object.entries(old ?? {}));
     return (
       entries.length === oldEntries.size &&
       entries.every(([key, item]) => oldEntries.has(key) && isUnchanged({ type: type.of }, item, oldEntries.get(key)))

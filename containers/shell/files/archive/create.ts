@@ -31,7 +31,8 @@ export async function* createArchive(
   onFailure: () => void,
 ): AsyncGenerator<Uint8Array, void> {
   const { files } = process;
-  const [users, groups] = [readUsers(files), readGroups(files)];
+  const users = readUsers(files);
+  const groups = readGroups(files);
   let isWarned = false;
   let written = 0;
 

@@ -53,7 +53,8 @@ export function createExtractor(
   options: ExtractOptions,
 ): (member: Member, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
-  const [users, groups] = [readUsers(files), readGroups(files)];
+  const users = readUsers(files);
+  const groups = readGroups(files);
   const isRoot = files.user.uid === 0;
   const restoreAttributes = (path: string, member: Member): void => {
     if (member.kind === "link" || member.kind === "join") return;

@@ -64,7 +64,8 @@ class FindParser {
   private parseOr(): FindPredicate {
     let left = this.parseAnd();
     while (this.accept("-o", "-or")) {
-      const [a, b] = [left, this.parseAnd()];
+      const a = left;
+      const b = this.parseAnd();
       left = async (file) => (await a(file)) || b(file);
     }
     return left;
@@ -74,7 +75,8 @@ class FindParser {
     let left = this.parsePrimary();
     while (this.words.length > 0 && !["-o", "-or", ")"].includes(this.words[0])) {
       this.accept("-a", "-and");
-      const [a, b] = [left, this.parsePrimary()];
+      const a = left;
+      const b = this.parsePrimary();
       left = async (file) => (await a(file)) && b(file);
     }
     return left;
@@ -154,11 +156,8 @@ class FindParser {
     if (!/^-(print0?|delete|exec|ok)$/.test(word)) return undefined;
     this.hasAction = true;
     if (word === "-delete") walk.isDepthFirst = true;
-    return word === "-delete"
-      ? this.deleteAction()
-      : word.startsWith("-print")
-        ? this.print(word === "-print" ? "\n" : "\0")
-        : this.parseExec();
+    if (word === "-delete") return this.deleteAction();
+    return word.startsWith("-print") ? this.print(word === "-print" ? "\n" : "\0") : this.parseExec();
   }
 
   private deleteAction(): FindPredicate {
@@ -179,7 +178,8 @@ class FindParser {
     const { process, walk } = this;
     const end = this.words.findIndex((word, i) => word === ";" || (word === "+" && this.words[i - 1] === "{}"));
     if (end < 1) throw new UsageError("missing argument to '-exec'");
-    const [args, isMany] = [this.words.slice(0, end), this.words[end] === "+"];
+    const args = this.words.slice(0, end);
+    const isMany = this.words[end] === "+";
     this.words.splice(0, end + 1);
     if (!isMany)
       return async ({ path }) =>

@@ -32,7 +32,8 @@ const seconds = (ms: number): string =>
 export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
   const { files } = process;
   const zone = parseTimeZone(process.env.get("TZ"));
-  const [users, groups] = [readUsers(files), readGroups(files)];
+  const users = readUsers(files);
+  const groups = readGroups(files);
   const time = (ms: number, letter: string): string => {
     if (letter === "") return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
     if (letter === "@") return seconds(ms);
@@ -70,11 +71,10 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
         return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? all);
       const text =
         name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
-      return text === undefined
-        ? all
-        : left
-          ? String(text).padEnd(checkedWidth(Number(width)))
-          : String(text).padStart(checkedWidth(Number(width)));
+      if (text === undefined) return all;
+      return left
+        ? String(text).padEnd(checkedWidth(Number(width)))
+        : String(text).padStart(checkedWidth(Number(width)));
     });
 }
 

@@ -6,9 +6,10 @@ import { Regex } from "../../text/regex.js";
  * but none before `+` and `?`.
  */
 const emacsToExtended = (emacs: string): string =>
-  emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) =>
-    /^\\[(|)]$/.test(part) ? part[1] : part.length === 1 ? `\\${part}` : part,
-  );
+  emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) => {
+    if (/^\\[(|)]$/.test(part)) return part[1];
+    return part.length === 1 ? `\\${part}` : part;
+  });
 
 interface RegexOptions {
   readonly ignoreCase: boolean;

@@ -24,7 +24,10 @@ function parseComparison(text: string, option: string): (value: number) => boole
   const [, sign, digits] = /^([-+]?)(\d+)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}' for ${option}`);
   const wanted = Number(digits);
-  return (value) => (sign === "+" ? value > wanted : sign === "-" ? value < wanted : value === wanted);
+  return (value) => {
+    if (sign === "+") return value > wanted;
+    return sign === "-" ? value < wanted : value === wanted;
+  };
 }
 
 const SIZES: Readonly<Record<string, number>> = { "": 512, b: 512, c: 1, w: 2, k: 1024, M: 1024 ** 2, G: 1024 ** 3 };

@@ -9,7 +9,9 @@ import { expandEscapes } from "../escapes.js";
 export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
   const isDash = dialect === "dash";
   const options = isDash ? /^-n$/ : /^-[neE]+$/;
-  let [from, hasEnd, isEscaped] = [1, true, isDash];
+  let from = 1;
+  let hasEnd = true;
+  let isEscaped = isDash;
   for (; options.test(args[from] ?? "") && !(isDash && from > 1); from++)
     for (const letter of args[from].slice(1)) {
       if (letter === "n") hasEnd = false;

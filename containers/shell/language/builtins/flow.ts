@@ -131,8 +131,10 @@ function parseTrapEvent(word: string, isBash: boolean): TrapEvent | undefined {
 export const trap: ShellBuiltin = async (shell, args) => {
   const words = args.slice(args[1] === "--" ? 2 : 1);
   if (words.length === 0 || words[0] === "-p") {
-    const numberOf = (event: TrapEvent): number =>
-      event in SIGNALS ? SIGNALS[event as Signal] : event === "EXIT" ? 0 : 99;
+    const numberOf = (event: TrapEvent): number => {
+      if (event in SIGNALS) return SIGNALS[event as Signal];
+      return event === "EXIT" ? 0 : 99;
+    };
     const all = [...shell.traps.entries()].sort(([a], [b]) => numberOf(a) - numberOf(b));
     const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
     const lines = all.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);

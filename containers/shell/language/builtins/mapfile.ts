@@ -19,7 +19,9 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   const number = numberOf("u", 0);
   const source = shell.process.descriptors.get(number)?.source;
   if (!source) throw new ShellError(`${number}: invalid file descriptor: Bad file descriptor`, 1);
-  const [skipped, origin, quantum] = [numberOf("s", 0), numberOf("O", 0), numberOf("c", DEFAULT_QUANTUM)];
+  const skipped = numberOf("s", 0);
+  const origin = numberOf("O", 0);
+  const quantum = numberOf("c", DEFAULT_QUANTUM);
   const max = numberOf("n", 0) || Number.POSITIVE_INFINITY;
   const name = options.rest[0] ?? "MAPFILE";
   const call = options.value("C");

@@ -63,7 +63,8 @@ export const command: ShellBuiltin = async (shell, args) => {
       isFound = true;
       await shell.process.stdout.write(`${found.kind === "alias" ? `alias ${name}='${found.text}'` : found.text}\n`);
     }
-    return isFound ? 0 : shell.isBash ? 1 : 127;
+    if (isFound) return 0;
+    return shell.isBash ? 1 : 127;
   }
   const words = args.slice(option === "-p" || option === "--" ? 2 : 1);
   if (words.length === 0) return 0;

@@ -96,7 +96,8 @@ export function formatPrintf(
           field === undefined
             ? undefined
             : Math.min(MAX_WIDTH, field === "*" ? Number(remainingArgs.shift()) || 0 : Number(field) || 0);
-        const [wide, exact] = [size(width), size(precision)];
+        const wide = size(width);
+        const exact = size(precision);
         const value = remainingArgs.shift();
         if (letter === "b") {
           const result = expandEscapes(value ?? "", "echo", dialect);

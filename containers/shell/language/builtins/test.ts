@@ -76,7 +76,9 @@ class TestEvaluator {
 
   private parsePrimary(): boolean {
     const { words, at } = this;
-    const [word, operator, right] = [words[at], words[at + 1], words[at + 2]];
+    const word = words[at];
+    const operator = words[at + 1];
+    const right = words[at + 2];
     if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
     if (right !== undefined && this.isBinary(operator)) {
       this.at += 3;

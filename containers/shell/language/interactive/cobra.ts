@@ -26,7 +26,11 @@ export const completionArgs = (program: string, words: readonly string[]): reado
   ...words.slice(1),
 ];
 
-const [ERROR, NO_SPACE, NO_FILES, BY_EXTENSION, FOLDERS] = [1, 2, 4, 8, 16];
+const ERROR = 1;
+const NO_SPACE = 2;
+const NO_FILES = 4;
+const BY_EXTENSION = 8;
+const FOLDERS = 16;
 const HELP = "_activeHelp_ ";
 
 export function parseCompletions(output: string): Suggestions {

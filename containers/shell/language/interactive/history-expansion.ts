@@ -55,7 +55,10 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
       : { error: `:s${quick}: substitution failed` };
   }
   if (!line.includes("!")) return undefined;
-  let [text, quote, isExpanded, isOnlyShown] = ["", "", false, false];
+  let text = "";
+  let quote = "";
+  let isExpanded = false;
+  let isOnlyShown = false;
   for (let at = 0; at < line.length; ) {
     const char = line[at];
     const isEvent =

@@ -13,7 +13,8 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
   const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
   const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
   const folder = (): string => {
-    const [home, at] = [shell.get("HOME") ?? "", logicalWorkingDir(shell)];
+    const home = shell.get("HOME") ?? "";
+    const at = logicalWorkingDir(shell);
     return home.length > 1 && (at === home || at.startsWith(`${home}/`)) ? `~${at.slice(home.length)}` : at;
   };
   const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));

@@ -64,7 +64,8 @@ function combineDayFields(
   days: ReadonlySet<number>,
   weekdays: ReadonlySet<number>,
 ): Pick<CronTimes, "days" | "weekdays"> {
-  const [hasDays, hasWeekdays] = [days.size < 32, weekdays.size < 7];
+  const hasDays = days.size < 32;
+  const hasWeekdays = weekdays.size < 7;
   if (hasDays === hasWeekdays) return { days, weekdays };
   return hasDays ? { days, weekdays: new Set() } : { days: new Set(), weekdays };
 }
@@ -93,7 +94,9 @@ export function readCrontab(text: string): Crontab {
       if (!values) invalidFields.push(field);
       return values ?? new Set();
     };
-    const [minutes, hours, months] = [read(minute, 60), read(hour, 24), read(month, 12, 1, MONTHS)];
+    const minutes = read(minute, 60);
+    const hours = read(hour, 24);
+    const months = read(month, 12, 1, MONTHS);
     jobs.push({
       times: { minutes, hours, months, ...combineDayFields(read(day, 32), read(weekday, 7, 0, WEEKDAYS)) },
       command,

@@ -113,7 +113,8 @@ export class ExpressionCompiler {
         return;
       }
       case "choice": {
-        const [no, end] = [{ at: 0 }, { at: 0 }];
+        const no = { at: 0 };
+        const end = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, no);
         this.compileExpression(node.yes);
@@ -125,7 +126,8 @@ export class ExpressionCompiler {
       }
       case "and":
       case "or": {
-        const [short, end] = [{ at: 0 }, { at: 0 }];
+        const short = { at: 0 };
+        const end = { at: 0 };
         const shortcut = node.kind === "or";
         this.compileExpression(node.left);
         this.jumpIf(shortcut, short);
@@ -203,7 +205,8 @@ export class ExpressionCompiler {
     this.emit((machine) => machine.push(machine.popKey(node.keys.length)));
     return {
       load(machine) {
-        const [array, key] = [requireArray(cell(machine)), machine.stack.at(-1) as string];
+        const array = requireArray(cell(machine));
+        const key = machine.stack.at(-1) as string;
         const value = array.get(key);
         // in awk, reading an element creates it
         if (value === undefined && !array.has(key)) machine.setElement(array, key, undefined);

@@ -13,7 +13,8 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
       const hasPoint = all.includes(".");
       const resolveNumber = (part: string | undefined): number =>
         part === "*" ? Math.trunc(toNumber(values[argIndex++])) : Number(part ?? 0);
-      const [fieldWidth, places] = [resolveNumber(width), resolveNumber(precision)];
+      const fieldWidth = resolveNumber(width);
+      const places = resolveNumber(precision);
       const effectiveFlags = fieldWidth < 0 ? `${flags}-` : flags;
       const size = Math.min(Math.abs(fieldWidth), MAX_WIDTH);
       if (type === "c" || type === "s") {

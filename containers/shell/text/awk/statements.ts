@@ -57,7 +57,8 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private rule({ patterns: [from, to], body }: AwkRule): void {
-    const [inside, past] = [{ at: 0 }, { at: 0 }];
+    const inside = { at: 0 };
+    const past = { at: 0 };
     // A hidden variable records whether the range is active. The space in its name prevents clashes with user
     // variables.
     const state = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
@@ -94,7 +95,8 @@ export class Compiler extends ExpressionCompiler {
         this.print(node);
         return;
       case "if": {
-        const [no, end] = [{ at: 0 }, { at: 0 }];
+        const no = { at: 0 };
+        const end = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, no);
         this.compileStatement(node.yes);
@@ -150,7 +152,9 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private loop({ first, condition, step, body, isAfter }: Extract<AwkStatement, { kind: "loop" }>): void {
-    const [top, again, result] = [{ at: 0 }, { at: 0 }, { at: 0 }];
+    const top = { at: 0 };
+    const again = { at: 0 };
+    const result = { at: 0 };
     if (first) this.compileStatement(first);
     this.bindLabel(top);
     if (condition && !isAfter) {
@@ -169,8 +173,10 @@ export class Compiler extends ExpressionCompiler {
 
   /** Iterates over the keys that exist at the start. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
-    const [again, result] = [{ at: 0 }, { at: 0 }];
-    const [cell, source] = [this.resolveVariable(name), this.resolveVariable(array)];
+    const again = { at: 0 };
+    const result = { at: 0 };
+    const cell = this.resolveVariable(name);
+    const source = this.resolveVariable(array);
     const keys = this.temporaryVariable();
     this.emit((machine) => {
       keys(machine).value = [...requireArray(source(machine)).keys()].reverse() as unknown as AwkValue;

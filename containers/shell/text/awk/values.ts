@@ -40,12 +40,10 @@ export function toText(value: AwkValue, format: string): string {
 const isNumeric = (value: AwkValue): boolean =>
   typeof value === "number" || value === undefined || (value instanceof InputText && WHOLE_NUMBER.test(value.text));
 
-export const isTrue = (value: AwkValue): boolean =>
-  typeof value === "string"
-    ? value !== ""
-    : isNumeric(value)
-      ? toNumber(value) !== 0
-      : value instanceof InputText && value.text !== "";
+export const isTrue = (value: AwkValue): boolean => {
+  if (typeof value === "string") return value !== "";
+  return isNumeric(value) ? toNumber(value) !== 0 : value instanceof InputText && value.text !== "";
+};
 
 /** Compares two values, numerically if both are numeric. Returns a negative number, 0 or a positive number. */
 export function compare(a: AwkValue, b: AwkValue, format: string): number {

@@ -14,7 +14,8 @@ function sumSeries(
   next: (term: bigint, i: bigint) => bigint,
   part = (term: bigint, _: bigint): bigint => term,
 ): bigint {
-  let [total, term] = [first, first];
+  let total = first;
+  let term = first;
   for (let i = 1n; term !== 0n && i < MAX_TERMS; i++) {
     term = next(term, i);
     total += part(term, i);
@@ -40,14 +41,16 @@ const exponential: Series = (x, unit) => {
 };
 
 const arctangent: Series = (x, unit) => {
-  let [doubles, reduced] = [0n, x];
+  let doubles = 0n;
+  let reduced = x;
   for (; reduced > unit / 5n || reduced < -unit / 5n; doubles++)
     reduced = (reduced * unit) / (unit + integerRoot(unit * unit + reduced * reduced));
   return oddSum(reduced, (-reduced * reduced) / unit, unit) << doubles;
 };
 
 const logarithm: Series = (x, unit) => {
-  let [doubles, reduced] = [1n, x];
+  let doubles = 1n;
+  let reduced = x;
   for (; reduced > 2n * unit || 2n * reduced < unit; doubles++) reduced = integerRoot(reduced * unit);
   const part = ((reduced - unit) * unit) / (reduced + unit);
   return oddSum(part, (part * part) / unit, unit) << doubles;

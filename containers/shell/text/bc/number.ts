@@ -82,7 +82,8 @@ export function squareRoot(value: Decimal, scale: number): Decimal {
 export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;
-  const [integerPart, fractionPart] = [digits / powerOfTen(value.scale), digits % powerOfTen(value.scale)];
+  const integerPart = digits / powerOfTen(value.scale);
+  const fractionPart = digits % powerOfTen(value.scale);
   let fraction = value.scale === 0 ? "" : `.${fractionPart.toString().padStart(value.scale, "0")}`;
   if (base !== 10 && value.scale > 0) {
     fraction = ".";

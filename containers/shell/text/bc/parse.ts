@@ -144,7 +144,9 @@ export class BcParser extends TokenScanner {
       return found;
     };
     this.expect("(");
-    const [first, condition, step] = [part(";"), part(";"), part(")")];
+    const first = part(";");
+    const condition = part(";");
+    const step = part(")");
     return { kind: "loop", first, condition, step, body: this.body() };
   }
 

@@ -55,9 +55,11 @@ class Diff {
     const { files } = this.process;
     const { has } = this.options;
     let isSame = true;
-    const [first, second] = [files.names(leftPath), files.names(rightPath)];
+    const first = files.names(leftPath);
+    const second = files.names(rightPath);
     for (const name of [...new Set([...first, ...second])].sort()) {
-      const [leftChild, rightChild] = [`${leftPath}/${name}`, `${rightPath}/${name}`];
+      const leftChild = `${leftPath}/${name}`;
+      const rightChild = `${rightPath}/${name}`;
       const isFolder = files.kind(leftChild) === "directory" || files.kind(rightChild) === "directory";
       if (first.includes(name) && second.includes(name)) {
         if (files.kind(leftChild) !== files.kind(rightChild))
@@ -93,7 +95,8 @@ class Diff {
   private async files(leftPath: string, rightPath: string, isBelow = false): Promise<boolean> {
     const { has, value, values } = this.options;
     this.memory.free();
-    const [first, second] = [await this.read(leftPath), await this.read(rightPath)];
+    const first = await this.read(leftPath);
+    const second = await this.read(rightPath);
     const lineChanges = await computeChanges(await this.keys(first), await this.keys(second), () =>
       this.process.turn(),
     );

@@ -21,12 +21,14 @@ export async function computeChanges(
   let start = 0;
   while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
     if (++start % BATCH_SIZE === 0) await turn();
-  let [oldEnd, newEnd] = [oldLines.length, newLines.length];
+  let oldEnd = oldLines.length;
+  let newEnd = newLines.length;
   while (oldEnd > start && newEnd > start && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
     oldEnd--;
     if (--newEnd % BATCH_SIZE === 0) await turn();
   }
-  const [n, m] = [oldEnd - start, newEnd - start];
+  const n = oldEnd - start;
+  const m = newEnd - start;
   if (n === 0 && m === 0) return [];
   const traces: Int32Array[] = [];
   let furthest = new Int32Array(3);
@@ -35,7 +37,8 @@ export async function computeChanges(
     const next = new Int32Array(2 * edits + 3);
     traces.push(furthest);
     for (let k = -edits; k <= edits; k += 2) {
-      const [left, right] = [furthest[k + edits - 1] ?? 0, furthest[k + edits + 1] ?? 0];
+      const left = furthest[k + edits - 1] ?? 0;
+      const right = furthest[k + edits + 1] ?? 0;
       let x = edits === 0 ? 0 : k === -edits || (k !== edits && left < right) ? right : left + 1;
       while (x < n && x - k < m && oldLines[start + x] === newLines[start + x - k]) x++;
       next[k + edits + 1] = x;
@@ -50,11 +53,13 @@ export async function computeChanges(
 /** Follows the edits back from the end, and joins neighbouring ones. */
 function backtrack(traces: readonly Int32Array[], n: number, m: number, start: number, edits: number): LineChange[] {
   const result: LineChange[] = [];
-  let [x, y] = [n, m];
+  let x = n;
+  let y = m;
   for (let d = edits; d > 0; d--) {
     const furthest = traces[d];
     const k = x - y;
-    const [left, right] = [furthest[k + d - 1] ?? 0, furthest[k + d + 1] ?? 0];
+    const left = furthest[k + d - 1] ?? 0;
+    const right = furthest[k + d + 1] ?? 0;
     const isInsert = k === -d || (k !== d && left < right);
     const from = isInsert ? right : left + 1;
     const [beforeX, beforeY] = isInsert ? [from, from - k - 1] : [from - 1, from - k];

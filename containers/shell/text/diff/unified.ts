@@ -20,7 +20,8 @@ export function* formatUnifiedDiff(
     while (last + 1 < changes.length && changes[last + 1].from[0] - changes[last].from[1] <= 2 * context) last++;
     const before = Math.min(context, changes[first].from[0]);
     const after = Math.min(context, oldLines.lines.length - changes[last].from[1]);
-    const [from, to] = [changes[first].from[0] - before, changes[first].to[0] - before];
+    const from = changes[first].from[0] - before;
+    const to = changes[first].to[0] - before;
     yield `@@ -${formatRange(from, changes[last].from[1] + after - from)} +${formatRange(to, changes[last].to[1] + after - to)} @@\n`;
     let at = from;
     for (const change of changes.slice(first, last + 1)) {

@@ -38,7 +38,8 @@ function readFormat(text: string): readonly HexdumpFormatUnit[] {
 }
 
 function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
-  let [text, at] = ["", 0];
+  let text = "";
+  let at = 0;
   const show = (format: string, unit: Uint8Array): string => {
     const shown = /%[-\d.]*_?[cps]/.exec(format)?.[0];
     if (shown) return format.replace(shown, () => toPrintable(unit));

@@ -24,7 +24,9 @@ export async function dump(
   const output = new BufferedOutput(process.stdout);
   const memory = new Allocation(process);
   let left = Buffer.alloc(0);
-  let [offset, toSkip, toShow] = [0, skip, max];
+  let offset = 0;
+  let toSkip = skip;
+  let toShow = max;
   let last: Buffer | undefined;
   let isFolded = false;
   const show = (bytes: Buffer): Promise<void> | undefined => {

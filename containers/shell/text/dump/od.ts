@@ -48,8 +48,10 @@ function readTypes(text: string): OdFormat[] {
 }
 
 /** Parses an offset such as `0x10`, `010` or `2k`. */
-const parseOffset = (text: string): number =>
-  /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : parseCount(text);
+const parseOffset = (text: string): number => {
+  if (/^0[0-7]+$/.test(text)) return Number.parseInt(text, 8);
+  return text.startsWith("0x") ? Number(text) : parseCount(text);
+};
 
 export const od: Program = async (process) => {
   const options = readOptions(

@@ -71,7 +71,10 @@ export function renderRow(
   // combining marks.
   const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
-  let [row, at, column, isHighlighted] = ["", start.column, start.index, false];
+  let row = "";
+  let at = start.column;
+  let column = start.index;
+  let isHighlighted = false;
   for (const char of nearbyText) {
     const size = char === "\t" ? tab - (at % tab) : charWidth(char);
     if (at >= from + width && size > 0) break;

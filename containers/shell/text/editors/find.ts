@@ -35,7 +35,8 @@ export const regexSearch =
   (line) => {
     const text = toRegexText(line);
     const found: (readonly [number, number])[] = [];
-    let [known, column] = [0, 0];
+    let known = 0;
+    let column = 0;
     const columnOf = (at: number): number => {
       column += text === line ? at - known : fromRegexText(text.slice(known, at)).length;
       known = at;
@@ -59,14 +60,12 @@ export function findFrom(
 ): FoundText | undefined {
   for (let i = 0; i <= lines.length; i++) {
     const line = (position.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
-    const [isFirst, isLast] = [i === 0, i === lines.length];
+    const isFirst = i === 0;
+    const isLast = i === lines.length;
     const hits = search(lines[line]).filter(([from]) => {
       if (!isFirst && !isLast) return true;
-      return isBackward === isFirst
-        ? from < position.column
-        : isFirst
-          ? from > position.column
-          : from <= position.column;
+      if (isBackward === isFirst) return from < position.column;
+      return isFirst ? from > position.column : from <= position.column;
     });
     const hit = isBackward ? hits.at(-1) : hits[0];
     const isWrapped = isLast || (isBackward ? line > position.line : line < position.line);

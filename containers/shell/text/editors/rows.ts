@@ -24,7 +24,9 @@ function computeRowStarts(text: string, width: number, tab: number): readonly Ro
       index: i * width,
     }));
   const starts = [...FIRST];
-  let [at, index, first] = [0, 0, 0];
+  let at = 0;
+  let index = 0;
+  let first = 0;
   for (const char of text) {
     const size = char === "\t" ? tab - (at % tab) : charWidth(char);
     if (at + size > first + width) {
@@ -65,7 +67,8 @@ export class TextRows {
 
   /** The row `count` rows up, clamped to the first. */
   up(from: TextRow, count: number): TextRow {
-    let [{ line, row }, left] = [from, count];
+    let { line, row } = from;
+    let left = count;
     while (left > row && line > 0) {
       left -= row + 1;
       line--;

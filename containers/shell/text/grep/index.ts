@@ -37,7 +37,8 @@ function highlightMatches(search: GrepSearch, line: string): string {
   const { match: paint } = search.colours;
   // Skip the search if colours are off.
   if (paint("x") === "x") return line;
-  let [text, from] = ["", 0];
+  let text = "";
+  let from = 0;
   for (let at = 0; at <= line.length; ) {
     const match = findNextMatch(search, line, at);
     if (!match) break;
@@ -107,7 +108,9 @@ class Grep {
   private async searchFile(input: ProgramInput, path: string): Promise<void> {
     const { patterns, has, before, after, max, colours } = this.search;
     const name = colours.name(toBinaryString(path));
-    const [inverts, showsParts, numbers] = [has("v"), has("o"), has("n")];
+    const inverts = has("v");
+    const showsParts = has("o");
+    const numbers = has("n");
     const isSilent = ["q", "l", "L", "c"].some(has);
     const end = has("z") ? "\0" : "\n";
     const prefix = (number: number, mark: string): string =>
@@ -115,7 +118,10 @@ class Grep {
       (numbers ? colours.number(String(number)) + colours.mark(mark) : "");
     const beforeContext: string[] = [];
     const context = new Allocation(this.process);
-    let [number, matchCount, afterContextLeft, lastPrintedLine] = [0, 0, 0, 0];
+    let number = 0;
+    let matchCount = 0;
+    let afterContextLeft = 0;
+    let lastPrintedLine = 0;
     reading: for await (const { lines } of lineBatches(this.process, input, end)) {
       for (const line of lines) {
         await this.process.turn();
@@ -176,5 +182,6 @@ export const grep: Program = withErrorExitCode(2, async (process) => {
   );
   for (const path of paths) if (!searcher.canStop) await searcher.path(path);
   if (search.has("q") && searcher.isFound) return 0;
-  return searcher.hasFailed ? 2 : searcher.isFound ? 0 : 1;
+  if (searcher.hasFailed) return 2;
+  return searcher.isFound ? 0 : 1;
 });

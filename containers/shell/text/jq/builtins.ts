@@ -192,12 +192,10 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "sort/0": (value) => [...requireArray(value, "cannot be sorted, as it is not an array")].sort(compare),
   "sorted_by/1": (value, by) => sorted(value, by).map(([item]) => item),
   "grouped_by/1": groupBy,
-  "reverse/0": (value) =>
-    typeof value === "string"
-      ? [...value].reverse().join("")
-      : value === null
-        ? []
-        : [...requireArray(value, "cannot be reversed, as it is not an array")].reverse(),
+  "reverse/0": (value) => {
+    if (typeof value === "string") return [...value].reverse().join("");
+    return value === null ? [] : [...requireArray(value, "cannot be reversed, as it is not an array")].reverse();
+  },
   "flatten/0": (value) => flattened(requireArray(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
   "flatten/1": (value, depth) => flattened(requireArray(value, "cannot be flattened"), requireNumber(depth)),
   "transpose/0": (value) => {
@@ -207,10 +205,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
     );
   },
   "split/1": (value, by) => {
-    const [whole, separator] = [
-      requireString(value, "split input and separator must be strings"),
-      requireString(by, "split input and separator must be strings"),
-    ];
+    const whole = requireString(value, "split input and separator must be strings");
+    const separator = requireString(by, "split input and separator must be strings");
     return whole === "" ? [] : whole.split(separator);
   },
   "ltrimstr/1": (value, start) =>

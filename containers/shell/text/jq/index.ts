@@ -60,7 +60,8 @@ class Jq {
       return 2;
     }
     if (this.code !== 0 || !has("e")) return this.code;
-    return this.lastResult === undefined ? 4 : isTrue(this.lastResult) ? 0 : 1;
+    if (this.lastResult === undefined) return 4;
+    return isTrue(this.lastResult) ? 0 : 1;
   }
 
   private async *readChunks(): AsyncGenerator<string> {

@@ -142,8 +142,11 @@ export const keysOf = (object: JsonObject, sorted = true): string[] =>
 
 export const isObject = (value: JqJson): value is JsonObject => value instanceof Map;
 export const isArray = (value: JqJson): value is readonly JqJson[] => Array.isArray(value);
-export const typeOf = (value: JqJson): string =>
-  value === null ? "null" : isArray(value) ? "array" : isObject(value) ? "object" : typeof value;
+export const typeOf = (value: JqJson): string => {
+  if (value === null) return "null";
+  if (isArray(value)) return "array";
+  return isObject(value) ? "object" : typeof value;
+};
 
 const ORDER = ["null", "boolean", "number", "string", "array", "object"];
 
@@ -161,7 +164,8 @@ export function compare(left: JqJson, right: JqJson): number {
     return left.length - second.length;
   }
   if (isObject(left)) {
-    const [first, second] = [keysOf(left), keysOf(right as JsonObject)];
+    const first = keysOf(left);
+    const second = keysOf(right as JsonObject);
     const order = compare(first, second);
     if (order !== 0) return order;
     return compare(

@@ -195,7 +195,8 @@ export class LessPager implements FullScreen {
   }
 
   private submitPrompt(): void {
-    const [mark, text] = [this.typed[0], this.typed.slice(1)];
+    const mark = this.typed[0];
+    const text = this.typed.slice(1);
     this.typed = "";
     if (mark === ":") {
       if (text === "q") this.status = 0;

@@ -2,8 +2,10 @@
 import type { RegexNode } from "./parse.js";
 import { type ByteSet, intersects } from "./sets.js";
 
-export const childNodes = (node: RegexNode): readonly RegexNode[] =>
-  "nodes" in node ? node.nodes : "node" in node ? [node.node] : [];
+export const childNodes = (node: RegexNode): readonly RegexNode[] => {
+  if ("nodes" in node) return node.nodes;
+  return "node" in node ? [node.node] : [];
+};
 
 /**
  * Returns the set of bytes allowed at each position, or undefined if the expression has repetitions or alternatives.
@@ -22,7 +24,8 @@ function areDisjoint(left: RegexNode, right: RegexNode): boolean {
   const first = left.kind === "all" ? left.nodes : [left];
   const second = right.kind === "all" ? right.nodes : [right];
   for (let i = 0; i < Math.min(first.length, second.length); i++) {
-    const [a, b] = [fixedByteSets(first[i]), fixedByteSets(second[i])];
+    const a = fixedByteSets(first[i]);
+    const b = fixedByteSets(second[i]);
     if (a?.some((set, at) => b?.[at] && !intersects(set, b[at]))) return true;
     if (!a || !b || a.length !== b.length) return false;
   }

@@ -20,7 +20,9 @@ const escaped = (code: number): string => {
 };
 
 function formatByteSet(set: ByteSet): string {
-  let [text, count, only] = ["", 0, 0];
+  let text = "";
+  let count = 0;
+  let only = 0;
   for (let from = 0; from < 256; from++) {
     if (!set[from]) continue;
     let to = from;

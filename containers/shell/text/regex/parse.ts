@@ -106,7 +106,8 @@ export class RegexParser {
     if (node.kind === "place" && !this.syntax.extended) return node;
     let result = node;
     for (;;) {
-      let [min, max] = [0, Number.POSITIVE_INFINITY];
+      let min = 0;
+      let max = Number.POSITIVE_INFINITY;
       if (this.source[this.position] === "*") this.position++;
       else if (this.accept("+")) min = 1;
       else if (this.accept("?")) max = 1;

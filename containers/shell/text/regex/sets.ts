@@ -10,7 +10,8 @@ export const intersects = (left: ByteSet, right: ByteSet): boolean =>
   left.some((has, code) => has === 1 && right[code] === 1);
 
 const within = (from: string, to: string) => {
-  const [first, last] = [from.charCodeAt(0), to.charCodeAt(0)];
+  const first = from.charCodeAt(0);
+  const last = to.charCodeAt(0);
   return (code: number): boolean => code >= first && code <= last;
 };
 const upper = within("A", "Z");

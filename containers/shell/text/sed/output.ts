@@ -77,7 +77,8 @@ export function formatUnambiguous(text: string): string {
     text,
     (char) => LISTED[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`),
   );
-  let [result, width] = ["", 0];
+  let result = "";
+  let width = 0;
   for (const char of chars) {
     if (width + char.length > 69) {
       result += "\\\n";

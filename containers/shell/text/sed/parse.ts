@@ -174,10 +174,8 @@ export class ScriptParser extends TextScanner {
 
   private translation(): Action {
     const delimiter = this.source[this.position++] ?? "";
-    const [from, to] = [
-      decodeSedEscapes(this.readUntil(delimiter, false)),
-      decodeSedEscapes(this.readUntil(delimiter, false)),
-    ];
+    const from = decodeSedEscapes(this.readUntil(delimiter, false));
+    const to = decodeSedEscapes(this.readUntil(delimiter, false));
     if (from.length !== to.length) throw new CommandError("strings for 'y' command are different lengths");
     return { name: "y", map: new Map([...from].map((char, i) => [char, to[i]])) };
   }

@@ -61,7 +61,9 @@ export function replace(
   { parts, isGlobal, nth }: Pick<Substitution, "parts" | "isGlobal" | "nth">,
 ): { readonly text: string; readonly count: number } | undefined {
   let result = "";
-  let [at, count, last] = [0, 0, -1];
+  let at = 0;
+  let count = 0;
+  let last = -1;
   let changes = 0;
   while (at <= text.length) {
     const match = regex.find(text, at);

@@ -36,7 +36,8 @@ async function merge(
   [start, middle, end]: readonly [number, number, number],
   compare: LineComparison,
 ): Promise<void> {
-  let [i, j] = [start, middle];
+  let i = start;
+  let j = middle;
   for (let at = start; at < end; at++) {
     to[at] = j >= end || (i < middle && compare(from[i], from[j]) <= 0) ? from[i++] : from[j++];
     if (at % RUN === 0) await process.turn();
@@ -62,7 +63,8 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const signs = keyFlags.map((way) => (way.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {
     for (let i = 0; i < signs.length; i++) {
-      const [a, b] = [values[i][left], values[i][right]];
+      const a = values[i][left];
+      const b = values[i][right];
       if (a !== b) return a < b ? -signs[i] : signs[i];
     }
     return 0;

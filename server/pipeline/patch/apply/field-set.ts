@@ -230,18 +230,17 @@ const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
  * structured-merge-diff value.Compare.
  */
 function compareValues(a: unknown, b: unknown): number {
-  const rank = (value: unknown) =>
-    typeof value === "number" || typeof value === "bigint"
-      ? 0
-      : typeof value === "string"
-        ? 1
-        : typeof value === "boolean"
-          ? 2
-          : 3;
+  const rank = (value: unknown) => {
+    if (typeof value === "number" || typeof value === "bigint") return 0;
+    if (typeof value === "string") return 1;
+    return typeof value === "boolean" ? 2 : 3;
+  };
   const d = rank(a) - rank(b);
   if (d !== 0) return d;
-  if (typeof a === "number" || typeof a === "bigint" || typeof a === "string" || typeof a === "boolean")
-    return a < (b as typeof a) ? -1 : a > (b as typeof a) ? 1 : 0;
+  if (typeof a === "number" || typeof a === "bigint" || typeof a === "string" || typeof a === "boolean") {
+    if (a < (b as typeof a)) return -1;
+    return a > (b as typeof a) ? 1 : 0;
+  }
   return 0;
 }
 

@@ -14,7 +14,10 @@ export type PatchDocument = Record<string, unknown>;
 export function formOf(type: MergeType, value: unknown): ValueForm | undefined {
   if (value === undefined || value === null) return undefined;
   if (Array.isArray(value)) return type.list ? "list" : undefined;
-  if (value instanceof RawText) return value.isArray ? (type.list ? "list" : undefined) : type.map ? "map" : undefined;
+  if (value instanceof RawText) {
+    if (value.isArray) return type.list ? "list" : undefined;
+    return type.map ? "map" : undefined;
+  }
   if (typeof value === "object") return type.map ? "map" : undefined;
   return type.scalar ? "scalar" : undefined;
 }

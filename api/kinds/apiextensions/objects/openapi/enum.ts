@@ -8,7 +8,8 @@ import { canonicalJson } from "../go-text.js";
 export function enumTest(members: readonly unknown[]): (value: unknown) => boolean {
   const texts = new Set(members.filter((member) => typeof member === "string"));
   const numbers = members.filter((member) => typeof member === "number" || typeof member === "bigint");
-  const [exact, whole] = [new Set(numbers.map(Number)), new Set(numbers.filter(isInt).map(Number))];
+  const exact = new Set(numbers.map(Number));
+  const whole = new Set(numbers.filter(isInt).map(Number));
   const others = new Set(
     members
       .filter((member) => typeof member === "boolean" || (typeof member === "object" && member !== null))

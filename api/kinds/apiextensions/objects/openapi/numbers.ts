@@ -20,8 +20,10 @@ export function isNearlyInteger(value: number): boolean {
 }
 
 /** Converts a number to int64 as Go does. An out-of-range float becomes the minimum int64. */
-export const toInt64 = (value: number | bigint): bigint =>
-  typeof value === "bigint" ? value : Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
+export const toInt64 = (value: number | bigint): bigint => {
+  if (typeof value === "bigint") return value;
+  return Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
+};
 
 function inRange(value: number | bigint, type: string | undefined, format: string): boolean {
   if (type === "integer") {

@@ -47,8 +47,10 @@ const isDeviceResource = (context: QuotaEvaluationContext, resource: string): bo
         `requests.${resource}` === IMPLICIT + deviceClass.metadata.name,
     );
 
-const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
-  allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MAX_DEVICES : 0;
+const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number => {
+  if (allocationMode === "ExactCount") return count ?? 0;
+  return allocationMode === "All" ? MAX_DEVICES : 0;
+};
 
 /**
  * Counts the requested devices per class. For `firstAvailable`, it takes each class's maximum across the alternatives.

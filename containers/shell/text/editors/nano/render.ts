@@ -47,7 +47,8 @@ const padded = (text: string, width: number): string =>
   prefixWithin(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
 
 function renderTitle({ name, buffer }: NanoView, columns: number): string {
-  const [left, right] = ["  GNU nano 7.2", buffer.isModified ? "Modified " : "         "];
+  const left = "  GNU nano 7.2";
+  const right = buffer.isModified ? "Modified " : "         ";
   const room = columns - textWidth(left) - right.length - 2;
   const title = name === "" ? "New Buffer" : name;
   const shown = textWidth(title) > room ? `...${title.slice(-Math.max(0, room - 3))}` : title;

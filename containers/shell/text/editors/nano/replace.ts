@@ -26,7 +26,8 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
   for (let line = from.line; line < buffer.lines.length; ) {
     const old = buffer.lines[line];
     const hits = plainSearch(wanted)(old).filter(([start]) => line > from.line || start >= from.column);
-    let [newLine, end] = ["", 0];
+    let newLine = "";
+    let end = 0;
     for (const [start, stop] of hits) {
       newLine += old.slice(end, start) + text;
       end = stop;

@@ -70,11 +70,9 @@ export class NanoText {
   showPosition(): void {
     const { lines, cursor } = this.buffer;
     const text = this.currentLine;
-    const [line, column, width] = [
-      cursor.line + 1,
-      this.column + 1,
-      toScreenColumn(text, text.length, this.options.tab) + 1,
-    ];
+    const line = cursor.line + 1;
+    const column = this.column + 1;
+    const width = toScreenColumn(text, text.length, this.options.tab) + 1;
     const percent = (part: number, all: number): string => `${Math.round((100 * part) / all)}%`;
     this.message = `line ${line}/${lines.length} (${percent(line, lines.length)}), col ${column}/${width} (${percent(column, width)})`;
   }

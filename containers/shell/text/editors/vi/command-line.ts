@@ -72,7 +72,8 @@ function* runGlobal(
   const isWanted = (line: string): boolean => search(line).length > 0 !== (isReversed || isForced);
   const found = Array.from({ length: to - from + 1 }, (_, i) => from + i).filter((line) => isWanted(vi.lines[line]));
   if (found.length === 0) throw new ViError(`E486: Pattern not found: ${pattern}`);
-  const [name, rest] = [command.trim(), command.trim().slice(1)];
+  const name = command.trim();
+  const rest = command.trim().slice(1);
   if (/^d(?:elete)?$/.test(name)) {
     const range = linesOf(vi, from, to);
     const gone = new Set(found);

@@ -106,7 +106,8 @@ export class ViEditor implements FullScreen {
   private repeat(count: number | undefined, register: string | undefined): void {
     if (!this.last) return;
     const { keys, ...before } = this.last;
-    const [times, name] = [count ?? before.count, register ?? before.register];
+    const times = count ?? before.count;
+    const name = register ?? before.register;
     const lead = [...(name === undefined ? [] : ['"', name]), ...(times === undefined ? "" : String(times))];
     this.replayQueue = [...lead.map((keyName) => ({ name: keyName })), ...keys];
   }

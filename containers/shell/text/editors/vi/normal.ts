@@ -54,7 +54,8 @@ function* operand(vi: ViSession, key: string, count: number | undefined): ViStep
 function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
   const next = line[nextCharIndex(line, cursor.column)] ?? " ";
   const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
-  return isLast && count === 1 ? "l" : key === "w" ? "e" : "E";
+  if (isLast && count === 1) return "l";
+  return key === "w" ? "e" : "E";
 }
 
 function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSteps<boolean> {

@@ -32,10 +32,12 @@ function quotes(vi: ViSession, isAround: boolean, quote: string): ViRange | unde
   const quoteColumns =
     [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
   for (let i = 0; i + 1 < quoteColumns.length; i += 2) {
-    const [from, to] = [quoteColumns[i], quoteColumns[i + 1]];
+    const from = quoteColumns[i];
+    const to = quoteColumns[i + 1];
     if (cursor.column > to) continue;
     if (!isAround) return { from: { ...cursor, column: from + 1 }, to: { ...cursor, column: to }, isLinewise: false };
-    let [start, end] = [from, to + 1];
+    let start = from;
+    let end = to + 1;
     if (line[end] === " ") while (line[end] === " ") end++;
     else while (line[start - 1] === " ") start--;
     return { from: { ...cursor, column: start }, to: { ...cursor, column: end }, isLinewise: false };
@@ -74,7 +76,8 @@ function brackets(vi: ViSession, isAround: boolean, open: string): ViRange | und
 function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   const isEmpty = (line: number): boolean => /^\s*$/.test(lines[line]);
   const kind = isEmpty(cursor.line);
-  let [from, to] = [cursor.line, cursor.line];
+  let from = cursor.line;
+  let to = cursor.line;
   while (from > 0 && isEmpty(from - 1) === kind) from--;
   while (to + 1 < lines.length && isEmpty(to + 1) === kind) to++;
   if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== kind) from--;

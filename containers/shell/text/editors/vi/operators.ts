@@ -89,7 +89,8 @@ export function joinLines(vi: ViSession, first: number, count: number, hasSpaces
   if (first + 1 >= vi.lines.length) return false;
   const last = Math.min(first + count, vi.lines.length) - 1;
   const parts = [vi.lines[first]];
-  let [length, place] = [parts[0].length, 0];
+  let length = parts[0].length;
+  let place = 0;
   for (let line = first + 1; line <= last; line++) {
     const rest = hasSpaces ? vi.lines[line].trimStart() : vi.lines[line];
     const before = parts[parts.length - 1];

@@ -15,7 +15,10 @@ const RULER = 18;
 function computeTopRow({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
   const isFar = Math.abs(at.line - top.line) >= 2 * height;
   const highest = rows.up(at, height - 1);
-  if (!isFar) return isAbove(at, top) ? at : isAbove(top, highest) ? highest : top;
+  if (!isFar) {
+    if (isAbove(at, top)) return at;
+    return isAbove(top, highest) ? highest : top;
+  }
   const end = rows.up(rows.end, height - 1);
   const middle = rows.up(at, Math.floor(height / 2));
   return isAbove(end, middle) ? end : middle;

@@ -49,8 +49,10 @@ const isFlag = (settings: ViSettings, name: string): name is Flag =>
   typeof settings[name as keyof ViSettings] === "boolean";
 const isSize = (settings: ViSettings, name: string): name is Size =>
   typeof settings[name as keyof ViSettings] === "number";
-const fullName = (name: string): string =>
-  Object.hasOwn(FLAGS, name) ? FLAGS[name] : Object.hasOwn(SIZES, name) ? SIZES[name] : name;
+const fullName = (name: string): string => {
+  if (Object.hasOwn(FLAGS, name)) return FLAGS[name];
+  return Object.hasOwn(SIZES, name) ? SIZES[name] : name;
+};
 
 /** Applies one argument of `:set`. Returns the message to show, if any. */
 export function setOption(settings: ViSettings, word: string): string {

@@ -78,7 +78,9 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
   vi.search = { regex: substitution.regex, text: substitution.pattern, isBackward: false };
   const isGlobal = flags.includes("g");
   const isCounted = flags.includes("n");
-  let [count, changed, added] = [0, 0, 0];
+  let count = 0;
+  let changed = 0;
+  let added = 0;
   for (const number of lines) {
     const line = number + added;
     const old = vi.lines[line];

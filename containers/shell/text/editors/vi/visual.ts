@@ -87,10 +87,8 @@ function* applyToSelection(
   // after `$`, the selection ends where the next line begins
   const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
   const leave = (): void => {
-    const [from, to] = [
-      range.from,
-      { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) },
-    ];
+    const from = range.from;
+    const to = { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) };
     vi.marks.set("<", from);
     vi.marks.set(">", to);
     vi.mode = "";
