@@ -12,14 +12,19 @@ const PACK_SCAN_THRESHOLD = 2048;
 const PACK_SCAN_RATIO = 1 / 4;
 
 const NO_SLOTS: ReadonlyMap<string, KeySlot> = new Map();
-/** The overlay (`#slots`) is merged with the shared map when it exceeds this fraction of that map's size. */
+/** The overlay is merged with the shared map when it exceeds this fraction of that map's size. */
 const OVERLAY_MERGE_RATIO = 1 / 4;
 
 /**
- * The live keys: a map for get, and sorted leaves for list and count. Forks share the map from before the fork, which
- * is never modified. Keys in packed leaves and lazy ranges have no slot in the map, and are found through `leaves.ts`.
+ * Indexes the current entries twice: in a map of slots for `get`, and in sorted chunks (leaves) for `list` and `count`.
+ * A slot is a mutable reference to a key's entry. To save memory, keys in compressed (packed) leaves and in ranges that
+ * are not loaded yet have no slot, and are found through the leaves.
  */
 export class KeyIndex {
+  /**
+   * Identifies the slots that this index may modify in place. A fork replaces it, so that shared slots are copied on
+   * write.
+   */
   #owner: object = {};
   /** The slots from before the last fork. */
   #shared = NO_SLOTS;

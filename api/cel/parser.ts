@@ -1,6 +1,7 @@
 /**
- * A recursive descent parser for CEL. It follows ANTLR's predictions and state numbers, so that its syntax errors match
- * cel-go's. Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * A recursive descent parser for CEL. Each method is named after a rule of the grammar. The numbers passed to `match`,
+ * `sync` and the rules are the states of ANTLR's generated parser, so that error recovery and messages match cel-go's.
+ * Source: cel-go parser/gen/CEL.g4, parser/parser.go.
  */
 import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";

@@ -51,6 +51,7 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
   (a.kind === "param" || a.name === b.name) &&
   a.params.every((type, i) => isEquivalent(type, b.params[i]));
 
+/** Reports invalid durations, timestamps, patterns and format strings, and lists or maps with mixed types. */
 export function validateLiterals(root: Expr, checker: Checker, source: CelSource): void {
   const all = nodes(root);
   const check = (name: string, fits: (arg: Expr & { kind: "literal" }) => boolean): void => {
@@ -61,6 +62,7 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
   const mismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
     source.report(expr.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+  // Only the arguments of `format` may mix types.
   const strict = all.filter(([, formatted]) => !formatted);
   for (const [expr] of strict) {
     if (expr.kind !== "list") continue;

@@ -2,6 +2,7 @@
 import type { Stat } from "../files/files.js";
 
 const KINDS = { file: "-", directory: "d", link: "l" } as const;
+/** The setuid, setgid and sticky bits, with their letters if the execute bit is set or not set. */
 const SPECIAL = [
   [0o4000, "s", "S"],
   [0o2000, "s", "S"],

@@ -1,9 +1,9 @@
 import type { ImageProfile } from "./facts.js";
 
-/** What can follow the version in tags of the Kubernetes project: early versions, builds, and platforms. */
+/** The default suffixes, as used by the Kubernetes project's images. `0` stands for any number. */
 const SUFFIXES = "0 alpha beta rc linux windows amd arm ppc64le s390x ltsc";
 
-/** Whether a part of a tag matches a part of a version in the table: a number, or a range. */
+/** Whether one number of a version matches its pattern, which is a number (`22`) or a range (`18-24`). */
 function matchesVersionPart(part: string, number: string): boolean {
   const [from = "", to] = part.split("-");
   // Compare as strings, because leading zeros matter: ubuntu:22.4 is not ubuntu:22.04.
@@ -20,7 +20,10 @@ function matchesVersion(pattern: string, numbers: readonly string[], needsFullVe
 const includesWord = (list: string, word: string): boolean => list.split(" ").includes(word);
 const withoutNumber = (word: string): string => word.replace(/[\d.]+$/, "");
 
-/** Whether the tag exists. */
+/**
+ * Whether an image has a tag. A tag is a name (`stable`) or a version (`v1.2rc1`), followed by optional suffixes
+ * (`-alpine3.20`). The profile lists the valid values of each part, separated by spaces.
+ */
 export function hasTag(
   { versions, namedTags = "", versionSuffixes = "", suffixes = SUFFIXES, needsFullVersion }: ImageProfile,
   tag: string,
@@ -30,6 +33,7 @@ export function hasTag(
   if (!tagSuffixes.every((word) => includesWord(suffixes, withoutNumber(word) || "0"))) return false;
   const [, prefix = "", version = "", rest = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(head) ?? [];
   if (version === "" || includesWord(namedTags, head)) return includesWord(`latest ${namedTags}`, withoutNumber(head));
+  // In `versionSuffixes`, `#` stands for any number, so `rc#` matches `rc1`.
   if (rest !== "" && !includesWord(versionSuffixes, rest.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");
   return versions

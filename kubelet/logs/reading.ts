@@ -69,7 +69,7 @@ async function findTailStart(folder: string, segments: readonly number[], count:
   return { segment: segments[0] ?? 0, position: 0 };
 }
 
-/** Finds the end of the first `lines` lines, or of all where there are fewer. */
+/** Finds the offset after the first `lines` lines, or after the last line if there are fewer. */
 function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; readonly count: number } {
   let end = 0;
   let count = 0;
@@ -89,7 +89,7 @@ async function findLogEnd(folder: string): Promise<LogPosition> {
   return { segment, position: (await withSegment(folder, segment, async (file) => (await file.stat()).size)) ?? 0 };
 }
 
-/** Reads a log in chunks that share their memory. */
+/** Reads a log in chunks. The buffer is reused, so each chunk is valid only until the next is read. */
 export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
   const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = options;
   const filter = createFilter(options);

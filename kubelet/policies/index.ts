@@ -110,15 +110,16 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
       ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
   });
   const peerAt = (address: string): PolicyPeer => {
-    const pod = address === NAME_SERVER.address ? undefined : addresses.pod(address);
-    return { address, pod: pod ? toPolicyPod(pod) : address === NAME_SERVER.address ? nameServer() : undefined };
+    if (address === NAME_SERVER.address) return { address, pod: nameServer() };
+    const pod = addresses.pod(address);
+    return { address, pod: pod && toPolicyPod(pod) };
   };
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
   const evaluate = ({ from, to, protocol, as }: Omit<TrackedConnection, "since">) => {
     const peers = { from: peerAt(from), to: peerAt(to.address) };
     return {
-      ends: peers,
-      why: findBlockingPolicy(
+      peers,
+      denial: findBlockingPolicy(
         { ...peers, port: to.port, protocol, as: as === undefined ? undefined : peerAt(as) },
         policiesIn,
       ),
@@ -130,7 +131,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     journal.source("network", (about) => {
       if (about.kind !== "Pod") return [];
       return [...blocked.values()].flatMap((connection) => {
-        const { ends: peers, why } = evaluate(connection);
+        const { peers, denial: why } = evaluate(connection);
         const isInvolved = [peers.from, peers.to].some(
           ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
         );
@@ -141,7 +142,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   return {
     lets(from, to, protocol, as) {
       if (policyCount === 0) return true;
-      const { why } = evaluate({ from, to, protocol, as });
+      const { denial: why } = evaluate({ from, to, protocol, as });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
       if (!why) blocked.delete(key);
       else if (!blocked.has(key)) {

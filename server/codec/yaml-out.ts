@@ -304,34 +304,30 @@ const isDigit = (c: string | undefined): boolean => c !== undefined && /\p{Nd}/u
 
 /** Compares keys in natural order: digit runs compare numerically, and letters sort after other characters. */
 export function compareNaturally(a: string, b: string): number {
-  const x = [...a];
-  const y = [...b];
-  for (let i = 0; i < x.length && i < y.length; i++) {
-    const p = x[i];
-    const q = y[i];
-    if (p === q) continue;
-    const pl = isLetter(p);
-    const ql = isLetter(q);
-    if (pl !== ql) return pl ? 1 : -1;
-    const codes = (p.codePointAt(0) as number) - (q.codePointAt(0) as number);
-    if (pl) return codes;
-    let m = 0n;
-    let n = 0n;
-    if (p === "0" || q === "0")
-      for (let j = i - 1; j >= 0 && isDigit(x[j]); j--)
-        if (x[j] !== "0") {
-          m = 1n;
-          n = 1n;
-          break;
-        }
-    let at = i;
-    for (; isDigit(x[at]); at++) m = m * 10n + BigInt(x[at].charCodeAt(0) - 48);
-    let bt = i;
-    for (; isDigit(y[bt]); bt++) n = n * 10n + BigInt(y[bt].charCodeAt(0) - 48);
-    if (m !== n) return m < n ? -1 : 1;
-    return at !== bt ? at - bt : codes;
+  const left = [...a];
+  const right = [...b];
+  for (let i = 0; i < left.length && i < right.length; i++) {
+    if (left[i] === right[i]) continue;
+    if (isLetter(left[i]) !== isLetter(right[i])) return isLetter(left[i]) ? 1 : -1;
+    const codePointOrder = (left[i].codePointAt(0) ?? 0) - (right[i].codePointAt(0) ?? 0);
+    if (isLetter(left[i])) return codePointOrder;
+    // Zeros after a non-zero digit are significant, which a leading 1 preserves.
+    let leadingDigit = 0n;
+    if (left[i] === "0" || right[i] === "0")
+      for (let j = i - 1; j >= 0 && isDigit(left[j]); j--) if (left[j] !== "0") leadingDigit = 1n;
+    const leftRun = readDigitRun(left, i, leadingDigit);
+    const rightRun = readDigitRun(right, i, leadingDigit);
+    if (leftRun.value !== rightRun.value) return leftRun.value < rightRun.value ? -1 : 1;
+    return leftRun.end - rightRun.end || codePointOrder;
   }
-  return x.length - y.length;
+  return left.length - right.length;
+}
+
+function readDigitRun(chars: readonly string[], start: number, leadingDigit: bigint): { value: bigint; end: number } {
+  let value = leadingDigit;
+  let end = start;
+  for (; isDigit(chars[end]); end++) value = value * 10n + BigInt(chars[end].charCodeAt(0) - 48);
+  return { value, end };
 }
 
 /** Serializes a parsed JSON value as a YAML document. */

@@ -11,13 +11,14 @@ export interface FaultTarget extends Selectable {
   readonly own?: boolean;
 }
 
-/** The effect of a fault, and the revision at which it began. */
+/** A fault's definition, and the revision at which it was added. */
 interface Hit {
   readonly fault: RequestFault;
   /** The store's revision when the fault was added. */
   readonly revision: number;
 }
 
+/** A fault that was triggered by a request. */
 export type ChosenHit = FaultHit<Hit>;
 
 /** A watch that a client has open. */
@@ -60,6 +61,7 @@ export class RequestFaults {
     if (this.faults.remove(id)) for (const watch of [...this.watches]) watch.release(id);
   }
 
+  /** Returns the fault that a request triggers, if any. */
   choose(target: FaultTarget): ChosenHit | undefined {
     return this.faults.choose(target);
   }
@@ -68,7 +70,7 @@ export class RequestFaults {
   opened(watch: OpenWatch, chosen?: ChosenHit): () => void {
     this.watches.add(watch);
     if (chosen) watch.hit(chosen);
-    // the fault may have ended while the watch began
+    // the fault may have been removed while the watch was starting
     if (chosen && !this.faults.has(chosen.id)) watch.release(chosen.id);
     return () => void this.watches.delete(watch);
   }

@@ -23,6 +23,7 @@ function sortEntries(
   contents: ValueCodec,
 ): readonly KeyValue[] {
   const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, contents.toEtcdValue(entry)]) : []);
+  // Indexed by etcd's SortTarget: key, version, create revision, mod revision, value.
   const compare = [
     undefined,
     byNumber(keyVersion),
@@ -34,6 +35,7 @@ function sortEntries(
   return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
 }
 
+/** Whether a revision is within bounds. A bound of 0 means no limit. */
 const within = (value: number, min: bigint, max: bigint): boolean =>
   (min === 0n || value >= min) && (max === 0n || value <= max);
 

@@ -3,11 +3,11 @@ import { steadyClock } from "../../../client/clock/steady-clock.js";
 import type { Timer } from "../../../client/component/types.js";
 import { type ClientTracker, createClientTracker } from "./client-tracker.js";
 
-/** A clock that follows the machine's, and can leap ahead of it. */
+/** A clock that runs in real time, but can jump forward to skip a wait. */
 export interface SkippingClock extends ManualClock {
-  /** The clients that may wait for something, or react to a change. */
+  /** Tracks the activity of API clients, which decides when time may be skipped. */
   readonly clientTracker: ClientTracker;
-  /** Calls the listener when a timer is set that a client may wait for, and when a client's request begins or ends. */
+  /** Calls the listener when a non-periodic timer is set, and when a client's request begins or ends. */
   onChange(listener: () => void): void;
   stop(): void;
 }
@@ -17,8 +17,9 @@ export const isSkipping = (clock: object): clock is SkippingClock => "clientTrac
 /** Creates a skipping clock that begins at `start`, in epoch milliseconds. */
 export function skippingClock(start: number): SkippingClock {
   const realClock = steadyClock();
-  // this inner clock stays at the time of the last timer that fired
+  // A manual clock stores the timers. It lags behind `now()`, and catches up whenever a timer is due.
   const timers = manualClock(start);
+  /** How far this clock is ahead of real time. */
   let offsetMs = start - realClock.now();
   /** The number of jumps in progress. It can exceed 1, because `advance` may be called during a skip. */
   let leaps = 0;

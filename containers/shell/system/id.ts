@@ -35,14 +35,11 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   };
   const full = (list: typeof users, number: number): string =>
     `${number}${lookUpName(list, number) === undefined ? "" : `(${lookUpName(list, number)})`}`;
-  const text = options.has("u")
-    ? named(users, who.uid)
-    : options.has("g")
-      ? named(groups, primaryGid)
-      : options.has("G")
-        ? who.groups.map((group) => named(groups, group)).join(" ")
-        : `uid=${full(users, who.uid)} gid=${full(groups, primaryGid)} groups=${listed.map((group) => full(groups, group)).join(",")}`;
-  return `${text}\n`;
+  if (options.has("u")) return `${named(users, who.uid)}\n`;
+  if (options.has("g")) return `${named(groups, primaryGid)}\n`;
+  if (options.has("G")) return `${who.groups.map((group) => named(groups, group)).join(" ")}\n`;
+  const groupList = listed.map((group) => full(groups, group)).join(",");
+  return `uid=${full(users, who.uid)} gid=${full(groups, primaryGid)} groups=${groupList}\n`;
 }
 
 export const id = printingProgram((process) => formatIdentity(process, process.args));

@@ -52,12 +52,11 @@ export class AttachDetach {
   private readonly unneeded = new Map<string, number>();
   /** Attachments that are about to be deleted, and must no longer appear in the node's status. */
   private readonly detaching = new Set<string>();
-  /**
-   * The next three maps prevent duplicate Events. `multiAttachReported` is keyed by volume, and `failures` and
-   * `attempts` by attachment.
-   */
+  /** For each volume, the nodes for which a Multi-Attach Event was recorded. */
   private readonly multiAttachReported = new Map<string, Set<string>>();
+  /** For each attachment, the last error that was recorded as an Event. */
   private readonly failures = new Map<string, string>();
+  /** For each attachment, the number of attempts that have timed out. */
   private readonly attempts = new Map<string, number>();
 
   constructor(

@@ -64,6 +64,7 @@ function chooseNames(known: OpenApiSection, added: OpenApiSection): ReadonlyMap<
   return names;
 }
 
+/** Adds definitions under their new names. Identical definitions are merged, and list the kinds of both. */
 function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<string, string>): OpenApiSection {
   const all = { ...known };
   for (const [name, definition] of Object.entries(added)) {

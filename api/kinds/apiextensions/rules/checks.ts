@@ -75,7 +75,7 @@ interface ChecksBelow {
   readonly all: readonly RuleChecks[];
 }
 
-/** A node with rules in it or below. */
+/** The rules of a schema node, and the children that have rules. */
 export class RuleChecks implements ChecksBelow {
   readonly properties: ReadonlyMap<string, RuleChecks>;
   readonly additional: RuleChecks | undefined;

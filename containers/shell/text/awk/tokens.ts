@@ -2,6 +2,7 @@
 import { CommandError } from "../../options.js";
 import { TextScanner } from "../scanner.js";
 
+/** A `word` is a keyword, a `mark` is punctuation, and a `function` is a name directly before `(`. */
 export type TokenKind = "number" | "string" | "name" | "function" | "word" | "mark" | "newline" | "end";
 export interface AwkToken {
   readonly kind: TokenKind;

@@ -12,7 +12,10 @@ const MAX_EDITS = 2000;
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
 
-/** Computes the shortest edit script with Myers' algorithm. `turn` yields to the event loop. */
+/**
+ * Computes the shortest edit script with Myers' algorithm. As in the paper, `x` is a position in the old lines, and `x
+ * - diagonal` the position in the new lines.
+ */
 export async function computeChanges(
   oldLines: readonly string[],
   newLines: readonly string[],

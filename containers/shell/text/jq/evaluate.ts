@@ -22,6 +22,7 @@ interface Closure {
   /** Undefined stands for the function's own scope, so that it can call itself. */
   readonly scope: JqScope | undefined;
 }
+/** A linked list of bindings. Variables are named `$name`, labels `*name`, and functions `name/arity`. */
 interface JqScope {
   readonly name: string;
   readonly value: JqJson | Closure | symbol;

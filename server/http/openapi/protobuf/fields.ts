@@ -1,4 +1,4 @@
-/** What the messages of both OpenAPI versions have in common. */
+/** Protobuf field definitions that the messages of OpenAPI v2 and v3 share. */
 import { METHODS } from "../model.js";
 import type { FieldType, MessageType } from "./encode.js";
 
@@ -18,6 +18,7 @@ export const orBool = (type: FieldType): FieldType => ({
   pick: (value) => (typeof value === "boolean" ? { field: 2, type: "bool" } : { field: 1, type }),
 });
 
+/** Assigns consecutive field numbers. */
 const numbered = (first: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>
   Object.fromEntries(fields.map(([key, type], i) => [key, [first + i, type]]));
 

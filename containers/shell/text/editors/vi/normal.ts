@@ -1,4 +1,4 @@
-/** The commands of vi's normal mode. */
+/** The commands of vi's normal mode. Commands are generators, in which `yield` waits for the next key. */
 import { inOrder, type TextPosition } from "../buffer.js";
 import { nextCharIndex } from "../characters.js";
 import { readCommandLine, runCommandLine } from "./command-line.js";

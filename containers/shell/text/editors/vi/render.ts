@@ -24,20 +24,25 @@ function computeTopRow({ top }: ViSession, rows: TextRows, at: TextRow, height: 
   return isAbove(end, middle) ? end : middle;
 }
 
+function formatScrollPosition({ lines, top, height }: ViSession): string {
+  if (top.line === 0) return lines.length <= height ? "All" : "Top";
+  if (top.line + height >= lines.length) return "Bot";
+  return `${Math.floor((100 * top.line) / (lines.length - height))}%`;
+}
+
+/** Returns the number in the margin, which depends on the options `number` and `relativenumber`. */
+function marginNumber({ settings, cursor }: ViSession, line: number): number {
+  if (line === cursor.line) return settings.number ? line + 1 : 0;
+  return settings.relativenumber ? Math.abs(line - cursor.line) : line + 1;
+}
+
 function renderStatusLine(vi: ViSession, columns: number): string {
-  const { cursor, line, lines, mode, top, height } = vi;
+  const { cursor, line, mode } = vi;
   if (vi.typed !== undefined) return suffixWithin(vi.typed, columns - 1);
   const text = prefixWithin(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
   const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
   const byteColumn = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
-  const isAll = lines.length <= height && top.line === 0;
-  const scrollPosition = isAll
-    ? "All"
-    : top.line === 0
-      ? "Top"
-      : top.line + height >= lines.length
-        ? "Bot"
-        : `${Math.floor((100 * top.line) / (lines.length - height))}%`;
+  const scrollPosition = formatScrollPosition(vi);
   const place = `${cursor.line + 1},${line === "" ? "0-1" : byteColumn === column ? byteColumn : `${byteColumn}-${column}`}`;
   const room = columns - RULER - textWidth(text);
   return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${scrollPosition}`;
@@ -67,12 +72,7 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
         !isBefore({ line, column: place }, range.from) && isBefore({ line, column: place }, range.to));
     const starts = layout.starts(line);
     for (let i = skipped; i < starts.length && text.length < height; i++) {
-      const number =
-        settings.relativenumber && line !== cursor.line
-          ? Math.abs(line - cursor.line)
-          : settings.number || line !== cursor.line
-            ? line + 1
-            : 0;
+      const number = marginNumber(vi, line);
       const head = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
       if (line === cursor.line && i === row)
         at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
