@@ -29,7 +29,7 @@ export class KeyIndex {
   /** The slots from before the last fork. */
   #shared = NO_SLOTS;
   /** The slots written since the last fork. They shadow shared slots with the same key. */
-  #slots = new Map<string, KeySlot>();
+  #overlay = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
   /** The number of keys per resource prefix, which speeds up the many requests for resources without objects. */
   #keyCounts = new Map<string, number>();
@@ -53,8 +53,8 @@ export class KeyIndex {
   #append(entries: readonly KeyValue[]): void {
     for (let i = 0, next = 0; i < entries.length; i = next) {
       // Count each resource's keys in one run, since sorting makes them adjacent.
-      const segments = resourcePrefix(entries[i].key);
-      for (next = i + 1; segments !== undefined && next < entries.length && entries[next].key.startsWith(segments); )
+      const resource = resourcePrefix(entries[i].key);
+      for (next = i + 1; resource !== undefined && next < entries.length && entries[next].key.startsWith(resource); )
         next++;
       this.#adjustCount(entries[i].key, next - i);
     }
@@ -66,14 +66,14 @@ export class KeyIndex {
     const copy = new KeyIndex();
     // Share the leaves first, because that loads lazy ranges, which can create slots.
     copy.#leaves.share(this.#leaves);
-    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
+    if (this.#overlay.size > this.#shared.size * OVERLAY_MERGE_RATIO) {
       this.#mergeOverlay();
-      this.#shared = this.#slots;
-      this.#slots = new Map();
+      this.#shared = this.#overlay;
+      this.#overlay = new Map();
     }
     this.#owner = {};
     copy.#shared = this.#shared;
-    copy.#slots = new Map(this.#slots);
+    copy.#overlay = new Map(this.#overlay);
     copy.#keyCounts = new Map(this.#keyCounts);
     copy.#changesSinceScan = this.#changesSinceScan;
     return copy;
@@ -101,7 +101,7 @@ export class KeyIndex {
   delete(key: string): void {
     if (!this.get(key)) return;
     if (this.#shared.has(key)) this.#newSlot(key, undefined);
-    else this.#slots.delete(key);
+    else this.#overlay.delete(key);
     this.#adjustCount(key, -1);
     this.#leaves.delete(key);
   }
@@ -127,24 +127,24 @@ export class KeyIndex {
   notePacked(count: number): void {
     this.#changesSinceScan += count;
     if (
-      this.#changesSinceScan < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#slots.size) * PACK_SCAN_RATIO)
+      this.#changesSinceScan < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#overlay.size) * PACK_SCAN_RATIO)
     )
       return;
     this.#changesSinceScan = 0;
     // Merge first, because a slot left in the shared map would shadow the packed entry.
     this.#mergeOverlay();
-    this.#leaves.packLeaves((key) => this.#slots.delete(key));
+    this.#leaves.packLeaves((key) => this.#overlay.delete(key));
   }
 
   #find(key: string): KeySlot | undefined {
-    return this.#slots.get(key) ?? this.#shared.get(key);
+    return this.#overlay.get(key) ?? this.#shared.get(key);
   }
 
   #newSlot(key: string, entry: KeyValue | undefined): KeySlot {
     const slot = { key, entry, owner: this.#owner };
-    this.#slots.set(key, slot);
+    this.#overlay.set(key, slot);
     // Merge a large overlay, because the shared map keeps replaced entries alive.
-    if (this.#slots.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#mergeOverlay();
+    if (this.#overlay.size > this.#shared.size * OVERLAY_MERGE_RATIO) this.#mergeOverlay();
     return slot;
   }
 
@@ -152,22 +152,22 @@ export class KeyIndex {
   #mergeOverlay(): void {
     if (this.#shared === NO_SLOTS) return;
     const slots = new Map(this.#shared);
-    for (const [key, slot] of this.#slots) {
+    for (const [key, slot] of this.#overlay) {
       if (slot.entry === undefined) slots.delete(key);
       else slots.set(key, slot);
     }
-    this.#slots = slots;
+    this.#overlay = slots;
     this.#shared = NO_SLOTS;
   }
 
   #adjustCount(key: string, change: number): void {
-    const segments = resourcePrefix(key);
-    if (segments !== undefined) this.#keyCounts.set(segments, (this.#keyCounts.get(segments) ?? 0) + change);
+    const resource = resourcePrefix(key);
+    if (resource !== undefined) this.#keyCounts.set(resource, (this.#keyCounts.get(resource) ?? 0) + change);
   }
 
   /** Whether the prefix certainly has no keys. */
   #isEmpty(prefix: string): boolean {
-    const segments = resourcePrefix(prefix);
-    return segments !== undefined && !this.#keyCounts.get(segments);
+    const resource = resourcePrefix(prefix);
+    return resource !== undefined && !this.#keyCounts.get(resource);
   }
 }

@@ -92,11 +92,11 @@ export class Checker {
     return this.unifier.assign(a, b);
   }
 
-  private mismatch(at: number, expected: CelType, actual: CelType): void {
+  private reportMismatch(at: number, expected: CelType, actual: CelType): void {
     this.source.report(at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   }
 
-  private undeclared(at: number, name: string): CelType {
+  private reportUndeclared(at: number, name: string): CelType {
     this.source.report(at, `undeclared reference to '${name}' (in container '')`);
     return ERROR;
   }
@@ -109,51 +109,51 @@ export class Checker {
   }
 
   private findDeclaredType(name: string): CelType | undefined {
-    const plain = name.startsWith(".") ? name.slice(1) : name;
+    const bareName = name.startsWith(".") ? name.slice(1) : name;
     for (const scope of this.scopes) {
-      const found = scope.get(plain);
+      const found = scope.get(bareName);
       if (found) return found;
     }
-    if (this.env.types(plain)) return typeType(simpleType(plain));
-    return Object.hasOwn(TYPE_NAMES, plain) ? TYPE_NAMES[plain] : undefined;
+    if (this.env.types(bareName)) return typeType(simpleType(bareName));
+    return Object.hasOwn(TYPE_NAMES, bareName) ? TYPE_NAMES[bareName] : undefined;
   }
 
   private overloads(name: string): readonly Overload[] | undefined {
-    const plain = name.startsWith(".") ? name.slice(1) : name;
-    return PATCH_FUNCTIONS.has(plain) && !this.env.patches ? undefined : overloadsOf(plain);
+    const bareName = name.startsWith(".") ? name.slice(1) : name;
+    return PATCH_FUNCTIONS.has(bareName) && !this.env.patches ? undefined : overloadsOf(bareName);
   }
 
   private check(expr: Expr): void {
     // A macro can use the same node twice. Check the node only once, but count its errors for each use.
     const before = this.source.errorCount;
     if (this.types.has(expr) && (!this.failed.has(expr) || before > MAX_REPORTED)) return;
-    this.types.set(expr, this.typeFor(expr));
+    this.types.set(expr, this.inferType(expr));
     if (this.source.errorCount > before) this.failed.add(expr);
   }
 
-  private typeFor(expr: Expr): CelType {
+  private inferType(expr: Expr): CelType {
     switch (expr.kind) {
       case "literal":
         return simpleType(expr.type);
       case "ident":
-        return this.resolveVariable(expr, expr.name) ?? this.undeclared(expr.at, expr.name);
+        return this.resolveVariable(expr, expr.name) ?? this.reportUndeclared(expr.at, expr.name);
       case "select": {
         const name = qualifiedName(expr);
-        const known = name === undefined ? undefined : this.resolveVariable(expr, name);
-        if (known) return known;
-        const field = this.select(expr, expr.operand, expr.field, false);
+        const variableType = name === undefined ? undefined : this.resolveVariable(expr, name);
+        if (variableType) return variableType;
+        const field = this.checkSelect(expr, expr.operand, expr.field, false);
         return expr.testOnly ? BOOL : substitute(this.unifier.bindings, field, false);
       }
       case "call":
-        return this.call(expr);
+        return this.checkCall(expr);
       case "list":
-        return this.list(expr);
+        return this.checkList(expr);
       case "map":
-        return this.map(expr);
+        return this.checkMap(expr);
       case "struct":
         return this.struct(expr);
       case "comprehension":
-        return this.loop(expr);
+        return this.checkComprehension(expr);
       default:
         return ERROR;
     }
@@ -167,7 +167,7 @@ export class Checker {
     return found ?? ERROR;
   }
 
-  private select(expr: Expr, operand: Expr, field: string, optional: boolean): CelType {
+  private checkSelect(expr: Expr, operand: Expr, field: string, optional: boolean): CelType {
     this.check(operand);
     const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
     let result = DYN;
@@ -179,17 +179,17 @@ export class Checker {
     return wasOptional || optional ? optionalType(result) : result;
   }
 
-  private call(expr: Expr & { kind: "call" }): CelType {
+  private checkCall(expr: Expr & { kind: "call" }): CelType {
     if (expr.name === "_?._") {
       const [operand, field] = expr.args as [Expr, Expr & { kind: "literal" }];
-      return substitute(this.unifier.bindings, this.select(expr, operand, String(field.value), true), false);
+      return substitute(this.unifier.bindings, this.checkSelect(expr, operand, String(field.value), true), false);
     }
     for (const arg of expr.args) this.check(arg);
     if (!expr.target) {
       const overloads = this.overloads(expr.name);
       return overloads
         ? this.resolveOverload(expr, expr.name, overloads, undefined)
-        : this.undeclared(expr.at, expr.name);
+        : this.reportUndeclared(expr.at, expr.name);
     }
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(expr.target);
@@ -199,7 +199,7 @@ export class Checker {
     const overloads = this.overloads(expr.name);
     return overloads
       ? this.resolveOverload(expr, expr.name, overloads, expr.target)
-      : this.undeclared(expr.at, expr.name);
+      : this.reportUndeclared(expr.at, expr.name);
   }
 
   private resolveOverload(
@@ -213,12 +213,12 @@ export class Checker {
     const types = nodes.map((node) => this.rawType(node));
     // Logical operators are checked directly, without overload resolution.
     if (name === "_&&_" || name === "_||_") {
-      const bad = args.filter((arg, i) => {
-        const wrong = !this.isAssignable([types[i]], [BOOL]);
-        if (wrong) this.mismatch(arg.at, BOOL, types[i]);
-        return wrong;
+      const nonBoolean = args.filter((arg, i) => {
+        const isMismatch = !this.isAssignable([types[i]], [BOOL]);
+        if (isMismatch) this.reportMismatch(arg.at, BOOL, types[i]);
+        return isMismatch;
       });
-      return bad.length > 0 ? ERROR : BOOL;
+      return nonBoolean.length > 0 ? ERROR : BOOL;
     }
     let result: CelType | undefined;
     const matching: Overload[] = [];
@@ -251,11 +251,11 @@ export class Checker {
   /** Returns the type that an optional element (`?x`) adds. */
   private optionalValue(expr: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
-    if (!wasOptional && !isDyn(value)) this.mismatch(expr.at, optionalType(value), value);
+    if (!wasOptional && !isDyn(value)) this.reportMismatch(expr.at, optionalType(value), value);
     return value;
   }
 
-  private list(expr: Expr & { kind: "list" }): CelType {
+  private checkList(expr: Expr & { kind: "list" }): CelType {
     let type: CelType | undefined;
     expr.elements.forEach((element, i) => {
       this.check(element);
@@ -265,7 +265,7 @@ export class Checker {
     return listType(type ?? this.newVariable());
   }
 
-  private map(expr: Expr & { kind: "map" }): CelType {
+  private checkMap(expr: Expr & { kind: "map" }): CelType {
     let keys: CelType | undefined;
     let values: CelType | undefined;
     for (const { key, value, optional } of expr.entries) {
@@ -278,13 +278,13 @@ export class Checker {
   }
 
   private struct(expr: Expr & { kind: "struct" }): CelType {
-    const named = this.findDeclaredType(expr.name);
-    if (!named) return this.undeclared(expr.at, expr.name);
+    const declared = this.findDeclaredType(expr.name);
+    if (!declared) return this.reportUndeclared(expr.at, expr.name);
     let type = ERROR;
-    if (named.kind !== "type") {
-      if (named.kind !== "error") this.source.report(expr.at, `'${named.name}' is not a type`);
-    } else if (named.params[0]?.kind === "struct") type = named.params[0];
-    else this.source.report(expr.at, `'${named.params[0]?.name ?? "type"}' is not a message type`);
+    if (declared.kind !== "type") {
+      if (declared.kind !== "error") this.source.report(expr.at, `'${declared.name}' is not a type`);
+    } else if (declared.params[0]?.kind === "struct") type = declared.params[0];
+    else this.source.report(expr.at, `'${declared.params[0]?.name ?? "type"}' is not a message type`);
     for (const field of expr.fields) {
       this.check(field.value);
       const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : expr.name, field.name);
@@ -323,10 +323,10 @@ export class Checker {
   }
 
   private assertType(expr: Expr, type: CelType): void {
-    if (!this.isAssignable([type], [this.rawType(expr)])) this.mismatch(expr.at, type, this.rawType(expr));
+    if (!this.isAssignable([type], [this.rawType(expr)])) this.reportMismatch(expr.at, type, this.rawType(expr));
   }
 
-  private loop(comprehension: Comprehension): CelType {
+  private checkComprehension(comprehension: Comprehension): CelType {
     this.check(comprehension.range);
     this.check(comprehension.init);
     const accu = this.rawType(comprehension.init);

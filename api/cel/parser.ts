@@ -17,17 +17,17 @@ import {
   PRIMARY,
   PrimaryParser,
 } from "./primary.js";
-import { next, type TokenSet } from "./recovery.js";
+import { type TokenSet, tokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
 const RELATIONS = ["<", "<=", ">=", ">", "==", "!=", "in"] as const;
-const AFTER_RELATION = next(...RELATIONS, "epsilon");
-const AFTER_CALC = next("*", "/", "%", "+", "-", "epsilon");
-const AFTER_MEMBER = next(".", "[", "epsilon");
-const OF_METHOD: ArgumentStates = { sync: 115, close: 117, after: AFTER_MEMBER };
-const AFTER_CONDITION = next("?", "epsilon");
-const AFTER_TERM = { "||": next("||", "epsilon"), "&&": next("&&", "epsilon") } as const;
-const PART = next(".", "[");
+const AFTER_RELATION = tokenSet(...RELATIONS, "epsilon");
+const AFTER_CALC = tokenSet("*", "/", "%", "+", "-", "epsilon");
+const AFTER_MEMBER = tokenSet(".", "[", "epsilon");
+const METHOD_ARGUMENTS: ArgumentStates = { sync: 115, close: 117, after: AFTER_MEMBER };
+const AFTER_CONDITION = tokenSet("?", "epsilon");
+const AFTER_TERM = { "||": tokenSet("||", "epsilon"), "&&": tokenSet("&&", "epsilon") } as const;
+const MEMBER_START = tokenSet(".", "[");
 const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%": 3, "+": 2, "-": 2 };
 
 class CelParser extends PrimaryParser {
@@ -37,10 +37,10 @@ class CelParser extends PrimaryParser {
       this.rule(
         "start",
         0,
-        next(),
+        tokenSet(),
         () => {
-          result = this.expr(34, next("EOF"));
-          this.match(35, "EOF", next());
+          result = this.expr(34, tokenSet("EOF"));
+          this.match(35, "EOF", tokenSet());
         },
         () => undefined,
       );
@@ -56,11 +56,11 @@ class CelParser extends PrimaryParser {
       this.sync(43, AFTER_CONDITION);
       if (this.peek() !== "?") return condition;
       const op = this.match(38, "?", EXPR);
-      const yes = this.logical("||", 39, next(":"));
+      const whenTrue = this.logical("||", 39, tokenSet(":"));
       this.match(40, ":", EXPR);
-      return this.call(op.at, "_?_:_", [condition, yes, this.expr(41, END)]);
-    } catch (e) {
-      this.recoverFrom(e);
+      return this.call(op.at, "_?_:_", [condition, whenTrue, this.expr(41, END)]);
+    } catch (error) {
+      this.recoverFrom(error);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -69,22 +69,23 @@ class CelParser extends PrimaryParser {
 
   /** Parses a chain of `||` or `&&` terms into a balanced tree (the rules conditionalOr and conditionalAnd). */
   private logical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
-    const or = op === "||";
+    const isOr = op === "||";
     this.enterRule(op, state, follow);
     try {
-      const more = AFTER_TERM[op];
-      const term = (at: number): Expr => (or ? this.logical("&&", at, more) : this.relation(at, 0, more));
-      const terms = [term(or ? 45 : 53)];
+      const afterTerm = AFTER_TERM[op];
+      const term = (termState: number): Expr =>
+        isOr ? this.logical("&&", termState, afterTerm) : this.relation(termState, 0, afterTerm);
+      const terms = [term(isOr ? 45 : 53)];
       const ops: number[] = [];
-      this.sync(or ? 50 : 58, more);
+      this.sync(isOr ? 50 : 58, afterTerm);
       while (this.peek() === op) {
-        ops.push(this.match(or ? 46 : 54, op, EXPR).at);
-        terms.push(term(or ? 47 : 55));
-        this.sync(or ? 52 : 60, more);
+        ops.push(this.match(isOr ? 46 : 54, op, EXPR).at);
+        terms.push(term(isOr ? 47 : 55));
+        this.sync(isOr ? 52 : 60, afterTerm);
       }
       return this.balanced(`_${op}_`, terms, ops, 0, ops.length - 1);
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -113,8 +114,8 @@ class CelParser extends PrimaryParser {
         this.sync(71, AFTER_RELATION);
       }
       return left;
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -137,8 +138,8 @@ class CelParser extends PrimaryParser {
         );
         this.sync(85, AFTER_CALC);
       }
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -147,9 +148,9 @@ class CelParser extends PrimaryParser {
 
   /** Whether a minus is the sign of the next number, not an operator. */
   private isNegativeLiteral(): boolean {
-    const then = this.peek(2);
-    if (isNumber(then)) return true;
-    if (!PRIMARY.has(then)) throw this.noViableAlternative(2);
+    const following = this.peek(2);
+    if (isNumber(following)) return true;
+    if (!PRIMARY.has(following)) throw this.noViableAlternative(2);
     return false;
   }
 
@@ -159,10 +160,10 @@ class CelParser extends PrimaryParser {
       this.sync(99, EXPR);
       if (this.peek() === "!") {
         const ops: CelToken[] = [];
-        this.sync(88, next("!"));
+        this.sync(88, tokenSet("!"));
         do {
-          ops.push(this.match(87, "!", next("!", PRIMARY)));
-          this.sync(90, next("!", PRIMARY), "loopBack");
+          ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
+          this.sync(90, tokenSet("!", PRIMARY), "loopBack");
         } while (this.peek() === "!");
         const operand = this.member(92, END);
         return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "!_", [operand]);
@@ -172,7 +173,7 @@ class CelParser extends PrimaryParser {
         return this.member(86, END);
       }
       const ops: CelToken[] = [];
-      this.sync(94, next("-"));
+      this.sync(94, tokenSet("-"));
       do {
         ops.push(this.match(93, "-", PRIMARY));
         this.sync(96, PRIMARY, "loopBack");
@@ -181,8 +182,8 @@ class CelParser extends PrimaryParser {
       } while (this.peek() === "-" && (this.isNegativeLiteral() || true));
       const operand = this.member(98, END);
       return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -196,21 +197,21 @@ class CelParser extends PrimaryParser {
       result = this.primary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
       while (this.peek() === "." || this.peek() === "[") {
-        this.sync(126, PART);
+        this.sync(126, MEMBER_START);
         const target: Expr = result;
         if (this.peek() === "[") result = this.indexed(target);
         else if (this.peek(2) === "IDENTIFIER" && this.peek(3) === "(") {
-          this.match(111, ".", next("IDENTIFIER"));
-          const name = this.match(112, "IDENTIFIER", next("("));
-          const open = this.match(113, "(", next(EXPR, ")"));
-          result = this.arguments(open, name.text, OF_METHOD, target);
+          this.match(111, ".", tokenSet("IDENTIFIER"));
+          const name = this.match(112, "IDENTIFIER", tokenSet("("));
+          const open = this.match(113, "(", tokenSet(EXPR, ")"));
+          result = this.arguments(open, name.text, METHOD_ARGUMENTS, target);
         } else if (OPT_FIELD.has(this.peek(2))) result = this.select(target);
         else throw this.noViableAlternative(2);
         this.sync(130, AFTER_MEMBER);
       }
       return result;
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return result ?? this.errorNode();
     } finally {
       this.exitRule();
@@ -233,9 +234,9 @@ class CelParser extends PrimaryParser {
     const op = this.match(119, "[", OPT_EXPR);
     this.sync(121, OPT_EXPR);
     const optional = this.peek() === "?" && this.match(120, "?", EXPR);
-    const at = this.expr(123, next("]"));
+    const index = this.expr(123, tokenSet("]"));
     this.match(124, "]", AFTER_MEMBER);
-    return this.call(op.at, optional ? "_[?_]" : "_[_]", [target, at]);
+    return this.call(op.at, optional ? "_[?_]" : "_[_]", [target, index]);
   }
 }
 

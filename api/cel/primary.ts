@@ -5,20 +5,20 @@ import type { Expr, FieldEntry, MapEntry } from "./ast.js";
 import { type CelToken, type CelTokenKind, tokenize } from "./lexer.js";
 import { integer, textValue } from "./literals.js";
 import { expandMacro, type MacroSet } from "./macros.js";
-import { next, Recovery, type TokenSet } from "./recovery.js";
+import { Recovery, type TokenSet, tokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
-const LITERAL = next("-", "NUM_INT", "NUM_UINT", "NUM_FLOAT", "STRING", "BYTES", "true", "false", "null");
-export const PRIMARY = next("[", "{", "(", ".", "IDENTIFIER", LITERAL);
-export const EXPR = next(PRIMARY, "!");
-export const OPT_EXPR = next(EXPR, "?");
-export const FIELD = next("IDENTIFIER", "ESC_IDENTIFIER");
-export const OPT_FIELD = next(FIELD, "?");
-export const END = next("epsilon");
-const MORE = next(",", "epsilon");
-const CLOSES_CALL = next(")");
-const NAME = next(".", "IDENTIFIER");
-const OPENS_CALL = next("(");
+const LITERAL = tokenSet("-", "NUM_INT", "NUM_UINT", "NUM_FLOAT", "STRING", "BYTES", "true", "false", "null");
+export const PRIMARY = tokenSet("[", "{", "(", ".", "IDENTIFIER", LITERAL);
+export const EXPR = tokenSet(PRIMARY, "!");
+export const OPT_EXPR = tokenSet(EXPR, "?");
+export const FIELD = tokenSet("IDENTIFIER", "ESC_IDENTIFIER");
+export const OPT_FIELD = tokenSet(FIELD, "?");
+export const END = tokenSet("epsilon");
+const MORE = tokenSet(",", "epsilon");
+const CLOSES_CALL = tokenSet(")");
+const NAME = tokenSet(".", "IDENTIFIER");
+const OPENS_CALL = tokenSet("(");
 
 /** The grammar states at the start of an argument list and at its closing bracket, and the tokens that may follow. */
 export interface ArgumentStates {
@@ -65,7 +65,7 @@ export abstract class PrimaryParser extends Recovery {
 
   /** Parses the arguments and the closing bracket. Builds the call even if the bracket is missing. */
   protected arguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
-    this.sync(sync, next(EXPR, ")"));
+    this.sync(sync, tokenSet(EXPR, ")"));
     const args: Expr[] = [];
     if (EXPR.has(this.peek())) {
       const list = (): void => {
@@ -139,13 +139,13 @@ export abstract class PrimaryParser extends Recovery {
       if (choice === "message") return this.message(begin);
       const [leading, ident] = choice === "call" ? [135, 138] : [131, 134];
       this.sync(leading + 1, NAME);
-      if (dot) this.match(leading, ".", next("IDENTIFIER"));
+      if (dot) this.match(leading, ".", tokenSet("IDENTIFIER"));
       const name = this.match(ident, "IDENTIFIER", choice === "call" ? OPENS_CALL : END);
       const text = (dot ? "." : "") + name.text;
       const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
       if (choice === "ident")
         return reserved ? this.reportError(at, reserved) : { kind: "ident", at: name.at, name: text };
-      const open = this.match(139, "(", next(EXPR, ")"));
+      const open = this.match(139, "(", tokenSet(EXPR, ")"));
       if (!reserved) return this.arguments(open, text, OF_FUNCTION);
       this.reportError(at, reserved);
       return this.arguments(open, "", OF_FUNCTION);
@@ -158,9 +158,9 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   private list(begin: (expr: Expr) => void): Expr {
-    const open = this.match(148, "[", next(OPT_EXPR, ",", "]"));
+    const open = this.match(148, "[", tokenSet(OPT_EXPR, ",", "]"));
     begin({ kind: "list", at: open.at, elements: [], optional: new Set() });
-    this.sync(150, next(OPT_EXPR, ",", "]"));
+    this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
     const element = (state: number): void => {
@@ -172,7 +172,7 @@ export abstract class PrimaryParser extends Recovery {
       this.rule(
         "listInit",
         149,
-        next(",", "]"),
+        tokenSet(",", "]"),
         () => {
           element(194);
           this.sync(199, MORE);
@@ -190,8 +190,8 @@ export abstract class PrimaryParser extends Recovery {
 
   /** Consumes an optional trailing comma and the closing bracket. */
   private close(sync: number, comma: number, state: number, bracket: "]" | "}"): void {
-    this.sync(sync, next(",", bracket));
-    if (this.peek() === ",") this.match(comma, ",", next(bracket));
+    this.sync(sync, tokenSet(",", bracket));
+    if (this.peek() === ",") this.match(comma, ",", tokenSet(bracket));
     this.match(state, bracket, END);
   }
 
@@ -212,12 +212,12 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   private map(begin: (expr: Expr) => void): Expr {
-    const open = this.match(156, "{", next(OPT_EXPR, ",", "}"));
+    const open = this.match(156, "{", tokenSet(OPT_EXPR, ",", "}"));
     begin({ kind: "map", at: open.at, entries: [] });
-    this.sync(158, next(OPT_EXPR, ",", "}"));
+    this.sync(158, tokenSet(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
     const entry = (state: number): void => {
-      const [key, optional] = this.optExpr(state, next(":"));
+      const [key, optional] = this.optExpr(state, tokenSet(":"));
       this.match(state + 1, ":", EXPR);
       entries.push({ key, value: this.expr(state + 2, MORE), optional });
     };
@@ -225,7 +225,7 @@ export abstract class PrimaryParser extends Recovery {
       this.rule(
         "mapInitializerList",
         157,
-        next(",", "}"),
+        tokenSet(",", "}"),
         () => {
           entry(220);
           this.sync(230, MORE);
@@ -243,18 +243,18 @@ export abstract class PrimaryParser extends Recovery {
 
   private message(begin: (expr: Expr) => void): Expr {
     let name = "";
-    this.sync(165, next(".", "IDENTIFIER"));
-    if (this.peek() === ".") name += this.match(164, ".", next("IDENTIFIER")).text;
-    name += this.match(167, "IDENTIFIER", next(".", "{")).text;
-    this.sync(172, next(".", "{"));
+    this.sync(165, tokenSet(".", "IDENTIFIER"));
+    if (this.peek() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
+    name += this.match(167, "IDENTIFIER", tokenSet(".", "{")).text;
+    this.sync(172, tokenSet(".", "{"));
     while (this.peek() === ".") {
-      name += this.match(168, ".", next("IDENTIFIER")).text;
-      name += this.match(169, "IDENTIFIER", next(".", "{")).text;
-      this.sync(174, next(".", "{"), "loopBack");
+      name += this.match(168, ".", tokenSet("IDENTIFIER")).text;
+      name += this.match(169, "IDENTIFIER", tokenSet(".", "{")).text;
+      this.sync(174, tokenSet(".", "{"), "loopBack");
     }
-    const open = this.match(175, "{", next(OPT_FIELD, ",", "}"));
+    const open = this.match(175, "{", tokenSet(OPT_FIELD, ",", "}"));
     begin({ kind: "struct", at: open.at, name, fields: [] });
-    this.sync(177, next(OPT_FIELD, ",", "}"));
+    this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
     const fields: FieldEntry[] = [];
     const start = this.token().at;
     const field = (state: number): void => {
@@ -262,7 +262,7 @@ export abstract class PrimaryParser extends Recovery {
       const key = this.rule<string | undefined>(
         "optField",
         state,
-        next(":"),
+        tokenSet(":"),
         () => {
           this.sync(216, OPT_FIELD);
           if (this.peek() === "?") optional = this.match(215, "?", FIELD) !== undefined;
@@ -279,7 +279,7 @@ export abstract class PrimaryParser extends Recovery {
       this.rule(
         "fieldInitializerList",
         176,
-        next(",", "}"),
+        tokenSet(",", "}"),
         () => {
           field(202);
           this.sync(212, MORE);

@@ -9,19 +9,19 @@ import type { CelSource } from "./source.js";
 /** The tokens that may come next in a state of the grammar; "epsilon" when the rule may end there. */
 export type TokenSet = ReadonlySet<CelTokenKind | "epsilon">;
 type GrammarSymbol = CelTokenKind | "epsilon" | TokenSet;
-const union = (...of: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
-  new Set(of.flatMap((x) => (typeof x === "string" ? [x] : [...x])));
+const union = (...symbols: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
+  new Set(symbols.flatMap((symbol) => (typeof symbol === "string" ? [symbol] : [...symbol])));
 
 /** Interned token sets. The grammar bounds their number. */
 const sets = new Map<string, TokenSet>();
 const setNames = new Map<TokenSet, string>();
 
-export function next(...of: readonly GrammarSymbol[]): TokenSet {
+export function tokenSet(...symbols: readonly GrammarSymbol[]): TokenSet {
   let name = "";
-  for (const part of of) name += ` ${typeof part === "string" ? part : setNames.get(part)}`;
+  for (const part of symbols) name += ` ${typeof part === "string" ? part : setNames.get(part)}`;
   let set = sets.get(name);
   if (!set) {
-    set = union(...of);
+    set = union(...symbols);
     sets.set(name, set);
     setNames.set(set, name);
   }
@@ -47,7 +47,7 @@ class Mismatch extends Error {
 }
 class ParseAborted extends Error {}
 
-const order = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
+const tokenOrder = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
 const display = (type: CelTokenKind): string => {
   if (type === "EOF") return "<EOF>";
   return /^[A-Z]/.test(type) ? type : `'${type}'`;
@@ -57,7 +57,7 @@ const quoted = (text: string): string =>
 const displayToken = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
 
 function formatTokenSet(set: ReadonlySet<CelTokenKind>): string {
-  const names = [...set].sort((a, b) => order(a) - order(b)).map(display);
+  const names = [...set].sort((a, b) => tokenOrder(a) - tokenOrder(b)).map(display);
   return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
 }
 
@@ -84,18 +84,18 @@ export class Recovery {
     try {
       read();
       return true;
-    } catch (e) {
-      if (e instanceof ParseAborted) return false;
-      throw e;
+    } catch (error) {
+      if (error instanceof ParseAborted) return false;
+      throw error;
     }
   }
 
-  protected peek(n = 1): CelTokenKind {
-    return this.token(n).type;
+  protected peek(lookahead = 1): CelTokenKind {
+    return this.token(lookahead).type;
   }
 
-  protected token(n = 1): CelToken {
-    return this.tokens[Math.min(this.index + n - 1, this.tokens.length - 1)];
+  protected token(lookahead = 1): CelToken {
+    return this.tokens[Math.min(this.index + lookahead - 1, this.tokens.length - 1)];
   }
 
   private consume(): void {
@@ -120,26 +120,26 @@ export class Recovery {
   }
 
   /** Reports a Mismatch and skips tokens to recover. Rethrows other errors. */
-  protected recoverFrom(e: unknown): void {
-    if (!(e instanceof Mismatch)) throw e;
+  protected recoverFrom(error: unknown): void {
+    if (!(error instanceof Mismatch)) throw error;
     if (!this.recovering) {
       this.recovering = true;
-      this.syntaxError(e.offending, e.text);
+      this.syntaxError(error.offending, error.text);
     }
     this.recover();
   }
 
   /**
-   * Parses a grammar rule, and returns `broken` if no alternative matches. Deeply nested rules inline this logic to
+   * Parses a grammar rule, and returns `fallback` if no alternative matches. Deeply nested rules inline this logic to
    * save stack space.
    */
-  protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, broken: () => T): T {
+  protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, fallback: () => T): T {
     this.enterRule(name, state, follow);
     try {
       return read();
-    } catch (e) {
-      this.recoverFrom(e);
-      return broken();
+    } catch (error) {
+      this.recoverFrom(error);
+      return fallback();
     } finally {
       this.exitRule();
     }
@@ -164,8 +164,8 @@ export class Recovery {
   }
 
   /** Returns the tokens that may come next, including those after the rules that may end here. */
-  private expected(local: TokenSet): Set<CelTokenKind> {
-    const result = new Set(local);
+  private expected(acceptedHere: TokenSet): Set<CelTokenKind> {
+    const result = new Set(acceptedHere);
     for (let i = this.follows.length - 1; result.delete("epsilon") && i >= 0; i--)
       for (const type of this.follows[i]) result.add(type);
     return result as Set<CelTokenKind>;
@@ -206,27 +206,27 @@ export class Recovery {
     this.lastErrorStates.clear();
   }
 
-  private reportUnwantedToken(local: TokenSet): void {
+  private reportUnwantedToken(acceptedHere: TokenSet): void {
     if (this.recovering) return;
     this.recovering = true;
     this.syntaxError(
       this.token(),
-      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(local))}`,
+      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(acceptedHere))}`,
     );
   }
 
-  private singleTokenDeletion(local: TokenSet): boolean {
-    if (!this.expected(local).has(this.peek(2))) return false;
-    this.reportUnwantedToken(local);
+  private singleTokenDeletion(acceptedHere: TokenSet): boolean {
+    if (!this.expected(acceptedHere).has(this.peek(2))) return false;
+    this.reportUnwantedToken(acceptedHere);
     this.consume();
     this.reportMatch();
     return true;
   }
 
-  protected mismatch(local: TokenSet): Mismatch {
+  protected mismatch(acceptedHere: TokenSet): Mismatch {
     return new Mismatch(
       this.token(),
-      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(local))}`,
+      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(acceptedHere))}`,
     );
   }
 
@@ -234,8 +234,8 @@ export class Recovery {
    * Creates ANTLR's "no viable alternative" error, which quotes the tokens from the start of the choice to the
    * mismatch.
    */
-  protected noViableAlternative(n: number): Mismatch {
-    const last = this.token(n);
+  protected noViableAlternative(lookahead: number): Mismatch {
+    const last = this.token(lookahead);
     const input =
       this.peek() === "EOF"
         ? "<EOF>"
@@ -244,13 +244,13 @@ export class Recovery {
   }
 
   /** Checks that the next token fits at a choice or a loop. */
-  protected sync(state: number, local: TokenSet, kind: LookaheadPoint = "block"): void {
+  protected sync(state: number, acceptedHere: TokenSet, kind: LookaheadPoint = "block"): void {
     this.state = state;
-    if (this.recovering || local.has("epsilon") || local.has(this.peek())) return;
+    if (this.recovering || acceptedHere.has("epsilon") || acceptedHere.has(this.peek())) return;
     if (kind === "loopBack") {
-      this.reportUnwantedToken(local);
-      this.skipTo(new Set([...this.expected(local), ...this.recoverySet()]));
-    } else if (!this.singleTokenDeletion(local)) throw this.mismatch(local);
+      this.reportUnwantedToken(acceptedHere);
+      this.skipTo(new Set([...this.expected(acceptedHere), ...this.recoverySet()]));
+    } else if (!this.singleTokenDeletion(acceptedHere)) throw this.mismatch(acceptedHere);
   }
 
   /** Consumes a token of the given type. If the next token is in `after` instead, inserts the missing token. */
@@ -263,16 +263,16 @@ export class Recovery {
       return token;
     }
     this.countRecovery();
-    const local = next(type);
-    if (this.singleTokenDeletion(local)) {
+    const acceptedHere = tokenSet(type);
+    if (this.singleTokenDeletion(acceptedHere)) {
       const found = this.token();
       this.consume();
       return found;
     }
-    if (!this.expected(after).has(this.peek())) throw this.mismatch(local);
+    if (!this.expected(after).has(this.peek())) throw this.mismatch(acceptedHere);
     if (!this.recovering) {
       this.recovering = true;
-      this.syntaxError(token, `missing ${formatTokenSet(this.expected(local))} at ${displayToken(token)}`);
+      this.syntaxError(token, `missing ${formatTokenSet(this.expected(acceptedHere))} at ${displayToken(token)}`);
     }
     const before = this.tokens[this.index - 1];
     return { type, text: `<missing ${display(type)}>`, at: token.type === "EOF" && before ? before.at : token.at };

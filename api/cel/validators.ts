@@ -16,17 +16,17 @@ import { type CelType, formatType, unwrapOptional } from "./types.js";
 type ExprVisit = readonly [e: Expr, formatted: boolean];
 
 /** Lists all nodes in pre-order, visiting shared nodes once. */
-function nodes(root: Expr): ExprVisit[] {
+function listNodes(root: Expr): ExprVisit[] {
   const result: ExprVisit[] = [];
   const seen = new Set<Expr>();
   const stack: ExprVisit[] = [[root, false]];
   for (let next = stack.pop(); next; next = stack.pop()) {
-    const [expr, formatted] = next;
+    const [expr, isInFormatCall] = next;
     if (seen.has(expr)) continue;
     seen.add(expr);
     result.push(next);
-    const below = formatted || (expr.kind === "call" && expr.name === "format");
-    for (const child of [...children(expr)].reverse()) stack.push([child, below]);
+    const childrenInFormatCall = isInFormatCall || (expr.kind === "call" && expr.name === "format");
+    for (const child of [...children(expr)].reverse()) stack.push([child, childrenInFormatCall]);
   }
   return result;
 }
@@ -37,8 +37,8 @@ function isValidConversion(name: string, arg: Expr & { kind: "literal" }): boole
   return !isFailed(invoke(convert, literalValue(arg)));
 }
 
-function literalArguments(all: readonly ExprVisit[], name: string): (Expr & { kind: "literal" })[] {
-  const calls = all
+function literalArguments(visits: readonly ExprVisit[], name: string): (Expr & { kind: "literal" })[] {
+  const calls = visits
     .map(([expr]) => expr)
     .filter((expr): expr is Expr & { kind: "call" } => expr.kind === "call" && expr.name === name);
   return calls.map((call) => call.args[0]).filter((arg): arg is Expr & { kind: "literal" } => arg?.kind === "literal");
@@ -53,36 +53,38 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
 
 /** Reports invalid durations, timestamps, patterns and format strings, and lists or maps with mixed types. */
 export function validateLiterals(root: Expr, checker: Checker, source: CelSource): void {
-  const all = nodes(root);
-  const check = (name: string, fits: (arg: Expr & { kind: "literal" }) => boolean): void => {
-    for (const arg of literalArguments(all, name)) if (!fits(arg)) source.report(arg.at, `invalid ${name} argument`);
+  const visits = listNodes(root);
+  const check = (name: string, isValid: (arg: Expr & { kind: "literal" }) => boolean): void => {
+    for (const arg of literalArguments(visits, name))
+      if (!isValid(arg)) source.report(arg.at, `invalid ${name} argument`);
   };
   check("duration", (arg) => isValidConversion("duration", arg));
   check("timestamp", (arg) => isValidConversion("timestamp", arg));
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
-  const mismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
+  const reportMismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
     source.report(expr.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   // Only the arguments of `format` may mix types.
-  const strict = all.filter(([, formatted]) => !formatted);
-  for (const [expr] of strict) {
+  const outsideFormatCalls = visits.filter(([, isInFormatCall]) => !isInFormatCall);
+  for (const [expr] of outsideFormatCalls) {
     if (expr.kind !== "list") continue;
     const types = expr.elements.map((element, i) =>
       expr.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
     );
     const mismatchIndex = types.findIndex((type) => !isEquivalent(types[0], type));
-    if (mismatchIndex > 0) mismatch(expr.elements[mismatchIndex], types[0], types[mismatchIndex]);
+    if (mismatchIndex > 0) reportMismatch(expr.elements[mismatchIndex], types[0], types[mismatchIndex]);
   }
-  for (const [expr] of strict) {
+  for (const [expr] of outsideFormatCalls) {
     const [first, ...rest] = expr.kind === "map" ? expr.entries : [];
     if (!first) continue;
-    const value = (entry: typeof first): CelType =>
+    const getValueType = (entry: typeof first): CelType =>
       entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value);
-    const keys = checker.typeOf(first.key);
-    const values = value(first);
+    const keyType = checker.typeOf(first.key);
+    const valueType = getValueType(first);
     for (const entry of rest) {
-      if (!isEquivalent(keys, checker.typeOf(entry.key))) mismatch(entry.key, keys, checker.typeOf(entry.key));
-      if (!isEquivalent(values, value(entry))) mismatch(entry.value, values, value(entry));
+      if (!isEquivalent(keyType, checker.typeOf(entry.key)))
+        reportMismatch(entry.key, keyType, checker.typeOf(entry.key));
+      if (!isEquivalent(valueType, getValueType(entry))) reportMismatch(entry.value, valueType, getValueType(entry));
     }
   }
-  for (const [expr] of all) validateFormat(expr, checker, source);
+  for (const [expr] of visits) validateFormat(expr, checker, source);
 }

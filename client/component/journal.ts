@@ -54,7 +54,7 @@ export interface ControllerDecision extends DecisionStatement {
 /** Records one component's explanations for its objects. */
 export interface DecisionNotes {
   /** Replaces the statements for an object key (`namespace/name` or `name`). Passing none removes the object. */
-  state(key: string, statements?: readonly DecisionStatement[]): void;
+  record(key: string, statements?: readonly DecisionStatement[]): void;
 }
 
 export interface DecisionJournal {
@@ -114,7 +114,7 @@ class ComponentNotes implements DecisionNotes {
     private readonly maxKeys: number,
   ) {}
 
-  state(key: string, statements: readonly DecisionStatement[] = NONE): void {
+  record(key: string, statements: readonly DecisionStatement[] = NONE): void {
     const before = this.decisions.get(key);
     if (statements.length === 0) {
       if (before) this.decisions.delete(key);

@@ -100,7 +100,7 @@ export function createNetwork({
   return {
     options: {
       ask: async (message, from) =>
-        getComponents().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
+        getComponents().policies.allows(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
         // the built-in DNS server answers, unless the Service has one of the user's simulated pods as an endpoint
@@ -110,7 +110,7 @@ export function createNetwork({
         return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
-      lets: (...args) => getComponents().policies.lets(...args),
+      lets: (...args) => getComponents().policies.allows(...args),
       host(address, port, from) {
         if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, ask);
         const apiListener = api();

@@ -17,7 +17,7 @@ export interface ByteSink {
    * Calls `done` once, possibly synchronously: with true when more can be written, or false if the reader has closed.
    * The returned function cancels the wait.
    */
-  put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void;
+  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void;
 }
 
 export interface Descriptor {
@@ -28,7 +28,7 @@ export interface Descriptor {
   /** The open file behind the descriptor. */
   readonly file?: OpenedFile;
   /** Increments the reference count. The descriptor is closed when the last process releases it. */
-  hold(): void;
+  retain(): void;
   release(): void;
 }
 
@@ -55,7 +55,7 @@ const noop = (): void => {};
 export function refCounted(close: () => void): Pick<Descriptor, "hold" | "release"> {
   let holders = 0;
   return {
-    hold: () => void holders++,
+    retain: () => void holders++,
     release() {
       if (--holders === 0) close();
     },
@@ -86,6 +86,6 @@ export const DEV_NULL: Descriptor = {
       return noop;
     },
   },
-  hold: noop,
+  retain: noop,
   release: noop,
 };

@@ -23,14 +23,14 @@ export function toByteSource(stream: Readable): ByteSource {
       const tryRead = (): void => {
         const bytes = readChunk();
         if (!bytes && !hasEnded()) return;
-        stop();
+        removeListeners();
         done(bytes ?? undefined);
       };
-      const stop = (): void => {
+      const removeListeners = (): void => {
         for (const event of EVENTS) stream.off(event, tryRead);
       };
       for (const event of EVENTS) stream.on(event, tryRead);
-      return stop;
+      return removeListeners;
     },
     untake(bytes) {
       pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
@@ -49,19 +49,19 @@ export function toByteSink(stream: Writable): ByteSink {
         done(true);
         return noop;
       }
-      const stop = (): void => {
+      const removeListeners = (): void => {
         stream.off("drain", drained);
         stream.off("close", closed);
       };
-      const settle = (isRead: boolean) => (): void => {
-        stop();
-        done(isRead);
+      const settle = (isOpen: boolean) => (): void => {
+        removeListeners();
+        done(isOpen);
       };
       const drained = settle(true);
       const closed = settle(false);
       stream.on("drain", drained);
       stream.on("close", closed);
-      return stop;
+      return removeListeners;
     },
   };
 }

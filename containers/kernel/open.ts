@@ -31,7 +31,7 @@ function fileStream(handle: Handle): Descriptor {
     },
   };
   const file: OpenedFile = { stat: () => handle.stat() };
-  const { hold, release } = refCounted(() => {
+  const { retain: hold, release } = refCounted(() => {
     file.closed?.();
     handle.close();
   });
@@ -39,7 +39,7 @@ function fileStream(handle: Handle): Descriptor {
     source,
     sink,
     file,
-    hold() {
+    retain() {
       // Detach the file from the process that opened it, because a child that inherits the descriptor may outlive it.
       handle.keep();
       hold();

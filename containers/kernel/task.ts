@@ -75,7 +75,7 @@ export class Task implements Process, Child {
     this.trace = supervisor?.isActive ? new ProcessTrace(supervisor, this) : undefined;
     files.observer = this.trace;
     this.descriptors = new Map(descriptors);
-    for (const descriptor of descriptors.values()) descriptor.hold();
+    for (const descriptor of descriptors.values()) descriptor.retain();
     this.stdin = {
       read: () => markHandled(this.read(0)),
       unread: (bytes) => this.descriptors.get(0)?.source?.untake(bytes),
@@ -163,7 +163,7 @@ export class Task implements Process, Child {
 
   assign(number: number, descriptor: Descriptor | undefined): void {
     if (this.hasExited) return;
-    descriptor?.hold();
+    descriptor?.retain();
     this.descriptors.get(number)?.release();
     if (descriptor) this.descriptors.set(number, descriptor);
     else this.descriptors.delete(number);

@@ -11,7 +11,7 @@ export class ContainerInput {
   /** With `isOnce`, stdin closes when the first attached client disconnects (`stdinOnce`). */
   constructor(private readonly isOnce: boolean) {
     ({ reader: this.reader, writer: this.writer } = pipe());
-    this.writer.hold();
+    this.writer.retain();
   }
 
   /** Forwards a client's stream, and calls `onEnd` at EOF. Returns a function that detaches the client. */

@@ -11,10 +11,10 @@ const SPECIAL = [
 
 /** Formats a mode, such as `drwxr-xr-x`. */
 export function formatMode({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
-  const text = SPECIAL.map(([bit, withX, without], i) => {
+  const text = SPECIAL.map(([bit, withX, withoutX], i) => {
     const bits = mode >> (6 - 3 * i);
-    const last = mode & bit ? (bits & 1 ? withX : without) : bits & 1 ? "x" : "-";
-    return `${bits & 4 ? "r" : "-"}${bits & 2 ? "w" : "-"}${last}`;
+    const executeLetter = mode & bit ? (bits & 1 ? withX : withoutX) : bits & 1 ? "x" : "-";
+    return `${bits & 4 ? "r" : "-"}${bits & 2 ? "w" : "-"}${executeLetter}`;
   });
   return (pipe ? "p" : isDevice ? "c" : KINDS[kind]) + text.join("");
 }
@@ -36,21 +36,22 @@ export function applyModeSpec(text: string, mode: number, { umask = 0, isFolder 
   if (/^[0-7]{1,5}$/.test(text)) return Number.parseInt(text, 8) & 0o7777;
   let result = mode;
   for (const clause of text.split(",")) {
-    const [, who, actions] = /^([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)$/.exec(clause) ?? [];
+    const [, classes, actions] = /^([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)$/.exec(clause) ?? [];
     if (actions === undefined) return undefined;
-    const mask = who === "" ? 0o7777 & ~umask : [...who].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
-    for (const [, sign, what] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
-      const from = /^[ugo]$/.test(what) ? copyClassBits(result, what) : 0;
-      const wanted =
-        from ||
-        [...what].reduce(
+    const mask =
+      classes === "" ? 0o7777 & ~umask : [...classes].reduce((bits, letter) => bits | CLASS_MASKS[letter], 0);
+    for (const [, sign, permissions] of actions.matchAll(/([-+=])([rwxXst]*|[ugo])(?=[-+=]|$)/g)) {
+      const copiedBits = /^[ugo]$/.test(permissions) ? copyClassBits(result, permissions) : 0;
+      const requestedBits =
+        copiedBits ||
+        [...permissions].reduce(
           (bits, letter) =>
             bits | (letter === "X" ? (isFolder || result & 0o111 ? 0o111 : 0) : (PERMISSION_BITS[letter] ?? 0)),
           0,
         );
-      if (sign === "+") result |= wanted & mask;
-      else if (sign === "-") result &= ~(wanted & mask);
-      else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (wanted & mask);
+      if (sign === "+") result |= requestedBits & mask;
+      else if (sign === "-") result &= ~(requestedBits & mask);
+      else result = (result & ~(mask & (isFolder ? 0o1777 : 0o7777))) | (requestedBits & mask);
     }
   }
   return result;

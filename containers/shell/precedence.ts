@@ -1,8 +1,8 @@
 interface OperatorReader<T> {
   /** Reads the next token if it is one of these operators. */
-  take(operators: readonly string[]): string | undefined;
-  operand(): T;
-  join(operator: string, left: T, right: T): T;
+  acceptOperator(operators: readonly string[]): string | undefined;
+  parseOperand(): T;
+  createNode(operator: string, left: T, right: T): T;
 }
 
 /** Parses left-associative binary operators. `levels` lists them from the lowest precedence to the highest. */
@@ -11,9 +11,13 @@ export function parseBinaryOperators<T>(
   reader: OperatorReader<T>,
   level = 0,
 ): T {
-  if (level === levels.length) return reader.operand();
+  if (level === levels.length) return reader.parseOperand();
   let left = parseBinaryOperators(levels, reader, level + 1);
-  for (let operator = reader.take(levels[level]); operator !== undefined; operator = reader.take(levels[level]))
-    left = reader.join(operator, left, parseBinaryOperators(levels, reader, level + 1));
+  for (
+    let operator = reader.acceptOperator(levels[level]);
+    operator !== undefined;
+    operator = reader.acceptOperator(levels[level])
+  )
+    left = reader.createNode(operator, left, parseBinaryOperators(levels, reader, level + 1));
   return left;
 }

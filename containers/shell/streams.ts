@@ -10,7 +10,7 @@ import { isGnu } from "./users.js";
 
 /** Closes a stream that no other process holds. Otherwise it stays open until its process ends. */
 function closeIfUnused(stream: Descriptor): void {
-  stream.hold();
+  stream.retain();
   stream.release();
 }
 

@@ -94,7 +94,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
       const definition = await change(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
       try {
         const remaining = hasObjects(definition) ? await deleteObjects(definition) : [];
-        notes.state(name, explainTerminatingDefinition(definition, remaining));
+        notes.record(name, explainTerminatingDefinition(definition, remaining));
         if (remaining.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {
         const failure = {

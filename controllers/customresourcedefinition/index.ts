@@ -45,7 +45,7 @@ export const customResourceDefinitionController: Controller = {
     const reconcile = async (name: string): Promise<ReconcileResult> => {
       const definition = definitions.get("", name);
       if (!definition) {
-        notes.state(name);
+        notes.record(name);
         return undefined;
       }
       const next = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
@@ -59,7 +59,7 @@ export const customResourceDefinitionController: Controller = {
         const changed = next(definition);
         if (changed) await change(name, (current) => (current === definition ? changed : next(current)));
         if (awaitsCleanup(definition)) return await cleanup.run(name);
-        notes.state(name, explainUnservedDefinition(changed ?? definition));
+        notes.record(name, explainUnservedDefinition(changed ?? definition));
         return undefined;
       } catch (error) {
         if (!isNotFound(error)) throw error;

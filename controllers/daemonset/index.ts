@@ -60,7 +60,7 @@ function start(ctx: ControllerContext): RunningController {
     enqueue: queue.add,
   });
   const remove = [
-    sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.state(keyOf(set)) }),
+    sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.record(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),
     // A new revision that already has an owner needs no sync. Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),

@@ -142,7 +142,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
     // Revisions may be deleted before the pods of a terminating DaemonSet, so an explanation could be wrong.
-    if (!set || set.metadata.deletionTimestamp) return notes.state(key);
+    if (!set || set.metadata.deletionTimestamp) return notes.record(key);
     const { hash, old } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;
     let failure: unknown;
@@ -154,7 +154,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const state = await readState(set, hash);
     await updateStatus(state);
     const activePods = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
-    notes.state(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
+    notes.record(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
     const allPods = [...state.pods.values()].flat();

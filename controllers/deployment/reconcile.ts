@@ -81,7 +81,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   return async (key) => {
     const { namespace, name } = splitKey(key);
     const deployment = informer.get(namespace, name);
-    if (!deployment) return deps.notes.state(key);
+    if (!deployment) return deps.notes.record(key);
     const owned = await claimObjects({
       owner: deployment,
       gvk: DEPLOYMENT,
@@ -94,12 +94,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const sync = new DeploymentSync(resources, deployment, owned);
     try {
       const result = await sync.run();
-      deps.notes.state(key, sync.explain());
+      deps.notes.record(key, sync.explain());
       return result;
     } catch (error) {
       // The Deployment was deleted during the sync.
       if (isNotFound(error) && !informer.get(namespace, name)) return;
-      deps.notes.state(key, [explainFailedSync(deployment, errorMessage(error))]);
+      deps.notes.record(key, [explainFailedSync(deployment, errorMessage(error))]);
       throw error;
     }
   };

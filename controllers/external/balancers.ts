@@ -111,12 +111,12 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         try {
           await (step === "ensure" ? ensure : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
         } catch (error) {
-          notes.state(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
+          notes.record(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
           recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
           return { requeueAfterMs: backoff.next(key), periodic: "periodic" };
         }
         backoff.forget(key);
-        notes.state(key);
+        notes.record(key);
         return undefined;
       },
     });

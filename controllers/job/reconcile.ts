@@ -50,7 +50,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const job = jobs.get(namespace, name);
     if (!job || isJobFinished(job.status?.conditions)) {
       records.delete(key);
-      deps.notes.state(key, job && explainFinishedJob(job));
+      deps.notes.record(key, job && explainFinishedJob(job));
       return;
     }
     if (isManagedElsewhere(job)) return;
@@ -89,7 +89,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
         );
       else if (managed) status = syncSuspendedCondition(job, status, now);
     }
-    deps.notes.state(key, finished ? undefined : explainRunningJob(job, observed, now, waitMs, podCounts.failure));
+    deps.notes.record(key, finished ? undefined : explainRunningJob(job, observed, now, waitMs, podCounts.failure));
     status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
     await trackStatus(job, observed, planTracking({ ...job, status }, status, observed, finished, now), () =>
       records.set(key, observed.record),

@@ -90,9 +90,9 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
           for (const f of object.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
       }),
     );
-    notes.state(namespace, explainTerminatingNamespace(namespace, named, errors));
+    notes.record(namespace, explainTerminatingNamespace(namespace, named, errors));
     return { errors, remaining, finalizers };
   };
 
-  return { deleteContents, report, finalize, forget: (namespace) => notes.state(namespace) };
+  return { deleteContents, report, finalize, forget: (namespace) => notes.record(namespace) };
 }

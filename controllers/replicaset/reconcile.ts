@@ -61,7 +61,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
-    if (!set) return deps.notes.state(key);
+    if (!set) return deps.notes.record(key);
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
     const ownedPods = ownedBy(pods, uid);
@@ -83,7 +83,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     );
 
     const now = deps.clock.now();
-    deps.notes.state(key, explainReplicaSet(gvk.kind, set, active, failure, now));
+    deps.notes.record(key, explainReplicaSet(gvk.kind, set, active, failure, now));
     const status = calculateStatus(set, active, terminating, failure, now);
     if (isStatusStale(set, status))
       await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(

@@ -238,7 +238,7 @@ export class Scheduler implements RunningController {
 
   private dequeue(key: string): void {
     this.queue.remove(key);
-    this.notes.state(key);
+    this.notes.record(key);
   }
 
   /** Schedules pods until the active queue is empty. */
@@ -297,7 +297,7 @@ export class Scheduler implements RunningController {
       const message = `running "DynamicResources" filter plugin: ${error.message}`;
       this.nominate(info, "");
       this.queue.retry(info.key);
-      this.notes.state(info.key, [explainSchedulingError(info.pod, message)]);
+      this.notes.record(info.key, [explainSchedulingError(info.pod, message)]);
       this.runInBackground(this.reportFailure(info.pod, "SchedulerError", message, ""));
       return undefined;
     }
@@ -309,7 +309,7 @@ export class Scheduler implements RunningController {
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
     const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.cache.context) : [];
-    this.notes.state(key, [
+    this.notes.record(key, [
       victims.length > 0
         ? explainPreemption(pod, nominated ?? "", victims)
         : explainUnschedulable(pod, because, plugins, info.claims),
@@ -344,7 +344,7 @@ export class Scheduler implements RunningController {
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
     const { pod, key } = info;
     const waiting = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
-    this.notes.state(key, waiting.length > 0 ? [explainVolumeWait(pod, node, waiting)] : undefined);
+    this.notes.record(key, waiting.length > 0 ? [explainVolumeWait(pod, node, waiting)] : undefined);
     try {
       await this.binding.run(pod, node, choice);
     } catch (error) {
@@ -359,7 +359,7 @@ export class Scheduler implements RunningController {
       if (!current || current.metadata.uid !== pod.metadata.uid) return;
       this.queue.retry(key);
       if (choice.devices) this.runInBackground(this.binding.reservations.release(pod, choice.devices));
-      this.notes.state(key, [explainSchedulingError(current, errorMessage(error))]);
+      this.notes.record(key, [explainSchedulingError(current, errorMessage(error))]);
       return this.reportFailure(current, "SchedulerError", errorMessage(error), "");
     }
     this.cache.forgetChoice(choice);

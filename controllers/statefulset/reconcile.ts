@@ -96,7 +96,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
-    if (!set) return deps.notes.state(key);
+    if (!set) return deps.notes.record(key);
     const selector = labelSelectorAsSelector(set.spec.selector);
     await adoptRevisions(set, selector);
     const members = await claimPods(set, selector);
@@ -131,7 +131,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       errors.push(error);
     }
-    deps.notes.state(key, explainStatefulSet(set, blockers, failures, status));
+    deps.notes.record(key, explainStatefulSet(set, blockers, failures, status));
     const counts = completeRollingUpdate(set, { ...status, currentReplicas }, features);
     // Writes the status even after an error, as the counts are still right.
     for (const finalStep of [() => writeStatus(set, counts), () => truncateHistory(set, members, revisions)]) {

@@ -1,7 +1,7 @@
 import type { ImageProfile } from "./facts.js";
 
 /** The default suffixes, as used by the Kubernetes project's images. `0` stands for any number. */
-const SUFFIXES = "0 alpha beta rc linux windows amd arm ppc64le s390x ltsc";
+const DEFAULT_SUFFIXES = "0 alpha beta rc linux windows amd arm ppc64le s390x ltsc";
 
 /** Whether one number of a version matches its pattern, which is a number (`22`) or a range (`18-24`). */
 function matchesVersionPart(part: string, number: string): boolean {
@@ -25,16 +25,17 @@ const withoutNumber = (word: string): string => word.replace(/[\d.]+$/, "");
  * (`-alpine3.20`). The profile lists the valid values of each part, separated by spaces.
  */
 export function hasTag(
-  { versions, namedTags = "", versionSuffixes = "", suffixes = SUFFIXES, needsFullVersion }: ImageProfile,
+  { versions, namedTags = "", versionSuffixes = "", suffixes = DEFAULT_SUFFIXES, needsFullVersion }: ImageProfile,
   tag: string,
 ): boolean {
   if (versions === undefined) return true;
-  const [head = "", ...tagSuffixes] = tag.split("-");
+  const [nameOrVersion = "", ...tagSuffixes] = tag.split("-");
   if (!tagSuffixes.every((word) => includesWord(suffixes, withoutNumber(word) || "0"))) return false;
-  const [, prefix = "", version = "", rest = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(head) ?? [];
-  if (version === "" || includesWord(namedTags, head)) return includesWord(`latest ${namedTags}`, withoutNumber(head));
+  const [, prefix = "", version = "", versionSuffix = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(nameOrVersion) ?? [];
+  if (version === "" || includesWord(namedTags, nameOrVersion))
+    return includesWord(`latest ${namedTags}`, withoutNumber(nameOrVersion));
   // In `versionSuffixes`, `#` stands for any number, so `rc#` matches `rc1`.
-  if (rest !== "" && !includesWord(versionSuffixes, rest.replace(/\d+/, "#"))) return false;
+  if (versionSuffix !== "" && !includesWord(versionSuffixes, versionSuffix.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");
   return versions
     .split(" ")

@@ -212,7 +212,11 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       };
       async function* readChunks(): AsyncGenerator<Uint8Array> {
         try {
-          yield* readLog(logFolder, { ...reading, more: follower?.waitForOutput, reads: follower?.setSegment });
+          yield* readLog(logFolder, {
+            ...reading,
+            waitForMore: follower?.waitForOutput,
+            onSegment: follower?.setSegment,
+          });
         } finally {
           unfollow();
         }

@@ -3,7 +3,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { createFilter, type LogLineOptions } from "./lines.js";
 import { listSegments, segmentPath } from "./segments.js";
 
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 const NEWLINE = 10;
 
 interface LogReadOptions extends LogLineOptions {
@@ -14,9 +14,9 @@ interface LogReadOptions extends LogLineOptions {
    * Resolves to true when there is more, or to false at the end of the log. Without it, only the current output is
    * read.
    */
-  more?(): Promise<boolean>;
+  waitForMore?(): Promise<boolean>;
   /** Called when the reading of a segment begins. */
-  reads?(segment: number): void;
+  onSegment?(segment: number): void;
 }
 
 interface LogPosition {
@@ -45,21 +45,21 @@ async function withSegment<T>(
 
 /** Finds the start of the last lines, from the end backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
 async function findTailStart(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
-  let left = count + 1;
-  const chunk = Buffer.allocUnsafe(CHUNK);
+  let newlinesLeft = count + 1;
+  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (const segment of segments.toReversed()) {
     const found = await withSegment(folder, segment, async (file) => {
       let end = (await file.stat()).size;
       if (count === 0) return end;
       while (end > 0) {
-        const from = Math.max(0, end - CHUNK);
+        const from = Math.max(0, end - CHUNK_BYTES);
         const { bytesRead } = await file.read(chunk, 0, end - from, from);
         for (
-          let at = chunk.lastIndexOf(NEWLINE, bytesRead - 1);
-          at >= 0;
-          at = at > 0 ? chunk.lastIndexOf(NEWLINE, at - 1) : -1
+          let newline = chunk.lastIndexOf(NEWLINE, bytesRead - 1);
+          newline >= 0;
+          newline = newline > 0 ? chunk.lastIndexOf(NEWLINE, newline - 1) : -1
         )
-          if (--left === 0) return from + at + 1;
+          if (--newlinesLeft === 0) return from + newline + 1;
         end = from;
       }
       return undefined;
@@ -91,7 +91,7 @@ async function findLogEnd(folder: string): Promise<LogPosition> {
 
 /** Reads a log in chunks. The buffer is reused, so each chunk is valid only until the next is read. */
 export async function* readLog(folder: string, options: LogReadOptions): AsyncGenerator<Buffer> {
-  const { tail, limitBytes = Number.POSITIVE_INFINITY, more, reads } = options;
+  const { tail, limitBytes = Number.POSITIVE_INFINITY, waitForMore, onSegment } = options;
   const filter = createFilter(options);
   const initialSegments = listSegments(folder);
   let { segment, position } =
@@ -100,20 +100,20 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
       : await findTailStart(folder, initialSegments, tail);
   let remainingBytes = limitBytes;
   // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
-  let lines = more || tail === undefined ? Number.POSITIVE_INFINITY : tail;
+  let lines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (lines === 0) return;
   let stopAt: LogPosition | undefined;
-  const chunk = Buffer.allocUnsafeSlow(CHUNK);
+  const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (;;) {
     if (stopAt && segment > stopAt.segment) return;
     let file: FileHandle | undefined;
-    reads?.(segment);
+    onSegment?.(segment);
     try {
       file = await open(segmentPath(folder, segment), "r");
-      if (!more) stopAt ??= await findLogEnd(folder);
+      if (!waitForMore) stopAt ??= await findLogEnd(folder);
       for (;;) {
         if (segment === stopAt?.segment && position >= stopAt.position) return;
-        const { bytesRead } = await file.read(chunk, 0, CHUNK, position);
+        const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES, position);
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {
           if (Number.isFinite(lines)) {
@@ -129,11 +129,11 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
           continue;
         }
         if (listSegments(folder).some((other) => other > segment)) break;
-        if (!more || !(await more())) return;
+        if (!waitForMore || !(await waitForMore())) return;
       }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-      if (!listSegments(folder).some((other) => other > segment) && !(await more?.())) return;
+      if (!listSegments(folder).some((other) => other > segment) && !(await waitForMore?.())) return;
     } finally {
       await file?.close();
     }

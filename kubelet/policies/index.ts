@@ -17,8 +17,8 @@ import {
 } from "./plan.js";
 
 export interface Policies {
-  /** Whether the policies allow a connection. `as` is the source address after SNAT, if it differs. */
-  lets(from: string, to: Place, protocol: PolicyProtocol, as?: string): boolean;
+  /** Whether the policies allow a connection. `snatAddress` is the source address after SNAT, if it differs. */
+  allows(from: string, to: Place, protocol: PolicyProtocol, snatAddress?: string): boolean;
   stop(): void;
 }
 
@@ -40,7 +40,7 @@ interface TrackedConnection {
   readonly from: string;
   readonly to: Place;
   readonly protocol: PolicyProtocol;
-  readonly as: string | undefined;
+  readonly snatAddress: string | undefined;
   readonly since: number;
 }
 
@@ -56,7 +56,7 @@ const formatNames = (names: readonly string[]): Phrase =>
 function explainBlockedConnection(
   { direction, pod, policies }: PolicyDenial,
   { from, to }: { from: PolicyPeer; to: PolicyPeer },
-  { to: place, protocol, since }: TrackedConnection,
+  { to: destination, protocol, since }: TrackedConnection,
   about: NamedObject,
 ): DecisionStatement {
   const peerName = ({ address, pod: peerPod }: PolicyPeer): Phrase => {
@@ -65,7 +65,7 @@ function explainBlockedConnection(
       ? verbatim(peerPod.name)
       : say`${peerPod.name} in namespace ${peerPod.namespace}`;
   };
-  const port = say`port ${place.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
+  const port = say`port ${destination.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
   const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
   const traffic = direction === "Egress" ? say`traffic from ${pod.name}` : say`traffic to ${pod.name}`;
   return {
@@ -115,44 +115,44 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
     return { address, pod: pod && toPolicyPod(pod) };
   };
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
-  const evaluate = ({ from, to, protocol, as }: Omit<TrackedConnection, "since">) => {
+  const evaluate = ({ from, to, protocol, snatAddress }: Omit<TrackedConnection, "since">) => {
     const peers = { from: peerAt(from), to: peerAt(to.address) };
     return {
       peers,
       denial: findBlockingPolicy(
-        { ...peers, port: to.port, protocol, as: as === undefined ? undefined : peerAt(as) },
+        { ...peers, port: to.port, protocol, as: snatAddress === undefined ? undefined : peerAt(snatAddress) },
         policiesIn,
       ),
     };
   };
 
-  const stops = [
+  const unsubscribers = [
     policies.handle({ add: () => void policyCount++, delete: () => void policyCount-- }),
     journal.source("network", (about) => {
       if (about.kind !== "Pod") return [];
       return [...blocked.values()].flatMap((connection) => {
-        const { peers, denial: why } = evaluate(connection);
+        const { peers, denial } = evaluate(connection);
         const isInvolved = [peers.from, peers.to].some(
           ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
         );
-        return why && isInvolved ? [explainBlockedConnection(why, peers, connection, about)] : [];
+        return denial && isInvolved ? [explainBlockedConnection(denial, peers, connection, about)] : [];
       });
     }),
   ];
   return {
-    lets(from, to, protocol, as) {
+    allows(from, to, protocol, snatAddress) {
       if (policyCount === 0) return true;
-      const { denial: why } = evaluate({ from, to, protocol, as });
+      const { denial } = evaluate({ from, to, protocol, snatAddress });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
-      if (!why) blocked.delete(key);
+      if (!denial) blocked.delete(key);
       else if (!blocked.has(key)) {
         if (blocked.size === MAX_TRACKED_CONNECTIONS) blocked.delete(blocked.keys().next().value as string);
-        blocked.set(key, { from, to, protocol, as, since: now() });
+        blocked.set(key, { from, to, protocol, snatAddress, since: now() });
       }
-      return why === undefined;
+      return denial === undefined;
     },
     stop() {
-      for (const stop of stops) stop();
+      for (const stop of unsubscribers) stop();
     },
   };
 }

@@ -10,14 +10,14 @@ const WIDTH = 80;
 /** A longer key gets its own line after a question mark. */
 const MAX_SIMPLE_KEY = 128;
 
-const isBreak = (c: string | undefined): boolean =>
-  c === "\n" || c === "\r" || c === "\u0085" || c === "\u2028" || c === "\u2029";
-const isBlankOrEnd = (c: string | undefined): boolean =>
-  c === undefined || c === " " || c === "\t" || c === "\0" || isBreak(c);
+const isBreak = (char: string | undefined): boolean =>
+  char === "\n" || char === "\r" || char === "\u0085" || char === "\u2028" || char === "\u2029";
+const isBlankOrEnd = (char: string | undefined): boolean =>
+  char === undefined || char === " " || char === "\t" || char === "\0" || isBreak(char);
 
 /** Whether a character needs no escape; characters beyond the basic plane do. */
-function isPrintable(c: string): boolean {
-  const code = c.codePointAt(0) as number;
+function isPrintable(char: string): boolean {
+  const code = char.codePointAt(0) as number;
   return (
     code === 0x0a ||
     (code >= 0x20 && code <= 0x7e) ||
@@ -27,14 +27,14 @@ function isPrintable(c: string): boolean {
 }
 
 /** The styles in which a string can be written. */
-interface Analysis {
+interface AllowedStyles {
   readonly multiline: boolean;
   readonly plain: boolean;
   readonly single: boolean;
   readonly block: boolean;
 }
 
-function analyze(chars: readonly string[]): Analysis {
+function analyze(chars: readonly string[]): AllowedStyles {
   if (chars.length === 0) return { multiline: false, plain: true, single: true, block: false };
   const start = chars.slice(0, 3).join("");
   let indicators = start === "---" || start === "...";
@@ -43,33 +43,33 @@ function analyze(chars: readonly string[]): Analysis {
   let breakSpace = false;
   let spaceBreak = false;
   let before: string | undefined = " ";
-  for (const [i, c] of chars.entries()) {
+  for (const [i, char] of chars.entries()) {
     const blankAfter = i + 1 >= chars.length || chars[i + 1] === " " || chars[i + 1] === "\t";
-    if (i === 0 && "#,[]{}&*!|>'\"%@`".includes(c)) indicators = true;
-    if ((c === ":" || (i === 0 && (c === "?" || c === "-"))) && blankAfter) indicators = true;
-    if (c === "#" && isBlankOrEnd(before)) indicators = true;
-    if (!isPrintable(c)) special = true;
-    if (c === " " && isBreak(before) && i > 0) breakSpace = true;
-    if (isBreak(c)) {
+    if (i === 0 && "#,[]{}&*!|>'\"%@`".includes(char)) indicators = true;
+    if ((char === ":" || (i === 0 && (char === "?" || char === "-"))) && blankAfter) indicators = true;
+    if (char === "#" && isBlankOrEnd(before)) indicators = true;
+    if (!isPrintable(char)) special = true;
+    if (char === " " && isBreak(before) && i > 0) breakSpace = true;
+    if (isBreak(char)) {
       multiline = true;
       if (before === " " && i > 0) spaceBreak = true;
     }
-    before = c;
+    before = char;
   }
-  const isSpaceOrBreak = (c: string | undefined): boolean => c === " " || isBreak(c);
-  const unfit = special || spaceBreak;
+  const isSpaceOrBreak = (char: string | undefined): boolean => char === " " || isBreak(char);
+  const needsDoubleQuotes = special || spaceBreak;
   return {
     multiline,
     plain: !(
-      unfit ||
+      needsDoubleQuotes ||
       multiline ||
       indicators ||
       breakSpace ||
       isSpaceOrBreak(chars[0]) ||
       isSpaceOrBreak(chars.at(-1))
     ),
-    single: !(unfit || breakSpace),
-    block: !(unfit || chars.at(-1) === " "),
+    single: !(needsDoubleQuotes || breakSpace),
+    block: !(needsDoubleQuotes || chars.at(-1) === " "),
   };
 }
 
@@ -91,10 +91,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\u2029": "P",
 };
 
-function escapeCharacter(c: string): string {
-  const known = ESCAPES[c];
-  if (known) return `\\${known}`;
-  const code = c.codePointAt(0) as number;
+function escapeCharacter(char: string): string {
+  const shortEscape = ESCAPES[char];
+  if (shortEscape) return `\\${shortEscape}`;
+  const code = char.codePointAt(0) as number;
   const hex = code.toString(16).toUpperCase();
   if (code <= 0xff) return `\\x${hex.padStart(2, "0")}`;
   return code <= 0xffff ? `\\u${hex.padStart(4, "0")}` : `\\U${hex.padStart(8, "0")}`;
@@ -141,7 +141,7 @@ class Emitter {
 
   writeIndicator(text: string, needSpace: boolean, keepsIndention = false): void {
     if (needSpace && !this.whitespace) this.put(" ");
-    for (const c of text) this.put(c);
+    for (const char of text) this.put(char);
     this.whitespace = false;
     this.indention = this.indention && keepsIndention;
   }
@@ -160,11 +160,11 @@ class Emitter {
       this.writeIndicator("]", false);
       return;
     }
-    const inner = inMapping && !this.indention ? indent : indent + 2;
+    const childIndent = inMapping && !this.indention ? indent : indent + 2;
     for (const item of items) {
-      this.indentTo(inner);
+      this.indentTo(childIndent);
       this.writeIndicator("-", true, true);
-      this.writeNode(item, { indent: inner });
+      this.writeNode(item, { indent: childIndent });
     }
   }
 
@@ -175,19 +175,19 @@ class Emitter {
       this.writeIndicator("}", false);
       return;
     }
-    const inner = indent + 2;
+    const childIndent = indent + 2;
     for (const key of keys) {
-      this.indentTo(inner);
+      this.indentTo(childIndent);
       if (!/[\n\r\u0085\u2028\u2029]/.test(key) && Buffer.byteLength(key) <= MAX_SIMPLE_KEY) {
-        this.writeString(key, { indent: inner, key: true });
+        this.writeString(key, { indent: childIndent, key: true });
         this.writeIndicator(":", false);
       } else {
         this.writeIndicator("?", true, true);
-        this.writeString(key, { indent: inner, inMapping: true });
-        this.indentTo(inner);
+        this.writeString(key, { indent: childIndent, inMapping: true });
+        this.indentTo(childIndent);
         this.writeIndicator(":", true, true);
       }
-      this.writeNode(entries.get(key), { indent: inner, inMapping: true });
+      this.writeNode(entries.get(key), { indent: childIndent, inMapping: true });
     }
   }
 
@@ -203,36 +203,36 @@ class Emitter {
     if (style === "plain" && (!analysis.plain || (chars.length === 0 && key))) style = "single";
     if (style === "single" && !analysis.single) style = "double";
     if (style === "literal" && (!analysis.block || key)) style = "double";
-    const inner = indent + 2;
-    if (style === "literal") this.writeLiteral(chars, inner);
-    else if (style === "double") this.writeDoubleQuoted(chars, inner, !key);
-    else this.writeFolded(chars, inner, !key, style === "single");
+    const childIndent = indent + 2;
+    if (style === "literal") this.writeLiteral(chars, childIndent);
+    else if (style === "double") this.writeDoubleQuoted(chars, childIndent, !key);
+    else this.writeFolded(chars, childIndent, !key, style === "single");
   }
 
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
   private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
     if (quoted) this.writeIndicator("'", true);
     else if (!this.whitespace) this.put(" ");
-    let spaces = false;
-    let breaks = false;
-    for (const [i, c] of chars.entries()) {
-      if (c === " ") {
+    let afterSpace = false;
+    let afterBreak = false;
+    for (const [i, char] of chars.entries()) {
+      if (char === " ") {
         const inside = !quoted || (i > 0 && i < chars.length - 1);
-        if (mayBreak && !spaces && this.column > WIDTH && inside && chars[i + 1] !== " ") this.indentTo(indent);
-        else this.put(c);
-        spaces = true;
-      } else if (isBreak(c)) {
-        if (!breaks && c === "\n") this.newline();
-        this.newline(c);
+        if (mayBreak && !afterSpace && this.column > WIDTH && inside && chars[i + 1] !== " ") this.indentTo(indent);
+        else this.put(char);
+        afterSpace = true;
+      } else if (isBreak(char)) {
+        if (!afterBreak && char === "\n") this.newline();
+        this.newline(char);
         this.indention = true;
-        breaks = true;
+        afterBreak = true;
       } else {
-        if (breaks) this.indentTo(indent);
-        if (quoted && c === "'") this.put("'");
-        this.put(c);
+        if (afterBreak) this.indentTo(indent);
+        if (quoted && char === "'") this.put("'");
+        this.put(char);
         this.indention = false;
-        spaces = false;
-        breaks = false;
+        afterSpace = false;
+        afterBreak = false;
       }
     }
     if (quoted) this.writeIndicator("'", false);
@@ -243,21 +243,21 @@ class Emitter {
   private writeDoubleQuoted(chars: readonly string[], indent: number, mayBreak: boolean): void {
     this.writeIndicator('"', true);
     // a string that begins with a byte order mark is escaped to its end
-    const marked = chars[0] === "\ufeff";
-    let spaces = false;
-    for (const [i, c] of chars.entries()) {
-      if (marked || !isPrintable(c) || isBreak(c) || c === '"' || c === "\\") {
-        for (const e of escapeCharacter(c)) this.put(e);
-        spaces = false;
-      } else if (c === " ") {
-        if (mayBreak && !spaces && this.column > WIDTH && i > 0 && i < chars.length - 1) {
+    const hasBom = chars[0] === "\ufeff";
+    let afterSpace = false;
+    for (const [i, char] of chars.entries()) {
+      if (hasBom || !isPrintable(char) || isBreak(char) || char === '"' || char === "\\") {
+        for (const escaped of escapeCharacter(char)) this.put(escaped);
+        afterSpace = false;
+      } else if (char === " ") {
+        if (mayBreak && !afterSpace && this.column > WIDTH && i > 0 && i < chars.length - 1) {
           this.indentTo(indent);
           if (chars[i + 1] === " ") this.put("\\");
-        } else this.put(c);
-        spaces = true;
+        } else this.put(char);
+        afterSpace = true;
       } else {
-        this.put(c);
-        spaces = false;
+        this.put(char);
+        afterSpace = false;
       }
     }
     this.writeIndicator('"', false);
@@ -272,17 +272,17 @@ class Emitter {
     this.newline();
     this.indention = true;
     this.whitespace = true;
-    let breaks = true;
-    for (const c of chars) {
-      if (isBreak(c)) {
-        this.newline(c);
+    let afterBreak = true;
+    for (const char of chars) {
+      if (isBreak(char)) {
+        this.newline(char);
         this.indention = true;
-        breaks = true;
+        afterBreak = true;
       } else {
-        if (breaks) this.indentTo(indent);
-        this.put(c);
+        if (afterBreak) this.indentTo(indent);
+        this.put(char);
         this.indention = false;
-        breaks = false;
+        afterBreak = false;
       }
     }
   }
@@ -299,8 +299,8 @@ function plainText(value: unknown): string {
   return integer === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(integer);
 }
 
-const isLetter = (c: string): boolean => /\p{L}/u.test(c);
-const isDigit = (c: string | undefined): boolean => c !== undefined && /\p{Nd}/u.test(c);
+const isLetter = (char: string): boolean => /\p{L}/u.test(char);
+const isDigit = (char: string | undefined): boolean => char !== undefined && /\p{Nd}/u.test(char);
 
 /** Compares keys in natural order: digit runs compare numerically, and letters sort after other characters. */
 export function compareNaturally(a: string, b: string): number {

@@ -19,12 +19,12 @@ interface Hit {
 }
 
 /** A fault that was triggered by a request. */
-export type ChosenHit = FaultHit<Hit>;
+export type TriggeredRequestFault = FaultHit<Hit>;
 
 /** A watch that a client has open. */
 export interface OpenWatch {
-  readonly about: FaultTarget;
-  hit(chosen: ChosenHit): void;
+  readonly target: FaultTarget;
+  applyFault(triggered: TriggeredRequestFault): void;
   /** Called when the fault that hit the watch has ended. */
   release(id: string): void;
 }
@@ -51,8 +51,8 @@ export class RequestFaults {
     const count = this.faults.add(id, compileFaultRule(fault, revision, this.kinds));
     if (fault.watch === undefined) return count;
     for (const watch of [...this.watches]) {
-      const chosen = this.faults.choose(watch.about, id);
-      if (chosen) watch.hit(chosen);
+      const triggered = this.faults.choose(watch.target, id);
+      if (triggered) watch.applyFault(triggered);
     }
     return count;
   }
@@ -62,16 +62,16 @@ export class RequestFaults {
   }
 
   /** Returns the fault that a request triggers, if any. */
-  choose(target: FaultTarget): ChosenHit | undefined {
+  choose(target: FaultTarget): TriggeredRequestFault | undefined {
     return this.faults.choose(target);
   }
 
-  /** Registers a new watch, which `chosen` may have hit. Returns a function to call when the watch has ended. */
-  opened(watch: OpenWatch, chosen?: ChosenHit): () => void {
+  /** Registers a new watch, which `triggered` may have hit. Returns a function to call when the watch has ended. */
+  registerWatch(watch: OpenWatch, triggered?: TriggeredRequestFault): () => void {
     this.watches.add(watch);
-    if (chosen) watch.hit(chosen);
+    if (triggered) watch.applyFault(triggered);
     // the fault may have been removed while the watch was starting
-    if (chosen && !this.faults.has(chosen.id)) watch.release(chosen.id);
+    if (triggered && !this.faults.has(triggered.id)) watch.release(triggered.id);
     return () => void this.watches.delete(watch);
   }
 }
@@ -95,7 +95,7 @@ function compileFaultRule(fault: RequestFault, revision: number, kinds: ServedKi
 export const FAULT_ANNOTATION = "mockube.dev/fault";
 
 /** Describes a triggered fault, as in `fault-1: error 504, committed`. */
-export function describeHit({ id, effect: { fault } }: ChosenHit): string {
+export function describeHit({ id, effect: { fault } }: TriggeredRequestFault): string {
   const parts = typesOf(fault).map((name) => {
     const value = fault[name];
     const unit = FAULT_TYPES[name].type === "duration" && typeof value === "number" ? "ms" : "";

@@ -8,12 +8,12 @@ import type { ResourceAttributes } from "../auth/authorizer.js";
 import { createFaultError } from "../faults/errors.js";
 import { type ErrorFault, parseDelay } from "../faults/options.js";
 import {
-  type ChosenHit,
   describeHit,
   FAULT_ANNOTATION,
   type FaultTarget,
   type OpenWatch,
   type RequestFaults,
+  type TriggeredRequestFault,
 } from "../faults/requests.js";
 import { createStaleStore } from "../faults/stale.js";
 import type { RequestContext } from "../pipeline/types.js";
@@ -117,7 +117,7 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
  * so that the client can sync.
  */
 export const isSilentFromStart = (
-  hit: ChosenHit | undefined,
+  hit: TriggeredRequestFault | undefined,
   { resourceVersion, sendInitialEvents }: ListQuery,
 ): boolean => hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
 
@@ -131,10 +131,10 @@ export function registerWatch(
 ): () => void {
   let silencedBy: string | undefined;
   const watch: OpenWatch = {
-    get about() {
+    get target() {
       return target();
     },
-    hit(chosen) {
+    applyFault(chosen) {
       annotateFault(request, chosen);
       const { watch: how, stale } = chosen.effect.fault;
       if (stale !== undefined) {
@@ -160,12 +160,12 @@ export function registerWatch(
       }
     },
   };
-  const unregister = faults?.opened(watch, hit);
+  const unregister = faults?.registerWatch(watch, hit);
   return () => unregister?.();
 }
 
 /** Writes the fault into the audit log. */
-const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void =>
+const annotateFault = (request: FastifyRequest, chosen: TriggeredRequestFault): void =>
   request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
 
 interface BufferedResponse {
@@ -176,7 +176,7 @@ interface BufferedResponse {
 async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,
-  chosen: ChosenHit,
+  chosen: TriggeredRequestFault,
 ): Promise<BufferedResponse | undefined> {
   const { send } = reply;
   const headers = new Set(Object.keys(reply.getHeaders()));

@@ -10,8 +10,8 @@ import { keyVersion, responseHeader, toKeyValueMessage } from "./header.js";
 import { readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
 
-const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
-  Number(of(a)) - Number(of(b));
+const byNumber = (getNumber: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
+  Number(getNumber(a)) - Number(getNumber(b));
 
 /**
  * Sorts entries as the request specifies. The input must already be sorted by key. Source: etcdserver/txn/range.go
@@ -20,9 +20,9 @@ const byNumber = (of: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: 
 function sortEntries(
   entries: readonly KeyValue[],
   { sortOrder, sortTarget }: RangeRequest,
-  contents: ValueCodec,
+  codec: ValueCodec,
 ): readonly KeyValue[] {
-  const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, contents.toEtcdValue(entry)]) : []);
+  const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, codec.toEtcdValue(entry)]) : []);
   // Indexed by etcd's SortTarget: key, version, create revision, mod revision, value.
   const compare = [
     undefined,
@@ -36,25 +36,30 @@ function sortEntries(
 }
 
 /** Whether a revision is within bounds. A bound of 0 means no limit. */
-const within = (value: number, min: bigint, max: bigint): boolean =>
+const isWithin = (value: number, min: bigint, max: bigint): boolean =>
   (min === 0n || value >= min) && (max === 0n || value <= max);
 
-/** Executes a range request. `at` is the default revision. */
-export function executeRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
-  const readRevision = request.revision > 0n ? Number(request.revision) : at;
-  const all = readRange(store, request, readRevision);
-  const matching = all.filter(
+/** Executes a range request. `defaultRevision` is the default revision. */
+export function executeRange(
+  store: Store,
+  codec: ValueCodec,
+  request: RangeRequest,
+  defaultRevision?: number,
+): RangeResponse {
+  const readRevision = request.revision > 0n ? Number(request.revision) : defaultRevision;
+  const inRange = readRange(store, request, readRevision);
+  const matching = inRange.filter(
     ({ created, revision }) =>
-      within(revision, request.minModRevision, request.maxModRevision) &&
-      within(created, request.minCreateRevision, request.maxCreateRevision),
+      isWithin(revision, request.minModRevision, request.maxModRevision) &&
+      isWithin(created, request.minCreateRevision, request.maxCreateRevision),
   );
   const limit = Number(request.limit);
-  const inOrder = request.countOnly ? [] : sortEntries(matching, request, contents);
-  const shown = limit > 0 ? inOrder.slice(0, limit) : inOrder;
+  const inOrder = request.countOnly ? [] : sortEntries(matching, request, codec);
+  const page = limit > 0 ? inOrder.slice(0, limit) : inOrder;
   return create(RangeResponseSchema, {
-    header: responseHeader(at ?? store.revision),
-    kvs: shown.map((entry) => toKeyValueMessage(entry, request.keysOnly ? undefined : contents)),
-    more: shown.length < inOrder.length,
-    count: BigInt(all.length),
+    header: responseHeader(defaultRevision ?? store.revision),
+    kvs: page.map((entry) => toKeyValueMessage(entry, request.keysOnly ? undefined : codec)),
+    more: page.length < inOrder.length,
+    count: BigInt(inRange.length),
   });
 }

@@ -36,7 +36,7 @@ export interface SqliteDriver {
 export interface DriverCandidate {
   readonly name: SqliteDriver["name"];
   /** Throws if the package is not installed, or has no binary for this machine. */
-  find(): SqliteDriver["open"];
+  load(): SqliteDriver["open"];
 }
 
 /**
@@ -44,29 +44,29 @@ export interface DriverCandidate {
  * not run there, so libsql is used.
  */
 export const candidates: readonly DriverCandidate[] = [
-  { name: "better-sqlite3", find: betterSqlite3 },
-  { name: "node:sqlite", find: nodeSqlite },
-  { name: "libsql", find: libsql },
+  { name: "better-sqlite3", load: betterSqlite3 },
+  { name: "node:sqlite", load: nodeSqlite },
+  { name: "libsql", load: libsql },
 ];
 
 /** The first driver that works. Throws StorageError: no-sqlite. */
-export function chooseDriver(among: readonly DriverCandidate[] = candidates): SqliteDriver {
-  let missing: unknown;
-  for (const { name, find } of among) {
+export function chooseDriver(choices: readonly DriverCandidate[] = candidates): SqliteDriver {
+  let lastError: unknown;
+  for (const { name, load } of choices) {
     try {
-      const open = find();
+      const open = load();
       // better-sqlite3 loads its binary only with the first database
       open(":memory:").close();
       return { name, open };
     } catch (error) {
-      missing = error;
+      lastError = error;
     }
   }
-  const why = (missing as Error).message.replace(/\n.*/s, "");
+  const cause = (lastError as Error).message.replace(/\n.*/s, "");
   throw new StorageError(
     "no-sqlite",
-    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages (${why})`,
-    missing,
+    `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages (${cause})`,
+    lastError,
   );
 }
 

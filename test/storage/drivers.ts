@@ -71,7 +71,7 @@ const imitated: NodeSqlite = {
 };
 const imitation: DriverCandidate = {
   name: "node:sqlite",
-  find: () => (file, options) => openNodeSqlite(imitated, file, options),
+  load: () => (file, options) => openNodeSqlite(imitated, file, options),
 };
 
 const known = [...candidates, ...(process.getBuiltinModule?.("node:sqlite") ? [] : [imitation])];

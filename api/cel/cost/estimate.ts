@@ -40,7 +40,7 @@ function literalSize(expr: Expr): number | undefined {
   return typeof expr.value === "string" ? [...expr.value].length : 1;
 }
 
-const ANY: readonly (Overload | undefined)[] = [undefined];
+const UNKNOWN_OVERLOAD: readonly (Overload | undefined)[] = [undefined];
 
 class Estimator {
   private readonly paths = new Map<Expr, readonly string[]>();
@@ -73,30 +73,30 @@ class Estimator {
     }
     switch (expr.kind) {
       case "select":
-        return this.select(expr);
+        return this.selectCost(expr);
       case "call":
-        return this.call(expr);
+        return this.callCost(expr);
       case "list":
-        return add(fixed(LIST_COST), this.construct(expr, "list", [], expr.elements));
+        return add(fixed(LIST_COST), this.collectionCost(expr, "list", [], expr.elements));
       case "map":
-        return add(fixed(MAP_COST), this.construct(expr, "map", expr.entries.map((entry) => entry.key), expr.entries.map((entry) => entry.value))); // biome-ignore format: one line
+        return add(fixed(MAP_COST), this.collectionCost(expr, "map", expr.entries.map((entry) => entry.key), expr.entries.map((entry) => entry.value))); // biome-ignore format: one line
       case "struct":
         return add(fixed(STRUCT_COST), ...expr.fields.map((field) => this.cost(field.value)));
       case "comprehension":
-        return this.isBind(expr) ? this.bind(expr) : this.loop(expr);
+        return this.isBind(expr) ? this.bindCost(expr) : this.loopCost(expr);
       default:
         return ZERO;
     }
   }
 
-  private select(expr: Expr & { kind: "select" }): CostRange {
+  private selectCost(expr: Expr & { kind: "select" }): CostRange {
     const operand = this.cost(expr.operand);
     if (expr.testOnly) return operand;
     this.paths.set(expr, [...this.pathOf(expr.operand), expr.written ?? expr.field]);
     return ["map", "struct", "param"].includes(this.facts.typeOf(expr.operand).kind) ? add(operand, ONE) : operand;
   }
 
-  private call(expr: Expr & { kind: "call" }): CostRange {
+  private callCost(expr: Expr & { kind: "call" }): CostRange {
     const callee = this.facts.calls.get(expr);
     const args = expr.args.map((arg) => this.cost(arg)) as [CostRange, CostRange, CostRange];
     if (expr.name === "dyn") {
@@ -104,14 +104,14 @@ class Estimator {
       return add(ONE, args[0]);
     }
     if (expr.name === "_&&_" || expr.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
-    if (expr.name === "_?_:_") return this.conditional(expr.args as [Expr, Expr, Expr], expr, args);
+    if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, args);
     const member = callee?.member ?? false;
     const target = member && expr.target ? this.cost(expr.target) : ZERO;
     const nodes = (member && expr.target ? [expr.target, ...expr.args] : expr.args).map((arg) =>
-      this.argument(arg),
+      this.describeArgument(arg),
     ) as unknown as Parameters<Estimate>[0];
     let estimate: CallEstimate | undefined;
-    for (const overload of callee?.overloads ?? ANY) {
+    for (const overload of callee?.overloads ?? UNKNOWN_OVERLOAD) {
       estimate = unionEstimates(
         estimate,
         estimateCall({ name: callee?.name ?? expr.name, overload, member, args: nodes }),
@@ -119,7 +119,7 @@ class Estimator {
       const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
       if (container === "list" || container === "map") {
         const { size: _, ...rest } = estimate;
-        const size = this.entryOf(expr.args[0])?.value;
+        const size = this.entrySizes(expr.args[0])?.value;
         estimate = size ? { ...rest, size } : rest;
         this.paths.set(expr, [...this.pathOf(expr.args[0]), container === "list" ? "@items" : "@values"]);
       }
@@ -131,17 +131,17 @@ class Estimator {
     return add(target, estimate?.cost ?? ZERO, ...args);
   }
 
-  private conditional(
-    [, yes, no]: readonly [Expr, Expr, Expr],
+  private conditionalCost(
+    [, whenTrue, whenFalse]: readonly [Expr, Expr, Expr],
     expr: Expr,
     costs: readonly [CostRange, CostRange, CostRange],
   ): CostRange {
-    this.joinEntries(expr, yes, no);
-    this.sizes.set(expr, union(this.sizeOf(yes) ?? UNKNOWN, this.sizeOf(no) ?? UNKNOWN));
+    this.joinEntries(expr, whenTrue, whenFalse);
+    this.sizes.set(expr, union(this.sizeOf(whenTrue) ?? UNKNOWN, this.sizeOf(whenFalse) ?? UNKNOWN));
     return add(costs[0], union(costs[1], costs[2]));
   }
 
-  private argument(expr: Expr): Argument {
+  private describeArgument(expr: Expr): Argument {
     const type = this.facts.typeOf(expr);
     const path = isAccumulator(this.pathOf(expr)[0]) ? [] : this.pathOf(expr);
     const size = this.sizeOf(expr);
@@ -154,7 +154,12 @@ class Estimator {
     };
   }
 
-  private construct(expr: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
+  private collectionCost(
+    expr: Expr,
+    container: "list" | "map",
+    keys: readonly Expr[],
+    values: readonly Expr[],
+  ): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
     const range = (parts: readonly Expr[]): CostRange =>
@@ -174,21 +179,21 @@ class Estimator {
     );
   }
 
-  private bind(comprehension: Comprehension): CostRange {
+  private bindCost(comprehension: Comprehension): CostRange {
     const cost = add(this.cost(comprehension.range), this.cost(comprehension.init));
-    const result = this.withLocals([[comprehension.accu, this.local(comprehension.init)]], () =>
+    const result = this.withLocals([[comprehension.accu, this.describeLocal(comprehension.init)]], () =>
       this.cost(comprehension.result),
     );
-    this.withLocals([[comprehension.accu, this.local(comprehension.init)]], () =>
+    this.withLocals([[comprehension.accu, this.describeLocal(comprehension.init)]], () =>
       this.copySizes(comprehension, comprehension.result),
     );
     return add(cost, result);
   }
 
-  private loop(comprehension: Comprehension): CostRange {
+  private loopCost(comprehension: Comprehension): CostRange {
     const range = this.cost(comprehension.range);
     const init = this.cost(comprehension.init);
-    const accu: [string, Local] = [comprehension.accu, this.local(comprehension.init)];
+    const accu: [string, Local] = [comprehension.accu, this.describeLocal(comprehension.init)];
     const iteration = this.withLocals([accu, ...this.variables(comprehension)], () =>
       add(this.cost(comprehension.condition), this.cost(comprehension.step)),
     );
@@ -197,7 +202,7 @@ class Estimator {
     if (comprehension.init.kind === "literal") this.setSize(comprehension, this.sizeOf(comprehension.init));
     else if (comprehension.init.kind === "list" || comprehension.init.kind === "map") {
       this.sizes.set(comprehension, count);
-      const entry = this.entryOf(comprehension.step);
+      const entry = this.entrySizes(comprehension.step);
       if (entry) this.entries.set(comprehension, entry);
     }
     return add(range, init, result, multiply(count, iteration));
@@ -205,23 +210,24 @@ class Estimator {
 
   /** Returns the variables of a loop: the paths of their values, and their sizes. */
   private variables(comprehension: Comprehension): [string, Local][] {
-    const entry = this.entryOf(comprehension.range);
+    const entry = this.entrySizes(comprehension.range);
     const isList = (entry?.container ?? this.facts.typeOf(comprehension.range).kind) === "list";
-    const at = (segment: string, size: CostRange | undefined): Local => ({
+    const loopVariable = (segment: string, size: CostRange | undefined): Local => ({
       path: [...this.pathOf(comprehension.range), segment],
       size,
       entry: undefined,
     });
-    const value = at(isList ? "@items" : "@values", entry?.value);
-    if (comprehension.iter2 === undefined) return [[comprehension.iter, isList ? value : at("@keys", entry?.key)]];
+    const value = loopVariable(isList ? "@items" : "@values", entry?.value);
+    if (comprehension.iter2 === undefined)
+      return [[comprehension.iter, isList ? value : loopVariable("@keys", entry?.key)]];
     return [
-      [comprehension.iter, at(isList ? "@indices" : "@keys", entry?.key)],
+      [comprehension.iter, loopVariable(isList ? "@indices" : "@keys", entry?.key)],
       [comprehension.iter2, value],
     ];
   }
 
-  private local(expr: Expr): Local {
-    return { path: this.pathOf(expr), size: this.sizeOf(expr), entry: this.entryOf(expr) };
+  private describeLocal(expr: Expr): Local {
+    return { path: this.pathOf(expr), size: this.sizeOf(expr), entry: this.entrySizes(expr) };
   }
 
   private withLocals<T>(locals: readonly [string, Local][], run: () => T): T {
@@ -248,8 +254,8 @@ class Estimator {
   private sizeOf(expr: Expr): CostRange | undefined {
     const computed = this.sizes.get(expr);
     if (computed) return computed;
-    const written = literalSize(expr);
-    if (written !== undefined) return fixed(written);
+    const literal = literalSize(expr);
+    if (literal !== undefined) return fixed(literal);
     const declared = this.sizeAt(this.pathOf(expr));
     this.setSize(expr, declared);
     return (
@@ -258,19 +264,19 @@ class Estimator {
     );
   }
 
-  private entryOf(expr: Expr): EntrySizeEstimate | undefined {
+  private entrySizes(expr: Expr): EntrySizeEstimate | undefined {
     return this.entries.get(expr) ?? (expr.kind === "ident" ? this.locals.get(expr.name)?.entry : undefined);
   }
 
   private copySizes(to: Expr, from: Expr): void {
     this.setSize(to, this.sizeOf(from));
-    const entry = this.entryOf(from);
+    const entry = this.entrySizes(from);
     if (entry) this.entries.set(to, entry);
   }
 
   private joinEntries(expr: Expr, a: Expr, b: Expr): void {
-    const x = this.entryOf(a);
-    const y = this.entryOf(b);
+    const x = this.entrySizes(a);
+    const y = this.entrySizes(b);
     if (x && y)
       this.entries.set(expr, { container: x.container, key: union(x.key, y.key), value: union(x.value, y.value) });
   }

@@ -10,7 +10,7 @@ import type { CelValue } from "./values.js";
 export class PlanNode {
   private constructor(
     readonly constant: CelValue | undefined,
-    private readonly make: (baseCost: 0 | 1) => CelStep,
+    private readonly createStep: (baseCost: 0 | 1) => CelStep,
     readonly isAttribute: boolean,
   ) {}
   static constant(value: CelValue): PlanNode {
@@ -20,22 +20,22 @@ export class PlanNode {
   static step(step: CelStep): PlanNode {
     return new PlanNode(undefined, () => step, false);
   }
-  static attribute(make: (baseCost: 0 | 1) => CelStep): PlanNode {
-    return new PlanNode(undefined, make, true);
+  static attribute(createStep: (baseCost: 0 | 1) => CelStep): PlanNode {
+    return new PlanNode(undefined, createStep, true);
   }
   get run(): CelStep {
-    return this.make(1);
+    return this.createStep(1);
   }
   /** The closure for use as an index or a branch. */
-  get inner(): CelStep {
-    return this.make(0);
+  get asIndexOrBranch(): CelStep {
+    return this.createStep(0);
   }
   /**
    * Returns the closure for use as the target of a selection. cel-go wraps a non-attribute target in an attribute,
    * which adds `baseCost`.
    */
-  root(baseCost: 0 | 1): CelStep {
-    const step = this.make(baseCost);
+  asSelectionTarget(baseCost: 0 | 1): CelStep {
+    const step = this.createStep(baseCost);
     if (this.isAttribute || baseCost === 0) return step;
     return (frame: EvaluationFrame): CelResult => {
       const value = step(frame);

@@ -97,8 +97,8 @@ export class Planner {
         const operand = this.plan(expr.operand, scope);
         return PlanNode.attribute((baseCost) =>
           expr.testOnly
-            ? testStep(operand.root(0), expr.field)
-            : fieldStep(operand.root(baseCost), expr.field, false, expr.written),
+            ? testStep(operand.asSelectionTarget(0), expr.field)
+            : fieldStep(operand.asSelectionTarget(baseCost), expr.field, false, expr.written),
         );
       }
       case "call":
@@ -317,8 +317,8 @@ function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
 
 /** Compiles `a ? b : c`. The operator itself is free. */
 function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
-  const then = yes.inner;
-  const otherwise = no.inner;
+  const then = yes.asIndexOrBranch;
+  const otherwise = no.asIndexOrBranch;
   return PlanNode.attribute(() => (frame) => {
     const value = test(frame);
     if (value === true) return then(frame);
@@ -330,11 +330,11 @@ function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
 function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
   const name = key.constant;
   if (typeof name === "string")
-    return PlanNode.attribute((baseCost) => fieldStep(target.root(baseCost), name, optional));
+    return PlanNode.attribute((baseCost) => fieldStep(target.asSelectionTarget(baseCost), name, optional));
   const error = name === undefined ? undefined : keyTypeError(name);
   if (error) throw new ProgramError(error.message);
   return PlanNode.attribute((baseCost) =>
-    indexStep(target.root(baseCost), key.isAttribute ? key.inner : key.run, optional),
+    indexStep(target.asSelectionTarget(baseCost), key.isAttribute ? key.asIndexOrBranch : key.run, optional),
   );
 }
 

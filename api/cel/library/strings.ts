@@ -8,7 +8,7 @@ const isAscii = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
 
 /** Splits a string into code points. An ASCII string is returned unchanged, because it can be indexed directly. */
 const toCodePoints = (text: string): string | readonly string[] => (isAscii(text) ? text : Array.from(text));
-const part = (chars: string | readonly string[], from: number, to = chars.length): string =>
+const sliceChars = (chars: string | readonly string[], from: number, to = chars.length): string =>
   typeof chars === "string" ? chars.slice(from, to) : chars.slice(from, to).join("");
 
 const outOfRange = (index: number): never => fail(`index out of range: ${index}`);
@@ -22,7 +22,7 @@ function substring(text: string, start: number, end?: number): string {
   const chars = toCodePoints(text);
   if (end !== undefined && start > end) fail(`invalid substring range. start: ${start}, end: ${end}`);
   for (const index of [start, end ?? start]) if (index < 0 || index > chars.length) outOfRange(index);
-  return part(chars, start, end);
+  return sliceChars(chars, start, end);
 }
 
 /** Converts a UTF-16 index to a code point index. */
@@ -30,44 +30,47 @@ const codePointIndex = (text: string, unit: number): number =>
   unit < 0 ? -1 : toCodePoints(text.slice(0, unit)).length;
 /** Converts a code point index to a UTF-16 index. */
 const utf16Index = (chars: string | readonly string[], index: number): number =>
-  typeof chars === "string" ? index : part(chars, 0, index).length;
+  typeof chars === "string" ? index : sliceChars(chars, 0, index).length;
 
-/** Finds the first occurrence of `wanted` at or after `offset`. */
-export function textIndexOf(text: string, wanted: string, offset = 0): number {
-  if (wanted === "") return offset;
+/** Finds the first occurrence of `needle` at or after `offset`. */
+export function textIndexOf(text: string, needle: string, offset = 0): number {
+  if (needle === "") return offset;
   if (offset < 0) outOfRange(offset);
   const chars = toCodePoints(text);
-  return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(wanted, utf16Index(chars, offset)));
+  return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(needle, utf16Index(chars, offset)));
 }
 
-/** Finds the last occurrence of `wanted` at or before `offset`. */
-export function textLastIndexOf(text: string, wanted: string, offset?: number): number {
+/** Finds the last occurrence of `needle` at or before `offset`. */
+export function textLastIndexOf(text: string, needle: string, offset?: number): number {
   const chars = toCodePoints(text);
-  if (wanted === "") return offset ?? chars.length;
-  if (offset === undefined) return codePointIndex(text, text.lastIndexOf(wanted));
+  if (needle === "") return offset ?? chars.length;
+  if (offset === undefined) return codePointIndex(text, text.lastIndexOf(needle));
   if (offset < 0) outOfRange(offset);
-  return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(wanted, utf16Index(chars, offset)));
+  return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(needle, utf16Index(chars, offset)));
 }
 
 /** Source: strings.Replace. */
-function replace(text: string, old: string, by: string, times = -1): string {
-  if (times < 0) return old === "" ? ["", ...toCodePoints(text), ""].join(by) : text.replaceAll(old, () => by);
-  const parts = old === "" ? ["", ...toCodePoints(text), ""] : text.split(old, Math.min(times, text.length) + 1);
-  if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= times ? by : "") + char, "");
-  const end = parts.length > times ? parts.slice(0, times).reduce((sum, item) => sum + item.length + old.length, 0) : 0;
-  return parts.length > times ? [...parts.slice(0, times), text.slice(end)].join(by) : parts.join(by);
+function replace(text: string, old: string, replacement: string, limit = -1): string {
+  if (limit < 0)
+    return old === "" ? ["", ...toCodePoints(text), ""].join(replacement) : text.replaceAll(old, () => replacement);
+  const parts = old === "" ? ["", ...toCodePoints(text), ""] : text.split(old, Math.min(limit, text.length) + 1);
+  if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= limit ? replacement : "") + char, "");
+  const end = parts.length > limit ? parts.slice(0, limit).reduce((sum, item) => sum + item.length + old.length, 0) : 0;
+  return parts.length > limit ? [...parts.slice(0, limit), text.slice(end)].join(replacement) : parts.join(replacement);
 }
 
 /** Source: strings.SplitN. */
-function split(text: string, by: string, times = -1): CelList {
-  if (times === 0) return [];
-  const parts = by === "" ? Array.from(text) : text.split(by);
-  return times < 0 || parts.length <= times ? parts : [...parts.slice(0, times - 1), parts.slice(times - 1).join(by)];
+function split(text: string, separator: string, limit = -1): CelList {
+  if (limit === 0) return [];
+  const parts = separator === "" ? Array.from(text) : text.split(separator);
+  return limit < 0 || parts.length <= limit
+    ? parts
+    : [...parts.slice(0, limit - 1), parts.slice(limit - 1).join(separator)];
 }
 
-function join(list: CelList, by = ""): string {
+function join(list: CelList, separator = ""): string {
   for (const item of list) if (typeof item !== "string") fail(`join: invalid input: ${goText(item)}`);
-  return list.join(by);
+  return list.join(separator);
 }
 
 const ESCAPED: Readonly<Record<string, string>> = {

@@ -19,7 +19,7 @@ import { VIEW_VERBS } from "../status.js";
 import { validateObjectMetaUpdate } from "../validation/metadata.js";
 import { applyDefaults } from "./objects/defaults.js";
 import { finalizerWarnings } from "./objects/finalizers.js";
-import { jsonPath } from "./objects/jsonpath.js";
+import { compileJsonPath } from "./objects/jsonpath.js";
 import { customPrinter } from "./objects/printer.js";
 import { prune } from "./objects/prune.js";
 import { ratchetedWarnings, rulesOf } from "./objects/rules.js";
@@ -184,7 +184,7 @@ const createStatusSubresource = (rules: ObjectRules, readBack: Kind["readBack"])
 
 /** Returns a getter for a selectable field's string value, which is "" if the field is absent. */
 function createFieldGetter(path: string): (object: ApiObject) => string {
-  const find = jsonPath(path);
+  const find = compileJsonPath(path);
   return (object) => {
     const value = find?.(object)[0];
     return value === undefined || value === null ? "" : goPlain(value);

@@ -22,35 +22,35 @@ export function skippingClock(start: number): SkippingClock {
   /** How far this clock is ahead of real time. */
   let offsetMs = start - realClock.now();
   /** The number of jumps in progress. It can exceed 1, because `advance` may be called during a skip. */
-  let leaps = 0;
+  let activeJumps = 0;
   let stopped = false;
   let notifyChange = (): void => {};
-  let next: { readonly due: number; readonly timer: Timer } | undefined;
+  let wakeUp: { readonly due: number; readonly timer: Timer } | undefined;
 
   const now = (): number => Math.max(timers.now(), realClock.now() + offsetMs);
-  const runDue = (): void => {
-    next = undefined;
-    if (leaps > 0) return;
+  const runDueTimers = (): void => {
+    wakeUp = undefined;
+    if (activeJumps > 0) return;
     timers.advance(now() - timers.now());
-    arm();
+    scheduleWakeUp();
   };
   /** Sets a real timer for this clock's next timer. */
-  const arm = (): void => {
+  const scheduleWakeUp = (): void => {
     const due = timers.next();
-    if (stopped || due === undefined || (next && next.due <= due)) return;
-    realClock.clearTimeout(next?.timer);
-    next = { due, timer: realClock.setTimeout(runDue, due - now()) };
+    if (stopped || due === undefined || (wakeUp && wakeUp.due <= due)) return;
+    realClock.clearTimeout(wakeUp?.timer);
+    wakeUp = { due, timer: realClock.setTimeout(runDueTimers, due - now()) };
   };
-  const rearm = (): void => {
-    realClock.clearTimeout(next?.timer);
-    next = undefined;
-    arm();
+  const rescheduleWakeUp = (): void => {
+    realClock.clearTimeout(wakeUp?.timer);
+    wakeUp = undefined;
+    scheduleWakeUp();
   };
   return {
     now,
     setTimeout(run, ms, repeats) {
       const timer = timers.setTimeout(run, Math.max(ms, 0) + now() - timers.now(), repeats);
-      arm();
+      scheduleWakeUp();
       if (repeats !== "periodic") notifyChange();
       return timer;
     },
@@ -59,17 +59,17 @@ export function skippingClock(start: number): SkippingClock {
       const until = now() + Math.max(ms, 0);
       timers.advance(until - timers.now());
       offsetMs = Math.max(offsetMs, until - realClock.now());
-      rearm();
+      rescheduleWakeUp();
     },
     async leap(to, waitForIdle) {
-      leaps++;
+      activeJumps++;
       offsetMs = Math.max(offsetMs, to - realClock.now());
       for (let due = timers.next(); !stopped && due !== undefined && due <= to; due = timers.next()) {
         timers.advance(due - timers.now());
         await waitForIdle();
       }
-      leaps--;
-      rearm();
+      activeJumps--;
+      rescheduleWakeUp();
     },
     next: () => timers.next(),
     wanted: () => timers.wanted(),
@@ -82,7 +82,7 @@ export function skippingClock(start: number): SkippingClock {
     },
     stop() {
       stopped = true;
-      realClock.clearTimeout(next?.timer);
+      realClock.clearTimeout(wakeUp?.timer);
     },
   };
 }

@@ -46,7 +46,7 @@ function nowText(process: Process, since: number): string {
 /** Runs a shell command. Returns its combined output, and Go's error message if it fails. */
 async function shell(process: Process, command: string): Promise<{ output?: string; error?: string }> {
   const { reader, writer } = pipe();
-  reader.hold();
+  reader.retain();
   const read = (): Promise<Uint8Array | undefined> =>
     process.until(new Promise((resolve) => reader.source?.take(resolve)));
   const child = process.run({

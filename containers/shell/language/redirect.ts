@@ -112,7 +112,7 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
       for (const [number, stream] of changes) {
         const old = process.descriptors.get(number);
         if (isTemporary && redirection.variable === undefined) {
-          old?.hold();
+          old?.retain();
           saved.push([number, old]);
         }
         process.assign(number, stream);

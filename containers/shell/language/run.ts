@@ -116,7 +116,7 @@ function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Step
   const { reader, writer } = pipe();
   const children = startPipeline(shell, commands.slice(0, -1), new Map([...process.descriptors, [1, writer]]));
   const stdin = process.descriptors.get(0);
-  stdin?.hold();
+  stdin?.retain();
   process.assign(0, reader);
   let last: number;
   try {

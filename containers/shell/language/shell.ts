@@ -338,7 +338,7 @@ export class Shell {
   async substituteCommand(list: CommandList): Promise<string> {
     const body = this.isBash ? rewriteFileRead(list) : list;
     const { reader, writer } = pipe();
-    reader.hold();
+    reader.retain();
     const memory = new Allocation(this.process);
     try {
       const run = (shell: Shell): Steps<number> => {

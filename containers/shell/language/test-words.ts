@@ -43,14 +43,14 @@ export function parseTestExpression(words: TestWords): TestExpression {
   };
   const parseLogical = (): TestExpression =>
     parseBinaryOperators<TestExpression>([["||"], ["&&"]], {
-      take(operators) {
+      acceptOperator(operators) {
         const word = words.peek();
         if (typeof word !== "string" || !operators.includes(word)) return undefined;
         words.take();
         return word;
       },
-      operand: primary,
-      join: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
+      parseOperand: primary,
+      createNode: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
     });
 
   const primary = (): TestExpression => {

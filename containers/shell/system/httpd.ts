@@ -123,8 +123,8 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
   ]);
   const input = pipe();
   const output = pipe();
-  output.reader.hold();
-  input.writer.hold();
+  output.reader.retain();
+  input.writer.retain();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);
   process.run({ args: [script], env, descriptors, supervisor: null });
   const sent = toProgramOutput(process, input.writer.sink!)

@@ -22,24 +22,27 @@ function formatIdentity(process: Process, args: readonly string[]): string {
   const primaryGid = namedUser ? Number(namedUser.fields[3]) : files.user.gid;
   const extraGroups = namedUser ? findMemberGroups(files, namedUser.name) : files.user.groups;
   // the process's own groups are sorted; another user's keep the order of /etc/group
-  const others = namedUser ? extraGroups : [...extraGroups].sort((a, b) => a - b);
-  const who: UserGroups = { uid: namedUser?.id ?? files.user.uid, groups: [...new Set([primaryGid, ...others])] };
+  const supplementary = namedUser ? extraGroups : [...extraGroups].sort((a, b) => a - b);
+  const identity: UserGroups = {
+    uid: namedUser?.id ?? files.user.uid,
+    groups: [...new Set([primaryGid, ...supplementary])],
+  };
   // busybox does not list the primary group first
-  const listed = namedUser || isGnu(files) ? who.groups : [...who.groups].sort((a, b) => a - b);
+  const listed = namedUser || isGnu(files) ? identity.groups : [...identity.groups].sort((a, b) => a - b);
   const selectors = ["u", "g", "G"].filter(options.has);
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))
     throw new UsageError("cannot print only names or real IDs in default format");
-  const named = (list: typeof users, number: number): string => {
+  const formatNameOrId = (list: typeof users, number: number): string => {
     const name = lookUpName(list, number);
     return options.has("n") ? (name ?? String(number)) : String(number);
   };
-  const full = (list: typeof users, number: number): string =>
+  const formatIdAndName = (list: typeof users, number: number): string =>
     `${number}${lookUpName(list, number) === undefined ? "" : `(${lookUpName(list, number)})`}`;
-  if (options.has("u")) return `${named(users, who.uid)}\n`;
-  if (options.has("g")) return `${named(groups, primaryGid)}\n`;
-  if (options.has("G")) return `${who.groups.map((group) => named(groups, group)).join(" ")}\n`;
-  const groupList = listed.map((group) => full(groups, group)).join(",");
-  return `uid=${full(users, who.uid)} gid=${full(groups, primaryGid)} groups=${groupList}\n`;
+  if (options.has("u")) return `${formatNameOrId(users, identity.uid)}\n`;
+  if (options.has("g")) return `${formatNameOrId(groups, primaryGid)}\n`;
+  if (options.has("G")) return `${identity.groups.map((group) => formatNameOrId(groups, group)).join(" ")}\n`;
+  const groupList = listed.map((group) => formatIdAndName(groups, group)).join(",");
+  return `uid=${formatIdAndName(users, identity.uid)} gid=${formatIdAndName(groups, primaryGid)} groups=${groupList}\n`;
 }
 
 export const id = printingProgram((process) => formatIdentity(process, process.args));

@@ -9,11 +9,11 @@ import { isAddress, query, resolveAddresses, resolverConfig, reverseLookUp } fro
  * Lists the queries to send. Busybox applies the search list only to names without a dot, and then queries every
  * domain.
  */
-function questions(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
+function listQueries(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
   const reverse = reverseName(name);
-  const wanted: readonly RecordType[] = types.length > 0 ? types : reverse ? ["PTR"] : ["A", "AAAA"];
+  const recordTypes: readonly RecordType[] = types.length > 0 ? types : reverse ? ["PTR"] : ["A", "AAAA"];
   const { search } = resolverConfig(process.files);
-  return wanted.flatMap((type): readonly (readonly [string, RecordType])[] => {
+  return recordTypes.flatMap((type): readonly (readonly [string, RecordType])[] => {
     if (type === "PTR") return [[reverse ?? name, type]];
     return name.includes(".") || search.length === 0
       ? [[name, type]]
@@ -31,7 +31,7 @@ export const nslookup: Program = async (process) => {
   const address = await serverFor(process, request.server);
   const replies: (readonly [string, LookupAnswer])[] = [];
   try {
-    for (const [name, type] of address === undefined ? [] : questions(process, request)) {
+    for (const [name, type] of address === undefined ? [] : listQueries(process, request)) {
       const answer = await query(process, name, type, address);
       if (answer) replies.push([name, answer]);
     }
@@ -56,20 +56,20 @@ export const nslookup: Program = async (process) => {
 export const nslookup128: Program = async (process) => {
   const { name, server } = readRequest(process.args);
   const address = await serverFor(process, server);
-  const line = async (at: string, i: number): Promise<string> =>
-    `Address ${i + 1}: ${[at, await reverseLookUp(process, at)].filter(Boolean).join(" ")}\n`;
+  const formatAddress = async (ip: string, i: number): Promise<string> =>
+    `Address ${i + 1}: ${[ip, await reverseLookUp(process, ip)].filter(Boolean).join(" ")}\n`;
   if (address === undefined) {
     await printError(process, `can't resolve '${server ?? "(null)"}'`);
     return 1;
   }
-  await process.stdout.write(`Server:    ${server ?? address}\n${await line(address, 0)}\n`);
+  await process.stdout.write(`Server:    ${server ?? address}\n${await formatAddress(address, 0)}\n`);
   const found = isAddress(name) ? [name] : await resolveAddresses(process, name);
   if (found.length === 0) {
     await printError(process, `can't resolve '${name}'`);
     return 1;
   }
   const lines: string[] = [];
-  for (const [i, at] of found.entries()) lines.push(await line(at, i));
+  for (const [i, ip] of found.entries()) lines.push(await formatAddress(ip, i));
   await process.stdout.write(`Name:      ${name}\n${lines.join("")}`);
   return 0;
 };

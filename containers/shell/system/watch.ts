@@ -71,7 +71,7 @@ class WatchScreen implements FullScreen {
 /** Runs a command line and returns its stdout and stderr combined. */
 async function captureOutput(process: Process, line: string, onStart: (child: Child) => void): Promise<string> {
   const { reader, writer } = pipe();
-  reader.hold();
+  reader.retain();
   const child = process.run({
     args: ["sh", "-c", line],
     leads: true,

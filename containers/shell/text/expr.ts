@@ -64,9 +64,9 @@ class ExprEvaluator {
 
   private expression(): string {
     return parseBinaryOperators(LEVELS, {
-      take: (operators) => (operators.includes(this.words[this.at]) ? this.next() : undefined),
-      operand: () => this.simple(),
-      join: combine,
+      acceptOperator: (operators) => (operators.includes(this.words[this.at]) ? this.next() : undefined),
+      parseOperand: () => this.simple(),
+      createNode: combine,
     });
   }
 

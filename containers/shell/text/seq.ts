@@ -4,35 +4,38 @@ import { BufferedOutput } from "./bytes.js";
 import { formatNumber } from "./format.js";
 
 const isNumber = (word: string): boolean => /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(word);
-const placesOf = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
+const countDecimals = (word: string): number => /\.(\d*)/.exec(word)?.[1].length ?? 0;
 
 export const seq: Program = async (process) => {
   // a negative number is not an option
-  const first = process.args.findIndex((word, i) => i > 0 && isNumber(word) && !/^-[sf]$/.test(process.args[i - 1]));
-  const at = first < 0 ? process.args.length : first;
-  const options = readOptions(process.args.slice(0, at), "+ w,equal-width s,separator: f,format:");
-  const words = [...options.rest, ...process.args.slice(at)];
-  const wrong = words.find((word) => !isNumber(word));
-  if (wrong !== undefined) throw new UsageError(`invalid number '${wrong}'`);
+  const firstNumber = process.args.findIndex(
+    (word, i) => i > 0 && isNumber(word) && !/^-[sf]$/.test(process.args[i - 1]),
+  );
+  const operandStart = firstNumber < 0 ? process.args.length : firstNumber;
+  const options = readOptions(process.args.slice(0, operandStart), "+ w,equal-width s,separator: f,format:");
+  const words = [...options.rest, ...process.args.slice(operandStart)];
+  const invalid = words.find((word) => !isNumber(word));
+  if (invalid !== undefined) throw new UsageError(`invalid number '${invalid}'`);
   if (words.length < 1 || words.length > 3)
     throw new UsageError(words.length < 1 ? "missing operand" : `extra operand '${words[3]}'`);
   const last = Number(words.at(-1));
   const from = words.length > 1 ? Number(words[0]) : 1;
   const step = words.length > 2 ? Number(words[1]) : 1;
   if (step === 0) throw new UsageError("increment is zero");
-  const places = Math.max(...words.slice(0, -1).map(placesOf), 0);
-  const text = (number: number): string => number.toFixed(places);
-  const width = options.has("w") ? Math.max(text(from).length, text(last).length) : 0;
+  const decimals = Math.max(...words.slice(0, -1).map(countDecimals), 0);
+  const toFixed = (number: number): string => number.toFixed(decimals);
+  const width = options.has("w") ? Math.max(toFixed(from).length, toFixed(last).length) : 0;
   const padded = (number: number): string =>
-    number < 0 ? `-${text(-number).padStart(width - 1, "0")}` : text(number).padStart(width, "0");
+    number < 0 ? `-${toFixed(-number).padStart(width - 1, "0")}` : toFixed(number).padStart(width, "0");
   const output = new BufferedOutput(process.stdout);
   const format = options.value("f");
-  const between = options.value("s") ?? "\n";
+  const separator = options.value("s") ?? "\n";
   // the epsilon allows for floating-point error
   const count = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= count; i++) {
     await output.add(
-      (i > 0 ? between : "") + (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
+      (i > 0 ? separator : "") +
+        (format === undefined ? padded(from + i * step) : formatNumber(format, from + i * step)),
     );
     if (i % 4096 === 0) await process.turn();
   }

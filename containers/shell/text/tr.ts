@@ -9,34 +9,36 @@ const ESCAPES: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r:
 function expand(word: string): number[] {
   const text = toBinaryString(word);
   const codes: number[] = [];
-  let at = 0;
+  let index = 0;
   const readChar = (): number => {
-    const [octal] = /^\\[0-7]{1,3}/.exec(text.slice(at)) ?? [];
+    const [octal] = /^\\[0-7]{1,3}/.exec(text.slice(index)) ?? [];
     if (octal) {
-      at += octal.length;
+      index += octal.length;
       return Number.parseInt(octal.slice(1), 8) & 255;
     }
-    if (text[at] !== "\\" || at + 1 === text.length) return text.charCodeAt(at++);
-    at += 2;
-    return ESCAPES[text[at - 1]] ?? text.charCodeAt(at - 1);
+    if (text[index] !== "\\" || index + 1 === text.length) return text.charCodeAt(index++);
+    index += 2;
+    return ESCAPES[text[index - 1]] ?? text.charCodeAt(index - 1);
   };
-  while (at < text.length) {
-    const [all, name, same, repeated, times] = /^\[(?::(\w+):|=(.)=|(.)\*(\d*))\]/s.exec(text.slice(at)) ?? [];
-    if (all) {
-      at += all.length;
+  while (index < text.length) {
+    const [bracket, name, equivalent, repeated, repeatCount] =
+      /^\[(?::(\w+):|=(.)=|(.)\*(\d*))\]/s.exec(text.slice(index)) ?? [];
+    if (bracket) {
+      index += bracket.length;
       if (name !== undefined) {
         if (!Object.hasOwn(CLASSES, name)) throw new UsageError(`invalid character class '${name}'`);
         for (let code = 0; code < 256; code++) if (CLASSES[name](code)) codes.push(code);
-      } else if (same !== undefined) codes.push(same.charCodeAt(0));
-      else for (let i = Number(times) || 256; i > 0 && codes.length < 512; i--) codes.push(repeated.charCodeAt(0));
+      } else if (equivalent !== undefined) codes.push(equivalent.charCodeAt(0));
+      else
+        for (let i = Number(repeatCount) || 256; i > 0 && codes.length < 512; i--) codes.push(repeated.charCodeAt(0));
       continue;
     }
     const first = readChar();
-    if (text[at] !== "-" || at + 1 >= text.length) codes.push(first);
+    if (text[index] !== "-" || index + 1 >= text.length) codes.push(first);
     else {
-      at++;
+      index++;
       const last = readChar();
-      if (last < first) throw new UsageError(`invalid range '${text.slice(at - 3, at)}'`);
+      if (last < first) throw new UsageError(`invalid range '${text.slice(index - 3, index)}'`);
       for (let code = first; code <= last; code++) codes.push(code);
     }
   }
@@ -52,10 +54,10 @@ export const tr: Program = async (process) => {
   if (second === undefined && !deletes && !squeezes) throw new UsageError(`missing operand after '${first}'`);
   if (options.rest.length > (deletes && !squeezes ? 1 : 2))
     throw new UsageError(`extra operand '${options.rest.at(-1)}'`);
-  const named = new Set(expand(first));
+  const firstSet = new Set(expand(first));
   const isInverse = options.has("c") || options.has("C");
   const from = isInverse
-    ? Array.from({ length: 256 }, (_, code) => code).filter((code) => !named.has(code))
+    ? Array.from({ length: 256 }, (_, code) => code).filter((code) => !firstSet.has(code))
     : expand(first);
   const to = second === undefined ? [] : expand(second);
   if (second === "") throw new UsageError("STRING2 cannot be empty");

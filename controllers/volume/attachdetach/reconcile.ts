@@ -55,9 +55,9 @@ export class AttachDetach {
   /** For each volume, the nodes for which a Multi-Attach Event was recorded. */
   private readonly multiAttachReported = new Map<string, Set<string>>();
   /** For each attachment, the last error that was recorded as an Event. */
-  private readonly failures = new Map<string, string>();
+  private readonly reportedErrors = new Map<string, string>();
   /** For each attachment, the number of attempts that have timed out. */
-  private readonly attempts = new Map<string, number>();
+  private readonly timedOutAttempts = new Map<string, number>();
 
   constructor(
     private readonly ctx: ControllerContext,
@@ -71,7 +71,7 @@ export class AttachDetach {
    * Pods that need the volume, on nodes with controller-managed attachment. Only a claim that is bound to this volume
    * counts. Source: util.go getPVCFromPVCExtractPV.
    */
-  private usersOf(volume: PersistentVolume): Pod[] {
+  private findPodsUsing(volume: PersistentVolume): Pod[] {
     const ref = volume.spec.claimRef;
     const claim = ref && this.informers.claims.get(ref.namespace ?? "", ref.name ?? "");
     if (
@@ -95,29 +95,30 @@ export class AttachDetach {
   /** Syncs the named volume together with all volumes that share its handle. */
   async syncVolume(name: string): Promise<ReconcileResult> {
     const { volumes, attachments, nodes, drivers } = this.informers;
-    const named = volumes.get("", name);
-    const csiVolume = named && translateToCsi(named);
-    if (!named || !csiVolume) return undefined;
-    const attachable = getAttachableVolume(named, (driver) => drivers.get("", driver));
+    const syncedVolume = volumes.get("", name);
+    const csiVolume = syncedVolume && translateToCsi(syncedVolume);
+    if (!syncedVolume || !csiVolume) return undefined;
+    const attachable = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
-    const aliases = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [named];
-    const managed = aliases
+    const sameDiskVolumes = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
+    const managed = sameDiskVolumes
       .flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias)))
       .filter((attachment) => isManaged(attachment, csiVolume));
-    const users = new Map(
-      attachable && aliases.flatMap((alias) => this.usersOf(alias).map((pod) => [pod, alias] as const)),
+    const volumeByPod = new Map(
+      attachable && sameDiskVolumes.flatMap((alias) => this.findPodsUsing(alias).map((pod) => [pod, alias] as const)),
     );
-    const pods = [...users.keys()];
+    const pods = [...volumeByPod.keys()];
     if (managed.length === 0 && pods.length === 0) {
       this.multiAttachReported.delete(csiVolume.uniqueName);
       return undefined;
     }
     const volumeOn = (node: string): PersistentVolume =>
-      [...users].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? named;
+      [...volumeByPod].find(([pod]) => pod.spec.nodeName === node)?.[1] ?? syncedVolume;
     // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
-    const volume =
-      [...users].find(([pod]) => !managed.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName))?.[1] ??
-      named;
+    const volumeToAttach =
+      [...volumeByPod].find(
+        ([pod]) => !managed.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
+      )?.[1] ?? syncedVolume;
     for (const attachment of managed) {
       if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName)) this.unneeded.delete(nameOf(attachment));
       else if (!this.unneeded.has(nameOf(attachment))) this.unneeded.set(nameOf(attachment), now);
@@ -125,7 +126,7 @@ export class AttachDetach {
     const unneededSince = (attachment: VolumeAttachment): number => this.unneeded.get(nameOf(attachment)) ?? now;
     const plan = planAttachments({
       features: this.ctx.release.features,
-      volume,
+      volume: volumeToAttach,
       attachable: csiVolume,
       pods,
       attachments: managed,
@@ -149,10 +150,10 @@ export class AttachDetach {
     for (const attachment of managed) reportedNodes.delete(attachment.spec.nodeName);
     if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
     else this.multiAttachReported.delete(csiVolume.uniqueName);
-    const waits = managed.map((attachment) =>
+    const nextEventDelays = managed.map((attachment) =>
       this.reportAttachFailures(attachment, volumeOn(attachment.spec.nodeName), csiVolume, pods),
     );
-    const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...waits);
+    const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
     return Number.isFinite(delayMs)
       ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
       : undefined;
@@ -201,32 +202,32 @@ export class AttachDetach {
     const name = nameOf(attachment);
     const users = pods.filter((pod) => pod.spec.nodeName === attachment.spec.nodeName);
     if (attachment.status?.attached || attachment.metadata.deletionTimestamp || users.length === 0) {
-      this.failures.delete(name);
-      this.attempts.delete(name);
+      this.reportedErrors.delete(name);
+      this.timedOutAttempts.delete(name);
       return Number.POSITIVE_INFINITY;
     }
-    const fail = (why: string): void => {
+    const recordFailure = (cause: string): void => {
       for (const pod of users)
         this.recordEvent(
           pod,
           "Warning",
           "FailedAttachVolume",
-          `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${why}`,
+          `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${cause}`,
         );
     };
     const error = attachment.status?.attachError;
     const failure = `${error?.time} ${error?.message}`;
-    if (error && this.failures.get(name) !== failure) {
-      this.failures.set(name, failure);
-      fail(error.message ?? "");
+    if (error && this.reportedErrors.get(name) !== failure) {
+      this.reportedErrors.set(name, failure);
+      recordFailure(error.message ?? "");
     }
     const since = parseTime(attachment.metadata.creationTimestamp) ?? this.ctx.clock.now();
     const now = this.ctx.clock.now();
-    let attempt = this.attempts.get(name) ?? 0;
+    let attempt = this.timedOutAttempts.get(name) ?? 0;
     if (now >= attemptDeadline(since, attempt)) {
-      fail(`timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`);
+      recordFailure(`timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`);
       while (now >= attemptDeadline(since, attempt)) attempt++;
-      this.attempts.set(name, attempt);
+      this.timedOutAttempts.set(name, attempt);
     }
     return attemptDeadline(since, attempt) - now;
   }
@@ -237,12 +238,12 @@ export class AttachDetach {
       .modify(
         "",
         node,
-        (now) => {
-          const listed = now.status?.volumesAttached;
+        (current) => {
+          const listed = current.status?.volumesAttached;
           const next = volumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
           if (!next) return undefined;
-          const { volumesAttached: _, ...status } = now.status ?? {};
-          return { ...now, status: next.length ? { ...status, volumesAttached: next } : status };
+          const { volumesAttached: _, ...status } = current.status ?? {};
+          return { ...current, status: next.length ? { ...status, volumesAttached: next } : status };
         },
         { subresource: "status" },
       )
@@ -270,7 +271,7 @@ export class AttachDetach {
     if (!node || !volumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
     for (const [uniqueName, volume] of attached) {
       if (node.status?.volumesAttached?.some((volume) => volume.name === uniqueName)) continue;
-      for (const pod of this.usersOf(volume).filter((pod) => pod.spec.nodeName === name))
+      for (const pod of this.findPodsUsing(volume).filter((pod) => pod.spec.nodeName === name))
         this.recordEvent(
           pod,
           "Normal",
@@ -283,7 +284,7 @@ export class AttachDetach {
 
   /** Forgets an attachment that is gone. */
   forget(attachment: VolumeAttachment): void {
-    for (const collection of [this.unneeded, this.detaching, this.failures, this.attempts])
+    for (const collection of [this.unneeded, this.detaching, this.reportedErrors, this.timedOutAttempts])
       collection.delete(nameOf(attachment));
   }
 }

@@ -77,10 +77,10 @@ export class Binder {
 
   /** Drops the `mockube why` explanations for a deleted claim. */
   forgetClaim(key: string): void {
-    this.claimNotes.state(key);
+    this.claimNotes.record(key);
   }
   forgetVolume(name: string): void {
-    this.volumeNotes.state(name);
+    this.volumeNotes.record(name);
   }
 
   async syncClaim(key: string): Promise<void> {
@@ -99,7 +99,7 @@ export class Binder {
       action.do === "bind"
         ? undefined
         : explainClaim(claim, action, action.do === "pending" ? input.waitingPods() : [], input.classes());
-    this.claimNotes.state(key, statement && [statement]);
+    this.claimNotes.record(key, statement && [statement]);
     switch (action.do) {
       case "bind":
         return this.bind(action.volume, claim);
@@ -123,7 +123,7 @@ export class Binder {
         return;
       case "provision":
         return this.provision(claim, action.storageClass, action.className).catch((error: unknown) => {
-          this.claimNotes.state(key, [explainClaimFailure(planned, errorMessage(error))]);
+          this.claimNotes.record(key, [explainClaimFailure(planned, errorMessage(error))]);
           throw error;
         });
       case "fail":
@@ -149,7 +149,7 @@ export class Binder {
     const claim = this.claimOf(volume);
     const action = planVolume(volume, claim);
     const statement = action.do === "reclaim" ? undefined : explainVolume(volume, action);
-    this.volumeNotes.state(name, statement && [statement]);
+    this.volumeNotes.record(name, statement && [statement]);
     switch (action.do) {
       case "phase":
         await this.write.volumePhase(volume, action.phase);
@@ -171,7 +171,7 @@ export class Binder {
         return this.reclaim(volume).finally(() => {
           const latest = this.informers.volumes.get("", name);
           const remaining = latest && explainVolume(latest, action);
-          this.volumeNotes.state(name, remaining && [remaining]);
+          this.volumeNotes.record(name, remaining && [remaining]);
         });
     }
   }
@@ -236,11 +236,11 @@ export class Binder {
     const driver = migratedDriver(provisioner);
     if (driver === undefined && provisioner.startsWith("kubernetes.io/")) {
       const text = `no volume plugin matched name: ${provisioner}`;
-      this.claimNotes.state(keyOf(claim), [explainClaimFailure(claim, text)]);
+      this.claimNotes.record(keyOf(claim), [explainClaimFailure(claim, text)]);
       return this.recordProvisioningFailure(claim, text);
     }
     const name = driver ?? provisioner;
-    this.claimNotes.state(keyOf(claim), [explainProvisionerWait(claim, name)]);
+    this.claimNotes.record(keyOf(claim), [explainProvisionerWait(claim, name)]);
     const annotated = await this.setProvisioner(claim, name);
     this.note(annotated, {
       type: "Normal",

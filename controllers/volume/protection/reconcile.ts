@@ -57,11 +57,11 @@ export class Protection {
     if (!claim || planClaimProtection(claim, users) === "leave") {
       const isProtected = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
       const holders = isProtected ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
-      this.claimNotes.state(key, isProtected ? [explainProtectedClaim(claim, holders)] : undefined);
+      this.claimNotes.record(key, isProtected ? [explainProtectedClaim(claim, holders)] : undefined);
       if (claim) await this.syncUnusedCondition(claim, users);
       return;
     }
-    this.claimNotes.state(key);
+    this.claimNotes.record(key);
     // Plan again inside the commit, where the informers are up to date, so that no new pod is missed.
     const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       apply(current, planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)), CLAIM_PROTECTION);
@@ -84,10 +84,10 @@ export class Protection {
     const volume = this.volumes.get("", name);
     if (!volume || planVolumeProtection(volume) === "leave") {
       const isProtected = volume?.metadata.deletionTimestamp && hasFinalizer(volume, VOLUME_PROTECTION);
-      this.volumeNotes.state(name, isProtected ? [explainProtectedVolume(volume)] : undefined);
+      this.volumeNotes.record(name, isProtected ? [explainProtectedVolume(volume)] : undefined);
       return;
     }
-    this.volumeNotes.state(name);
+    this.volumeNotes.record(name);
     await this.volumeWriter
       .volume(volume, (current) => apply(current, planVolumeProtection(current), VOLUME_PROTECTION))
       .catch(ignoreErrors(isNotFound));

@@ -155,7 +155,7 @@ export class ExternalProvisioner {
 
   /** Drops the `mockube why` explanations for a deleted claim. */
   forgetClaim(key: string): void {
-    this.notes.state(key);
+    this.notes.record(key);
   }
 
   private recorder(driver: VolumeDriver): EventRecorder {
@@ -196,7 +196,7 @@ export class ExternalProvisioner {
         "Provisioning",
         "Assuming an external populator will provision the volume",
       );
-      this.notes.state(key, [explainPopulatorWait(claim, from)]);
+      this.notes.record(key, [explainPopulatorWait(claim, from)]);
       return;
     }
     try {
@@ -207,12 +207,12 @@ export class ExternalProvisioner {
       this.reportFailure(claim, driver, errorMessage(error), prefix);
       throw error;
     }
-    this.notes.state(key);
+    this.notes.record(key);
     recorder.event(asClaim(claim), "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${volumeName}`);
   }
 
   private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, why: string, prefix = ""): void {
-    this.notes.state(keyOf(claim), [explainClaimFailure(claim, why)]);
+    this.notes.record(keyOf(claim), [explainClaimFailure(claim, why)]);
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${why}`);
   }
 

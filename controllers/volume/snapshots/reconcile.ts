@@ -64,7 +64,7 @@ export class SnapshotBinder {
       because === undefined
         ? undefined
         : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
-    this.notes.state(key, statement && [statement]);
+    this.notes.record(key, statement && [statement]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
     await this.applyAction(snapshot, action).catch(ignoreErrors(isNotFound));
     if (because !== undefined) throw new Error(because);

@@ -19,7 +19,7 @@ export interface Template {
   /** The query class to match. 255 (ANY) matches every class. */
   readonly class: number;
   readonly type: number;
-  readonly patterns: readonly { readonly pattern: RegExp; readonly written: string }[];
+  readonly patterns: readonly { readonly pattern: RegExp; readonly source: string }[];
   readonly answers: readonly AnswerTemplate[];
   readonly authorities: readonly AnswerTemplate[];
   readonly additionals: readonly AnswerTemplate[];
@@ -29,9 +29,9 @@ export interface Template {
 
 const ANY = 255;
 
-const failed = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, by: "template" });
+const servfail = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, by: "template" });
 
-const zoneFor = (name: string, zones: readonly string[]): string | undefined =>
+const findLongestZone = (name: string, zones: readonly string[]): string | undefined =>
   zones
     .filter((zone) => isInZone(name, zone))
     .reduce<string | undefined>((longest, zone) => (zone.length >= (longest?.length ?? 0) ? zone : longest), undefined);
@@ -48,7 +48,7 @@ function matchTemplate(
 ): TemplateContext | undefined {
   const name = `${request.name}.`;
   const { type: queryType, class: queryClass } = request.question;
-  for (const { pattern, written } of patterns) {
+  for (const { pattern, source } of patterns) {
     const result = pattern.exec(name);
     if (!result) continue;
     const Match = Array.from(result, (group) => group ?? "");
@@ -56,7 +56,7 @@ function matchTemplate(
     return {
       Zone: `${zone}.`,
       Name: name,
-      Regex: written,
+      Regex: source,
       Match,
       Group: Object.fromEntries([...Match.map((value, i) => [String(i), value] as const), ...named]),
       Class: className(queryClass === CLASS_ANY ? ruleClass : queryClass),
@@ -87,16 +87,16 @@ async function resolveCnames(
 }
 
 /**
- * Answers queries with records rendered from templates. Calls `matched` for each match, to update metrics. Source:
+ * Answers queries with records rendered from templates. Calls `onMatch` for each match, to update metrics. Source:
  * CoreDNS plugin/template.
  */
 export function template(
   templates: readonly Template[],
   resolve: DnsHandler,
-  matched: (data: TemplateContext) => void,
+  onMatch: (data: TemplateContext) => void,
 ): DnsPlugin {
   const renderAnswer = (rule: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
-    if (rule.rcode === RCODE.SERVFAIL) return failed();
+    if (rule.rcode === RCODE.SERVFAIL) return servfail();
     const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
       texts.map((text) => parseRecord(text.render(data)));
     let rendered: DnsAnswer;
@@ -117,13 +117,17 @@ export function template(
         by: "template",
       };
     } catch (error) {
-      return failed((error as Error).message);
+      return servfail((error as Error).message);
     }
     const { type } = request.question;
     const hasCname =
       (type === TYPE.A || type === TYPE.AAAA) && rendered.answers.some(({ data }) => data.type === TYPE.CNAME);
     return hasCname
-      ? resolveCnames(rendered.answers, request, resolve).then((more) => ({ ...rendered, ...more, fixed: false }))
+      ? resolveCnames(rendered.answers, request, resolve).then((resolved) => ({
+          ...rendered,
+          ...resolved,
+          fixed: false,
+        }))
       : rendered;
   };
 
@@ -132,14 +136,14 @@ export function template(
     serve(request, next) {
       const { name, question } = request;
       for (const rule of templates) {
-        const zone = zoneFor(name, rule.zones);
+        const zone = findLongestZone(name, rule.zones);
         if (zone === undefined || !appliesTo(rule, question)) continue;
         const data = matchTemplate(rule, request, zone);
         if (data) {
-          matched(data);
+          onMatch(data);
           return renderAnswer(rule, data, request);
         }
-        if (!rule.fallthrough.some((below) => isInZone(name, below))) return failed();
+        if (!rule.fallthrough.some((fallthroughZone) => isInZone(name, fallthroughZone))) return servfail();
       }
       return next(request);
     },

@@ -74,7 +74,7 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
     fallthrough: [],
   };
   const parsed = parseProperties(directive, defaults, PROPERTIES, propertyError);
-  return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, written: ".*" }] };
+  return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, source: ".*" }] };
 }
 
 export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, directives) =>

@@ -183,13 +183,13 @@ const wrongWireTypeError = (wire: number, field: string): DecodeError =>
 
 function readField(reader: ProtobufCursor, field: MessageField, wire: number, decoded: DecodedFields): void {
   if ("message" in field) {
-    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
+    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.goName);
     reader.readNested(() => readMessage(reader, field.message, decoded));
     return;
   }
-  const { type, json } = field;
+  const { type, jsonName: json } = field;
   if (type.k === "map") {
-    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
+    if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.goName);
     decoded[json] ??= {};
     reader.readNested(() => readEntry(reader, type.of, decoded[json] as DecodedFields));
     return;
@@ -203,10 +203,10 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, de
       reader.readNested(() => {
         while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
       });
-    } else throw wrongWireTypeError(wire, field.go);
+    } else throw wrongWireTypeError(wire, field.goName);
     return;
   }
-  if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.go);
+  if (wire !== getWireType(type)) throw wrongWireTypeError(wire, field.goName);
   decoded[json] = readValue(reader, type, decoded[json]);
 }
 

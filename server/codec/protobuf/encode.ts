@@ -67,7 +67,7 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
   let always = 0;
   const bits = new Map<string, number>();
   for (const [i, field] of message.fields.entries())
-    if (isOptional(field) && "json" in field) bits.set(field.json, 1 << i);
+    if (isOptional(field) && "json" in field) bits.set(field.jsonName, 1 << i);
     else always |= 1 << i;
   return (writer, value) => {
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;
@@ -80,12 +80,12 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
 }
 
 export function fieldWriter(field: MessageField): FieldWrite {
-  const { no } = field;
+  const { number: no } = field;
   if ("message" in field) {
     const inner = messageWriter(field.message);
     return (writer, values) => nested(writer, no, inner, values);
   }
-  const { json, type, pointer } = field;
+  const { jsonName: json, type, pointer } = field;
   if (type.k === "list" && !type.message) {
     const put = itemWriter(no, type.of);
     return (writer, values) => {

@@ -4,18 +4,18 @@ import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 
 /** A field that holds a value of the object. */
 interface ValueField {
-  readonly no: number;
-  readonly json: string;
+  readonly number: number;
+  readonly jsonName: string;
   /** The Go name in decoding errors. */
-  readonly go: string;
+  readonly goName: string;
   readonly type: TypeRef;
   readonly pointer: boolean;
 }
 
 /** A field with an embedded struct: in JSON its fields are those of the object itself. */
 interface EmbeddedField {
-  readonly no: number;
-  readonly go: string;
+  readonly number: number;
+  readonly goName: string;
   readonly message: ProtobufMessage;
 }
 
@@ -53,26 +53,32 @@ function buildDescriptor(name: string, facts: readonly FieldFact[], depth: numbe
   const embedded = new Map<number, FieldFact[]>();
   for (const fact of facts) {
     if (fact.proto === undefined) continue;
-    const within = fact.inlineProto?.[depth];
-    if (within === undefined)
-      fields.push({ no: fact.proto, json: fact.name, go: fact.go, type: fact.type, pointer: fact.pointer === true });
-    else embedded.set(within, [...(embedded.get(within) ?? []), fact]);
+    const embeddingNumber = fact.inlineProto?.[depth];
+    if (embeddingNumber === undefined)
+      fields.push({
+        number: fact.proto,
+        jsonName: fact.name,
+        goName: fact.go,
+        type: fact.type,
+        pointer: fact.pointer === true,
+      });
+    else embedded.set(embeddingNumber, [...(embedded.get(embeddingNumber) ?? []), fact]);
   }
-  for (const [no, inner] of embedded) {
+  for (const [number, embeddedFields] of embedded) {
     // Find the embedded struct's Go name. Singly embedded fields lack `inlineGo`, so `inlineOf` is used, but only from
     // fields at exactly this depth.
-    const go =
-      inner
+    const goName =
+      embeddedFields
         .map(
           (field) =>
             field.inlineGo?.[depth] ??
             (field.inlineProto?.length === depth + 1 ? bareName(field.inlineOf ?? "") : undefined),
         )
-        .find((n) => n) ?? "";
-    fields.push({ no, go, message: buildDescriptor(go, inner, depth + 1) });
+        .find((candidate) => candidate) ?? "";
+    fields.push({ number, goName, message: buildDescriptor(goName, embeddedFields, depth + 1) });
   }
-  fields.sort((a, b) => a.no - b.no);
+  fields.sort((a, b) => a.number - b.number);
   const byNumber: (MessageField | undefined)[] = [];
-  for (const field of fields) byNumber[field.no] = field;
+  for (const field of fields) byNumber[field.number] = field;
   return { name, fields, byNumber };
 }

@@ -1,7 +1,7 @@
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { hasProtobuf } from "../../../api/kinds/schema/index.js";
-import type { ChosenHit, RequestFaults } from "../../faults/requests.js";
+import type { RequestFaults, TriggeredRequestFault } from "../../faults/requests.js";
 import type { RequestMetrics } from "../../metrics/requests.js";
 import type { RequestContext, RequestTarget, Services, UserInfo, VerbResponse } from "../../pipeline/types.js";
 import type { StreamingRuntime } from "../../streams/pods.js";
@@ -23,7 +23,7 @@ export interface DispatchServices {
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watching">;
   /** The fault that hits this watch request. */
-  readonly hit?: ChosenHit;
+  readonly hit?: TriggeredRequestFault;
   /** See `RequestContext.trusted`. */
   readonly trusted?: boolean;
   /** Resumes a watch that a `stale` fault has paused. */

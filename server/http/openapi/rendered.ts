@@ -9,39 +9,39 @@ export interface RenderedDocument {
   /** Returns the document in gnostic's protobuf encoding, built on first use. */
   protobuf(): Buffer;
   /** Compresses the JSON or protobuf encoding, and caches the result. */
-  gzip(form: Buffer): Promise<Buffer>;
+  gzip(encoded: Buffer): Promise<Buffer>;
   /** SHA-512 of the JSON in upper-case hex: the ETag without quotes, for both forms. */
   readonly hash: string;
   readonly lastModified: Date;
 }
 
 const hashOf = (json: Buffer): string => createHash("sha512").update(json).digest("hex").toUpperCase();
-const compress = (form: Buffer): Promise<Buffer> => promisify(gzip)(form, { level: 1 });
+const compress = (encoded: Buffer): Promise<Buffer> => promisify(gzip)(encoded, { level: 1 });
 // parsed again instead of kept: the trees are many times larger than their text
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
 /** Renders and caches a document. If its hash is precomputed, rendering waits for the first read. */
 export function render(
-  write: () => string,
+  serialize: () => string,
   lastModified: Date,
   toProtobuf: (document: OpenApiDocument) => Buffer,
-  known?: string,
+  precomputedHash?: string,
 ): RenderedDocument {
   let json: Buffer | undefined;
-  const text = (): Buffer => (json ??= Buffer.from(write()));
+  const getJson = (): Buffer => (json ??= Buffer.from(serialize()));
   let protobuf: Buffer | undefined;
   const compressed = new Map<Buffer, Promise<Buffer>>();
   return {
     get json() {
-      return text();
+      return getJson();
     },
-    protobuf: () => (protobuf ??= toProtobuf(parseDocument(text()))),
-    gzip(form) {
-      const found = compressed.get(form) ?? compress(form);
-      compressed.set(form, found);
+    protobuf: () => (protobuf ??= toProtobuf(parseDocument(getJson()))),
+    gzip(encoded) {
+      const found = compressed.get(encoded) ?? compress(encoded);
+      compressed.set(encoded, found);
       return found;
     },
-    hash: known ?? hashOf(text()),
+    hash: precomputedHash ?? hashOf(getJson()),
     lastModified,
   };
 }
@@ -51,18 +51,18 @@ export function render(
  * hundreds of CRDs.
  */
 export function renderOnDemand(
-  write: () => string,
+  serialize: () => string,
   lastModified: Date,
   toProtobuf: (document: OpenApiDocument) => Buffer,
 ): RenderedDocument {
-  const first = Buffer.from(write());
-  let held = new WeakRef(first);
+  const first = Buffer.from(serialize());
+  let cache = new WeakRef(first);
   const json = (): Buffer => {
-    const known = held.deref();
-    if (known) return known;
-    const again = Buffer.from(write());
-    held = new WeakRef(again);
-    return again;
+    const cached = cache.deref();
+    if (cached) return cached;
+    const rendered = Buffer.from(serialize());
+    cache = new WeakRef(rendered);
+    return rendered;
   };
   return {
     get json() {

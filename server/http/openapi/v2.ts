@@ -3,7 +3,7 @@ import type { Schemas } from "./schemas.js";
 import { infoOf } from "./v3.js";
 
 /** The order of keys matters, because the names of shared parameters contain a hash of them. */
-function parameter(param: Param): OpenApiDocument {
+function buildParameter(param: Param): OpenApiDocument {
   return {
     uniqueItems: true,
     type: param.type,
@@ -34,26 +34,30 @@ function shortHash(text: string): string {
  */
 class SharedParameters {
   private readonly names = new Map<string, string>();
-  private readonly found = new Map<string, OpenApiDocument>();
+  private readonly byKey = new Map<string, OpenApiDocument>();
 
-  use(param: OpenApiDocument): OpenApiDocument {
+  toReference(param: OpenApiDocument): OpenApiDocument {
     const { name, in: location } = param as { name: string; in: string };
     const ref = (param.schema as { $ref?: string } | undefined)?.$ref;
-    const ofKind = location === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
-    if (ofKind || name === "name" || (location === "query" && (name === "fieldValidation" || name === "dryRun")))
+    const isKindSpecific = location === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
+    if (
+      isKindSpecific ||
+      name === "name" ||
+      (location === "query" && (name === "fieldValidation" || name === "dryRun"))
+    )
       return param;
     const text = JSON.stringify(param);
     let key = this.names.get(text);
     if (key === undefined) {
       key = `${name}-${shortHash(text)}`;
       this.names.set(text, key);
-      this.found.set(key, param);
+      this.byKey.set(key, param);
     }
     return { $ref: `#/parameters/${key}` };
   }
 
-  all(): OpenApiDocument {
-    return Object.fromEntries([...this.found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  toDocument(): OpenApiDocument {
+    return Object.fromEntries([...this.byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 }
 
@@ -61,12 +65,12 @@ class SharedParameters {
  * Sorts the GVK's keys, because upstream's aggregator decodes documents into maps. Only the aggregator's kinds keep
  * struct order.
  */
-const gvkOf = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
+const orderGvkKeys = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
   group === "apiregistration.k8s.io" ? { group, version, kind } : { group, kind, version };
 
-function operation(
+function buildOperation(
   route: OpenApiOperation,
-  own: readonly Param[],
+  ownParams: readonly Param[],
   schemas: Schemas,
   shared: SharedParameters,
 ): OpenApiDocument {
@@ -75,11 +79,11 @@ function operation(
   for (const { code, description, payload } of route.responses)
     responses[code] = { description, schema: schemas.of(payload) };
   responses["401"] = { description: "Unauthorized" };
-  const parameters = own.map(parameter);
+  const parameters = ownParams.map(buildParameter);
   // sorted by name: the body comes before all names after "b"
   if (route.body) {
-    const at = own.findIndex((param) => param.name > "body");
-    parameters.splice(at < 0 ? parameters.length : at, 0, bodyParameter(route.body, schemas));
+    const index = ownParams.findIndex((param) => param.name > "body");
+    parameters.splice(index < 0 ? parameters.length : index, 0, bodyParameter(route.body, schemas));
   }
   return {
     description: route.description,
@@ -88,10 +92,10 @@ function operation(
     schemes: ["https"],
     tags: [tag],
     operationId: id,
-    ...(parameters.length ? { parameters: parameters.map((document) => shared.use(document)) } : {}),
+    ...(parameters.length ? { parameters: parameters.map((document) => shared.toReference(document)) } : {}),
     responses,
     ...(route.action ? { "x-kubernetes-action": route.action } : {}),
-    ...(route.gvk ? { "x-kubernetes-group-version-kind": gvkOf(route.gvk) } : {}),
+    ...(route.gvk ? { "x-kubernetes-group-version-kind": orderGvkKeys(route.gvk) } : {}),
   };
 }
 
@@ -100,15 +104,15 @@ export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas
   const shared = new SharedParameters();
   const paths = buildPaths(
     routes,
-    (route, own) => operation(route, own, schemas, shared),
-    (param) => shared.use(parameter(param)),
+    (route, ownParams) => buildOperation(route, ownParams, schemas, shared),
+    (param) => shared.toReference(buildParameter(param)),
   );
   return {
     swagger: "2.0",
     info: infoOf(schemas),
     paths,
     definitions: schemas.all(),
-    parameters: shared.all(),
+    parameters: shared.toDocument(),
     securityDefinitions: {
       BearerToken: { description: "Bearer Token authentication", type: "apiKey", name: "authorization", in: "header" },
     },

@@ -12,9 +12,9 @@ export type PatchItem = unknown;
 /** `map` when the items are objects, else the Go type of the scalars. */
 type ItemKind = string;
 
-const noMergeKey = (item: PatchDocument, key: string) =>
+const missingMergeKeyError = (item: PatchDocument, key: string) =>
   bareError(`map: ${goPlain(item)} does not contain declared merge key: ${key}`);
-const badMap = (actual: unknown) =>
+const notAMapError = (actual: unknown) =>
   bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 
 /** Returns the common type of the lists' items. Throws for mixed types, nested lists (422) or no items. */
@@ -41,32 +41,32 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
  * duplicate with the last item. Positions are indexed, because pairwise comparison takes minutes for the longest lists.
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
-  const all = [...original, ...patch];
+  const items = [...original, ...patch];
   const firstIndexes = new Map<PatchItem, number>();
   /** The positions of the values that occur more than once. */
   const positions = new Map<PatchItem, Set<number>>();
-  all.forEach((item, i) => {
+  items.forEach((item, i) => {
     const before = firstIndexes.get(item);
     if (before === undefined) firstIndexes.set(item, i);
     else positions.set(item, (positions.get(item) ?? new Set([before])).add(i));
   });
-  let last = all.length - 1;
+  let last = items.length - 1;
   for (let i = 0; i < last; i++) {
-    const itemPositions = positions.get(all[i]);
+    const itemPositions = positions.get(items[i]);
     if (!itemPositions) continue;
-    const duplicates = [...itemPositions].filter((at) => at > i).sort((a, b) => a - b);
-    for (const at of duplicates) {
+    const duplicates = [...itemPositions].filter((position) => position > i).sort((a, b) => a - b);
+    for (const position of duplicates) {
       // the item that fills the gap may be another duplicate
-      while (at <= last && all[at] === all[i]) {
-        const moved = positions.get(all[last]);
+      while (position <= last && items[position] === items[i]) {
+        const moved = positions.get(items[last]);
         moved?.delete(last);
-        itemPositions.delete(at);
-        if (at < last) moved?.add(at);
-        all[at] = all[last--];
+        itemPositions.delete(position);
+        if (position < last) moved?.add(position);
+        items[position] = items[last--];
       }
     }
   }
-  return all.slice(0, last + 1);
+  return items.slice(0, last + 1);
 }
 
 /** Applies the `$deleteFromPrimitiveList` directive. */
@@ -77,27 +77,27 @@ export function deleteScalars(original: readonly PatchItem[], removed: readonly 
 
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
 
-/** Splits a merged list into the items that appear in `by` and the rest. */
+/** Splits a merged list into the items that appear in `patchItems` and the rest. */
 export function partition(
   merged: readonly PatchItem[],
-  by: readonly PatchItem[],
+  patchItems: readonly PatchItem[],
   mergeKey: string,
 ): [PatchItem[], PatchItem[]] {
-  const named: PatchItem[] = [];
+  const inPatch: PatchItem[] = [];
   const rest: PatchItem[] = [];
   if (mergeKey === "") {
-    const values = new Set(by);
-    for (const item of merged) (values.has(item) ? named : rest).push(item);
-    return [named, rest];
+    const values = new Set(patchItems);
+    for (const item of merged) (values.has(item) ? inPatch : rest).push(item);
+    return [inPatch, rest];
   }
   let keys: Set<unknown> | undefined;
   for (const item of merged) {
-    if (!isObject(item)) throw badMap(item);
-    if (!Object.hasOwn(item, mergeKey)) throw noMergeKey(item, mergeKey);
-    keys ??= new Set(by.map((other, i) => (isObject(other) ? other[mergeKey] : notMap(i))));
-    (keys.has(item[mergeKey]) ? named : rest).push(item);
+    if (!isObject(item)) throw notAMapError(item);
+    if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
+    keys ??= new Set(patchItems.map((other, i) => (isObject(other) ? other[mergeKey] : notMap(i))));
+    (keys.has(item[mergeKey]) ? inPatch : rest).push(item);
   }
-  return [named, rest];
+  return [inPatch, rest];
 }
 
 function notMap(i: number): never {
@@ -125,8 +125,8 @@ function sortBy(
   if (kind === "map") {
     for (const list of [items, order]) {
       for (const item of list) {
-        if (!isObject(item)) throw badMap(item);
-        if (!Object.hasOwn(item, mergeKey)) throw noMergeKey(item, mergeKey);
+        if (!isObject(item)) throw notAMapError(item);
+        if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
       }
     }
   }
@@ -134,14 +134,15 @@ function sortBy(
   const deleted = items.filter(isDeleted);
   const positionOf = createIndexLookup(order, mergeKey, kind);
   const positioned = items.filter((item) => !isDeleted(item)).map((item) => ({ item, at: positionOf(item) }));
-  if (positioned.every(({ at }) => at >= 0)) positioned.sort((a, b) => a.at - b.at);
+  if (positioned.every(({ at: position }) => position >= 0)) positioned.sort((a, b) => a.at - b.at);
   else insertionSort(positioned);
   return [...positioned.map(({ item }) => item), ...deleted];
 }
 
 /** Upstream's comparison is inconsistent for items without a position, so only insertion sort reproduces its result. */
-function insertionSort(positioned: { readonly at: number }[]): void {
-  const less = (a: { readonly at: number }, b: { readonly at: number }): boolean => a.at < 0 || b.at < 0 || a.at < b.at;
+function insertionSort(positioned: { readonly position: number }[]): void {
+  const less = (a: { readonly position: number }, b: { readonly position: number }): boolean =>
+    a.position < 0 || b.position < 0 || a.position < b.position;
   for (let i = 1; i < positioned.length; i++) {
     for (let j = i; j > 0 && less(positioned[j], positioned[j - 1]); j--)
       [positioned[j], positioned[j - 1]] = [positioned[j - 1], positioned[j]];
@@ -175,9 +176,9 @@ export function normalizeOrder(
     if (i >= left.length) result.push(right[j++]);
     else if (j >= right.length) result.push(left[i++]);
     else {
-      const l = serverPosition(left[i]);
-      const r = serverPosition(right[j]);
-      result.push(l >= 0 && r >= 0 && l < r ? left[i++] : right[j++]);
+      const leftPosition = serverPosition(left[i]);
+      const rightPosition = serverPosition(right[j]);
+      result.push(leftPosition >= 0 && rightPosition >= 0 && leftPosition < rightPosition ? left[i++] : right[j++]);
     }
   }
   return result;
@@ -185,10 +186,10 @@ export function normalizeOrder(
 
 function equalByKey(left: PatchItem, right: PatchItem, mergeKey: string): boolean {
   if (mergeKey === "") return left === right;
-  if (!isObject(left)) throw badMap(left);
-  if (!isObject(right)) throw badMap(right);
-  if (!Object.hasOwn(left, mergeKey)) throw noMergeKey(left, mergeKey);
-  if (!Object.hasOwn(right, mergeKey)) throw noMergeKey(right, mergeKey);
+  if (!isObject(left)) throw notAMapError(left);
+  if (!isObject(right)) throw notAMapError(right);
+  if (!Object.hasOwn(left, mergeKey)) throw missingMergeKeyError(left, mergeKey);
+  if (!Object.hasOwn(right, mergeKey)) throw missingMergeKeyError(right, mergeKey);
   return left[mergeKey] === right[mergeKey];
 }
 
@@ -197,21 +198,21 @@ export function validateOrder(patch: readonly PatchItem[], order: readonly Patch
   if (order.length === 0 || patch.length === 0) return;
   let kept: readonly PatchItem[] = patch;
   if (mergeKey !== "") {
-    for (const item of patch) if (!isObject(item)) throw badMap(item);
+    for (const item of patch) if (!isObject(item)) throw notAMapError(item);
     kept = patch.filter((item) => (item as PatchDocument).$patch !== "delete");
   }
-  let p = 0;
-  let o = 0;
-  while (p < kept.length && o < order.length) {
-    const item = kept[p];
+  let patchIndex = 0;
+  let orderIndex = 0;
+  while (patchIndex < kept.length && orderIndex < order.length) {
+    const item = kept[patchIndex];
     if (isObject(item) && Object.hasOwn(item, "$patch")) {
-      p++;
+      patchIndex++;
       continue;
     }
-    if (equalByKey(item, order[o], mergeKey)) p++;
-    o++;
+    if (equalByKey(item, order[orderIndex], mergeKey)) patchIndex++;
+    orderIndex++;
   }
-  if (p < kept.length && o >= order.length) {
+  if (patchIndex < kept.length && orderIndex >= order.length) {
     throw bareError(
       `The order in patch list:\n${goPlain(patch)}\n doesn't match $setElementOrder list:\n${goPlain(order)}\n`,
     );

@@ -20,9 +20,9 @@ describe("the decision journal", () => {
     const clock = manualClock(0);
     const journal = createJournal(clock);
     const notes = journal.notes("statefulset-controller", "StatefulSet");
-    notes.state("default/web", [held("web-1")]);
+    notes.record("default/web", [held("web-1")]);
     clock.advance(5_000);
-    notes.state("default/web", [held("web-1"), held("web-2")]);
+    notes.record("default/web", [held("web-1"), held("web-2")]);
     const of = { kind: "StatefulSet", namespace: "default", name: "web" };
     expect(journal.about(of)).toEqual([
       { ...held("web-1"), by: "statefulset-controller", of, since: 0 },
@@ -30,18 +30,18 @@ describe("the decision journal", () => {
     ]);
     expect(journal.about(pod("web-2"))).toMatchObject([{ since: 5_000 }]);
     clock.advance(1_000);
-    notes.state("default/web", [held("web-1", "web-0 is terminating")]);
+    notes.record("default/web", [held("web-1", "web-0 is terminating")]);
     expect(journal.about(of)).toMatchObject([{ because: verbatim("web-0 is terminating"), since: 6_000 }]);
-    notes.state("default/web");
+    notes.record("default/web");
     expect([...journal.about(of), ...journal.about(pod("web-1"))]).toEqual([]);
   });
 
   it("evicts the oldest object when full, and limits the statements per object", () => {
     const journal = createJournal(manualClock(0), 2);
     const notes = journal.notes("a", "StatefulSet");
-    for (const name of ["x", "y", "z"]) notes.state(`default/${name}`, [held(`${name}-0`)]);
+    for (const name of ["x", "y", "z"]) notes.record(`default/${name}`, [held(`${name}-0`)]);
     expect(["x-0", "y-0", "z-0"].map((name) => journal.about(pod(name)).length)).toEqual([0, 1, 1]);
-    notes.state(
+    notes.record(
       "default/y",
       Array.from({ length: 3 * MAX_STATEMENTS }, (_, i) => held("y-0", String(i))),
     );

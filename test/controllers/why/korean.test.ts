@@ -82,7 +82,7 @@ describe("Korean translation of mockube why", () => {
     };
     journal
       .notes("statefulset-controller", "StatefulSet")
-      .state("default/web", [{ ...held, unblocks: say`${"web-0"} is Ready` }]);
+      .record("default/web", [{ ...held, unblocks: say`${"web-0"} is Ready` }]);
     const down = {
       state: say`is not Ready`,
       because: say`${say`container`} is in ${"CrashLoopBackOff"}`,

@@ -165,9 +165,9 @@ describe("protobuf round trips", () => {
       if (!message) continue;
       let values = 0;
       const walk = (fields: typeof message.fields): void => {
-        expect(new Set(fields.map((f) => f.no)).size, name).toBe(fields.length);
+        expect(new Set(fields.map((f) => f.number)).size, name).toBe(fields.length);
         for (const field of fields) {
-          expect(field.go, name).not.toBe("");
+          expect(field.goName, name).not.toBe("");
           if ("message" in field) walk(field.message.fields);
           else values++;
         }

@@ -13,7 +13,7 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 describe("chooseDriver", () => {
-  const works: DriverCandidate["find"] = () => drivers[0].open;
+  const works: DriverCandidate["load"] = () => drivers[0].open;
   const isMissing = (name: string) => (): never => {
     throw new Error(`Cannot find module '${name}'\nRequire stack:\n- x`);
   };
@@ -23,13 +23,13 @@ describe("chooseDriver", () => {
       throw new Error("was compiled against a different Node.js version");
     };
     const rest = [{ name: "libsql", find: works }] as const;
-    expect(chooseDriver([{ name: "better-sqlite3", find: works }, ...rest]).name).toBe("better-sqlite3");
-    expect(chooseDriver([{ name: "better-sqlite3", find: isMissing("better-sqlite3") }, ...rest]).name).toBe("libsql");
-    expect(chooseDriver([{ name: "better-sqlite3", find: unloadable }, ...rest]).name).toBe("libsql");
+    expect(chooseDriver([{ name: "better-sqlite3", load: works }, ...rest]).name).toBe("better-sqlite3");
+    expect(chooseDriver([{ name: "better-sqlite3", load: isMissing("better-sqlite3") }, ...rest]).name).toBe("libsql");
+    expect(chooseDriver([{ name: "better-sqlite3", load: unloadable }, ...rest]).name).toBe("libsql");
   });
 
   it("explains what to install when no driver loads", () => {
-    expect(() => chooseDriver([{ name: "libsql", find: isMissing("libsql") }])).toThrow(
+    expect(() => chooseDriver([{ name: "libsql", load: isMissing("libsql") }])).toThrow(
       /^SQLite is not available: use Node 22\.13 or newer, which includes it, or reinstall mockube with its optional packages \(Cannot find module 'libsql'\)$/,
     );
   });

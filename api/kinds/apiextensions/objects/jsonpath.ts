@@ -17,9 +17,9 @@ class JsonPathMismatch extends Error {}
 type JsonPath = (object: unknown) => readonly unknown[];
 
 /** Compiles a JSONPath, or returns undefined if client-go would reject it. */
-export function jsonPath(text: string): JsonPath | undefined {
+export function compileJsonPath(text: string): JsonPath | undefined {
   if (jsonPathError(`{${text}}`) !== undefined) return undefined;
-  const run = walk(parseSteps(text));
+  const run = chainSteps(parseSteps(text));
   return (object) => {
     try {
       return run([object]);
@@ -30,10 +30,10 @@ export function jsonPath(text: string): JsonPath | undefined {
   };
 }
 
-const walk =
-  (all: readonly JsonPathStep[]): JsonPathStep =>
+const chainSteps =
+  (steps: readonly JsonPathStep[]): JsonPathStep =>
   (values) =>
-    all.reduce<unknown[]>((found, step) => step(found), [...values]);
+    steps.reduce<unknown[]>((found, step) => step(found), [...values]);
 
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
@@ -41,34 +41,34 @@ const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 function parseSteps(text: string): JsonPathStep[] {
   const result: JsonPathStep[] = [];
   let rest = text;
-  const field = (from: number): void => {
+  const consumeField = (from: number): void => {
     let end = from;
     while (end < rest.length && !TERMINATOR.test(rest[end])) end += rest[end] === "\\" ? 2 : 1;
     const name = rest.slice(from, end);
-    result.push(name === "*" ? wildcard : member(name.replaceAll("\\", "")));
+    result.push(name === "*" ? wildcard : memberStep(name.replaceAll("\\", "")));
     rest = rest.slice(end);
   };
   while (rest && rest[0] !== "}") {
     const char = rest[0];
     if (rest.startsWith("[?(")) {
       const end = filterEnd(rest);
-      result.push(filter(rest.slice(3, end)));
+      result.push(parseFilter(rest.slice(3, end)));
       rest = rest.slice(end + 2);
     } else if (rest.startsWith("..")) {
       result.push(descend);
       rest = rest.slice(2);
-      if (/^[\p{L}\p{Nd}_]/u.test(rest)) field(0);
+      if (/^[\p{L}\p{Nd}_]/u.test(rest)) consumeField(0);
     } else if (char === " " || char === "@" || char === "$") rest = rest.slice(1);
     else if (char === "[") {
       const end = rest.indexOf("]");
-      result.push(...subscript(rest.slice(1, end)));
+      result.push(...parseSubscript(rest.slice(1, end)));
       rest = rest.slice(end + 1);
     } else if (char === '"' || char === "'") {
       let end = 1;
       while (rest[end] !== char || rest[end - 1] === "\\") end++;
       result.push(constant(unquoted(rest.slice(1, end))));
       rest = rest.slice(end + 1);
-    } else if (char === ".") field(1);
+    } else if (char === ".") consumeField(1);
     else {
       const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
       result.push(
@@ -97,12 +97,12 @@ const constant =
   (values) =>
     values.map(() => value);
 
-const member =
+const memberStep =
   (name: string): JsonPathStep =>
   (values) =>
     values.flatMap((value) => (isMap(value) && has(value, name) ? [value[name]] : []));
 
-const partsOf = (value: unknown): unknown[] => {
+const childValues = (value: unknown): unknown[] => {
   if (Array.isArray(value)) return value;
   return isMap(value)
     ? Object.keys(value)
@@ -111,33 +111,33 @@ const partsOf = (value: unknown): unknown[] => {
     : [];
 };
 
-const wildcard: JsonPathStep = (values) => values.flatMap(partsOf);
+const wildcard: JsonPathStep = (values) => values.flatMap(childValues);
 
 /** Implements recursive descent (`..`): returns all non-empty objects and lists, outermost first. */
 const descend: JsonPathStep = (values) =>
   values.flatMap((value) => {
-    const parts = partsOf(value);
+    const parts = childValues(value);
     return parts.length > 0 ? [value, ...descend(parts)] : [];
   });
 
-function subscript(text: string): JsonPathStep[] {
+function parseSubscript(text: string): JsonPathStep[] {
   const parts = text.split(",");
   if (parts.length > 1) {
-    const all = parts.map((part) => walk(subscript(part.replace(/^ +| +$/g, ""))));
-    return [(values) => all.flatMap((step) => step(values))];
+    const steps = parts.map((part) => chainSteps(parseSubscript(part.replace(/^ +| +$/g, ""))));
+    return [(values) => steps.flatMap((step) => step(values))];
   }
   const key = /^'([^']*)'$/.exec(text);
   if (key) return parseSteps(`.${key[1]}`);
-  const [, from = "", to, by] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
-  const bound = (part: string | undefined): number | undefined =>
+  const [, from = "", to, stride] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
+  const parseBound = (part: string | undefined): number | undefined =>
     part === undefined || part === ":" ? undefined : Number(part.slice(1));
   const start = from === "" ? undefined : Number(from);
-  return [slice(start, to === undefined ? (start ?? 0) + 1 : bound(to), to === undefined, bound(by))];
+  return [slice(start, to === undefined ? (start ?? 0) + 1 : parseBound(to), to === undefined, parseBound(stride))];
 }
 
 /** Selects a slice of a list. `single` is true for an index rather than a range. */
 const slice =
-  (from: number | undefined, to: number | undefined, single: boolean, by: number | undefined): JsonPathStep =>
+  (from: number | undefined, to: number | undefined, single: boolean, stride: number | undefined): JsonPathStep =>
   (values) =>
     values.flatMap((value) => {
       if (value === null || value === undefined) return [];
@@ -146,9 +146,16 @@ const slice =
       const start = (from ?? 0) < 0 ? (from as number) + length : (from ?? 0);
       const end = to === undefined ? length : to < 0 || (to === 0 && single) ? to + length : to;
       if (start === end) return [];
-      if (start < 0 || start >= length || end < 0 || end > length || start > end || (by !== undefined && by <= 0))
+      if (
+        start < 0 ||
+        start >= length ||
+        end < 0 ||
+        end > length ||
+        start > end ||
+        (stride !== undefined && stride <= 0)
+      )
         throw new JsonPathMismatch();
-      return value.slice(start, end).filter((_, i) => i % (by ?? 1) === 0);
+      return value.slice(start, end).filter((_, i) => i % (stride ?? 1) === 0);
     });
 
 /** Returns the position of the bracket that closes a filter; brackets in quotes do not count. */
@@ -161,16 +168,16 @@ function filterEnd(text: string): number {
   }
 }
 
-function filter(text: string): JsonPathStep {
-  const sides = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
-  const left = walk(parseSteps(sides?.[1] ?? text));
-  const right = sides ? walk(parseSteps(sides[3])) : undefined;
+function parseFilter(text: string): JsonPathStep {
+  const comparison = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
+  const left = chainSteps(parseSteps(comparison?.[1] ?? text));
+  const right = comparison ? chainSteps(parseSteps(comparison[3])) : undefined;
   const passes = (item: unknown): boolean => {
     if (!right) return left([item]).length > 0;
     const found = [left([item]), right([item])];
     if (found.some((values) => values.length === 0)) return false;
     if (found.some((values) => values.length > 1)) throw new JsonPathMismatch();
-    return compare(found[0][0], sides?.[2] as string, found[1][0]);
+    return compare(found[0][0], comparison?.[2] as string, found[1][0]);
   };
   return (values) =>
     values.flatMap((value) => {
@@ -179,7 +186,7 @@ function filter(text: string): JsonPathStep {
     });
 }
 
-const kindOf = (value: unknown): string =>
+const scalarKind = (value: unknown): string =>
   typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value;
 
 /**
@@ -187,8 +194,8 @@ const kindOf = (value: unknown): string =>
  * Source: client-go third_party/forked/golang/template/funcs.go.
  */
 function compare(left: unknown, operator: string, right: unknown): boolean {
-  const kind = kindOf(left);
-  if (kind !== kindOf(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
+  const kind = scalarKind(left);
+  if (kind !== scalarKind(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
   const a = left as string;
   const b = right as string;
   if (operator === "==") return a === b;
@@ -202,4 +209,4 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
 }
 
 /** Formats a scalar as client-go does. */
-export const printed = (value: unknown): string => (value === null ? "<no value>" : goPlain(value));
+export const formatScalar = (value: unknown): string => (value === null ? "<no value>" : goPlain(value));

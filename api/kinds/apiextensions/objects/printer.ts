@@ -4,7 +4,7 @@ import { AGE_COLUMN, NAME_COLUMN, printer, translateTimestampSince } from "../..
 import type { CustomResourceColumnDefinition } from "../../schema/api/apiextensions.v1.js";
 import { canonicalTime, TimeError } from "../../time.js";
 import { canonicalJson } from "./go-text.js";
-import { jsonPath, printed } from "./jsonpath.js";
+import { compileJsonPath, formatScalar } from "./jsonpath.js";
 import { toInt64 } from "./openapi/numbers.js";
 
 type TableCell = string | number | boolean | null;
@@ -23,7 +23,7 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
   for (const { name, type, format, priority, description, jsonPath: text } of definitions?.length
     ? definitions
     : [AGE]) {
-    const path = jsonPath(text);
+    const path = compileJsonPath(text);
     // An invalid JSONPath hides its column and all later columns.
     if (!path) break;
     columns.push({
@@ -46,7 +46,8 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
  * type.
  */
 function formatCell(value: unknown, type: string, ctx: PrintContext): TableCell {
-  if (type === "string") return typeof value === "object" && value !== null ? canonicalJson(value) : printed(value);
+  if (type === "string")
+    return typeof value === "object" && value !== null ? canonicalJson(value) : formatScalar(value);
   if (typeof value === "number" || typeof value === "bigint") {
     if (type === "integer") return Number(toInt64(value));
     return type === "number" ? Number(value) : null;

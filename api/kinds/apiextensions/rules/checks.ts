@@ -28,8 +28,13 @@ const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
 const runnable = (expression: Runnable | undefined): Runnable | undefined =>
   expression && "program" in expression ? { program: expression.program } : expression;
 
-function rulesOf(from: Structural, node: Structural, declared: DeclType, isResource: boolean): SchemaRules {
-  const list = compileRules(from.props["x-kubernetes-validations"] ?? [], node, declared);
+function compileSchemaRules(
+  ruleSchema: Structural,
+  node: Structural,
+  declared: DeclType,
+  isResource: boolean,
+): SchemaRules {
+  const list = compileRules(ruleSchema.props["x-kubernetes-validations"] ?? [], node, declared);
   const checked = list
     .flatMap(({ rule, message }) => [rule, message])
     .flatMap((item) => (item && "checked" in item ? [item.checked] : []));
@@ -46,9 +51,9 @@ function rulesOf(from: Structural, node: Structural, declared: DeclType, isResou
   const readValue = (createValueReader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
     value: CelValue,
   ) => CelValue;
-  const kept = list.map((item) => ({ ...item, rule: runnable(item.rule), message: runnable(item.message) }));
+  const compacted = list.map((item) => ({ ...item, rule: runnable(item.rule), message: runnable(item.message) }));
   return {
-    list: kept,
+    list: compacted,
     usesOld: list.some(({ usesOld }) => usesOld),
     read: (value) => readValue(plainValue(value, uses) as CelValue),
   };
@@ -67,85 +72,89 @@ const SCALARS = new Set([
 ]);
 
 /** The checks of a node's children. */
-interface ChecksBelow {
+interface ChildChecks {
   readonly properties: ReadonlyMap<string, RuleChecks>;
   readonly additional: RuleChecks | undefined;
   readonly items: RuleChecks | undefined;
   /** Rules that appear in an `allOf` of the node. */
-  readonly all: readonly RuleChecks[];
+  readonly allOf: readonly RuleChecks[];
 }
 
 /** The rules of a schema node, and the children that have rules. */
-export class RuleChecks implements ChecksBelow {
+export class RuleChecks implements ChildChecks {
   readonly properties: ReadonlyMap<string, RuleChecks>;
   readonly additional: RuleChecks | undefined;
   readonly items: RuleChecks | undefined;
-  readonly all: readonly RuleChecks[];
+  readonly allOf: readonly RuleChecks[];
   private compiled: SchemaRules | undefined;
 
   constructor(
-    private readonly from: Structural,
+    private readonly ruleSchema: Structural,
     readonly node: Structural,
     private readonly declared: DeclType | undefined,
     private readonly isResource: boolean,
-    below: ChecksBelow,
+    children: ChildChecks,
   ) {
-    this.properties = below.properties;
-    this.additional = below.additional;
-    this.items = below.items;
-    this.all = below.all;
+    this.properties = children.properties;
+    this.additional = children.additional;
+    this.items = children.items;
+    this.allOf = children.allOf;
   }
 
   /** The node's rules. They are compiled on first use, because many CRDs never have an object. */
   get rules(): SchemaRules | undefined {
-    if (!this.declared || !this.from.props["x-kubernetes-validations"]?.length) return undefined;
-    this.compiled ??= rulesOf(this.from, this.node, this.declared, this.isResource);
+    if (!this.declared || !this.ruleSchema.props["x-kubernetes-validations"]?.length) return undefined;
+    this.compiled ??= compileSchemaRules(this.ruleSchema, this.node, this.declared, this.isResource);
     return this.compiled;
   }
 }
 
-/** Builds checks from the rules in `from` and the types in `node`. The two differ inside an `allOf`. */
+/** Builds checks from the rules in `ruleSchema` and the types in `node`. The two differ inside an `allOf`. */
 function build(
-  from: Structural,
+  ruleSchema: Structural,
   node: Structural,
   declared: DeclType | undefined,
   isResource: boolean,
   nodes: SchemasWithRules["nodes"],
 ): RuleChecks | undefined {
-  const below = (
+  const buildChild = (
     child: Structural | boolean | undefined,
-    own: Structural | boolean | undefined,
+    typeSchema: Structural | boolean | undefined,
     type: DeclType | undefined,
   ): RuleChecks | undefined =>
-    typeof child === "object" && typeof own === "object" && nodes.has(child)
-      ? build(child, own, type, isEmbedded(own), nodes)
+    typeof child === "object" && typeof typeSchema === "object" && nodes.has(child)
+      ? build(child, typeSchema, type, isEmbedded(typeSchema), nodes)
       : undefined;
   const properties = new Map<string, RuleChecks>();
-  for (const [name, child] of from.properties) {
+  for (const [name, child] of ruleSchema.properties) {
     if (!nodes.has(child)) continue;
-    const own = node.properties.get(name);
+    const typeSchema = node.properties.get(name);
     const escaped = escapeName(name);
-    const type = own && (escaped === undefined ? declaredType(own, isEmbedded(own)) : declared?.fields?.get(escaped));
-    const checks = type && below(child, own, type);
+    const type =
+      typeSchema &&
+      (escaped === undefined ? declaredType(typeSchema, isEmbedded(typeSchema)) : declared?.fields?.get(escaped));
+    const checks = type && buildChild(child, typeSchema, type);
     if (checks) properties.set(name, checks);
   }
-  const additional = below(from.additional, node.additional, declared?.element);
-  const items = below(from.items, node.items, declared?.element);
-  const all = (from.props.allOf ?? []).flatMap((part) => {
+  const additional = buildChild(ruleSchema.additional, node.additional, declared?.element);
+  const items = buildChild(ruleSchema.items, node.items, declared?.element);
+  const allOf = (ruleSchema.props.allOf ?? []).flatMap((part) => {
     const inner = structuralOf(part);
     return build(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
   const isEmpty =
-    !from.props["x-kubernetes-validations"]?.length &&
+    !ruleSchema.props["x-kubernetes-validations"]?.length &&
     properties.size === 0 &&
     !additional &&
     !items &&
-    all.length === 0;
-  return isEmpty ? undefined : new RuleChecks(from, node, declared, isResource, { properties, additional, items, all });
+    allOf.length === 0;
+  return isEmpty
+    ? undefined
+    : new RuleChecks(ruleSchema, node, declared, isResource, { properties, additional, items, allOf });
 }
 
 /** The rules of a kind's schema; undefined when it has none. */
-export const checksOf = compiled((schema: Structural): RuleChecks | undefined => {
+export const getRuleChecks = compiled((schema: Structural): RuleChecks | undefined => {
   const { any, nodes } = findSchemasWithRules(schema);
   return any ? build(schema, schema, declaredType(schema, true), true, nodes) : undefined;
 });

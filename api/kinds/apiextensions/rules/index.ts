@@ -4,10 +4,10 @@
  * nodes.
  */
 import type { Structural } from "../structural.js";
-import { checksOf } from "./checks.js";
+import { getRuleChecks } from "./checks.js";
 
 export { ruleErrors } from "./definition.js";
 export { validateDefault, validateRules } from "./validate.js";
 
 /** Whether a schema has rules for its objects. */
-export const hasRules = (schema: Structural): boolean => checksOf(schema) !== undefined;
+export const hasRules = (schema: Structural): boolean => getRuleChecks(schema) !== undefined;

@@ -19,7 +19,7 @@ import { printValue } from "../objects/go-text.js";
 import { CorrelatedValue } from "../objects/openapi/correlation.js";
 import { has, isMap } from "../objects/values.js";
 import type { Structural } from "../structural.js";
-import { checksOf, type RuleChecks } from "./checks.js";
+import { getRuleChecks, type RuleChecks } from "./checks.js";
 import type { CompiledRule } from "./compile.js";
 
 /** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
@@ -111,7 +111,7 @@ class Evaluation {
     if (value === null || value === undefined) return;
     this.evaluateRules(checks, path, value, old ?? undefined, history);
     // Rules in an `allOf` are ratcheted only if the enclosing value is unchanged.
-    for (const item of checks.all) this.walk(item, path, value, old, { around: history.around });
+    for (const item of checks.allOf) this.walk(item, path, value, old, { around: history.around });
     if (Array.isArray(value)) this.walkList(checks, path, value, old, history);
     else if (isMap(value)) this.walkMap(checks, path, value, old, history);
   }
@@ -258,7 +258,7 @@ function evaluate(
   history: ValueHistory,
   budget: number,
 ): RuleValidationResult {
-  const checks = checksOf(schema);
+  const checks = getRuleChecks(schema);
   const evaluation = new Evaluation(budget);
   if (checks) {
     try {

@@ -18,7 +18,7 @@ import { int64 } from "../../../machinery/int64.js";
 import type { Structural } from "../structural.js";
 import { withObjectMeta } from "./metadata.js";
 import { isEmbedded } from "./types.js";
-import { type Use, WHOLE } from "./uses.js";
+import { ENTIRE_VALUE, type FieldUsage } from "./uses.js";
 
 /** Converts a value. A conversion error is returned as a value, so it surfaces only if an expression reads it. */
 type ValueReader = (value: CelValue) => CelValue | CelError;
@@ -83,10 +83,10 @@ const unlessNull =
     return read ? read(value) : value;
   };
 
-function objectReader(node: Structural, use: Use, keepListTypes: boolean): ValueReader | undefined {
+function objectReader(node: Structural, use: FieldUsage, keepListTypes: boolean): ValueReader | undefined {
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
-    const part = use.whole ? WHOLE : use.fields.get(name);
+    const part = use.isEntire ? ENTIRE_VALUE : use.fields.get(name);
     const read = part && createValueReader(property, part, keepListTypes);
     if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
   }
@@ -107,7 +107,7 @@ function objectReader(node: Structural, use: Use, keepListTypes: boolean): Value
 }
 
 function mapReader(values: Structural, keepListTypes: boolean): ValueReader | undefined {
-  const read = createValueReader(values, WHOLE, keepListTypes);
+  const read = createValueReader(values, ENTIRE_VALUE, keepListTypes);
   if (!read) return undefined;
   return (value) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
@@ -129,7 +129,7 @@ function identityOf({ props }: Structural): ((element: CelValue) => unknown) | u
 }
 
 function listReader(node: Structural, keepListTypes: boolean): ValueReader | undefined {
-  const read = node.items && createValueReader(node.items, WHOLE, keepListTypes);
+  const read = node.items && createValueReader(node.items, ENTIRE_VALUE, keepListTypes);
   const identity = keepListTypes ? identityOf(node) : undefined;
   if (!read && !identity) return undefined;
   return (value) => {
@@ -145,7 +145,7 @@ function listReader(node: Structural, keepListTypes: boolean): ValueReader | und
  */
 export function createValueReader(
   schema: Structural,
-  use: Use,
+  use: FieldUsage,
   keepListTypes: boolean,
   isResource = isEmbedded(schema),
 ): ValueReader | undefined {
@@ -187,7 +187,7 @@ function plain(value: unknown): unknown {
   return Object.fromEntries(entries.map(([key, item]) => [key, plain(item)]));
 }
 
-function usesExactWrapper(value: unknown, { whole, fields }: Use): boolean {
+function usesExactWrapper(value: unknown, { isEntire: whole, fields }: FieldUsage): boolean {
   if (whole || typeof value !== "object" || value === null || isExactWrapper(value)) return hasExactWrapper(value);
   for (const [name, use] of fields) if (usesExactWrapper((value as Record<string, unknown>)[name], use)) return true;
   return false;
@@ -197,4 +197,5 @@ function usesExactWrapper(value: unknown, { whole, fields }: Use): boolean {
  * Replaces lossless JSON wrappers with plain values, using bigints for large integers. Skipped if the fields that rules
  * read contain no wrappers, which is the common case.
  */
-export const plainValue = (value: unknown, use: Use): unknown => (usesExactWrapper(value, use) ? plain(value) : value);
+export const plainValue = (value: unknown, use: FieldUsage): unknown =>
+  usesExactWrapper(value, use) ? plain(value) : value;

@@ -19,18 +19,18 @@ export class JsonObjectReader {
 
   /** Parses a JSON array, or returns undefined if the input is not one. */
   static list<T>(text: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
-    return attempt(text, (value) => (value === null ? [] : items(value, item)));
+    return tryParse(text, (value) => (value === null ? [] : readItems(value, item)));
   }
 
   /** Parses a JSON object, or returns undefined if the input is not one. */
   static object<T>(text: string, read: (reader: JsonObjectReader) => T): T | undefined {
-    return attempt(text, (value) => read(new JsonObjectReader(value === null ? {} : fieldsOf(value))));
+    return tryParse(text, (value) => read(new JsonObjectReader(value === null ? {} : expectObject(value))));
   }
 
   private get(name: string): unknown {
     if (Object.hasOwn(this.fields, name)) return this.fields[name] ?? undefined;
-    const other = Object.keys(this.fields).find((key) => key.toLowerCase() === name.toLowerCase());
-    return other === undefined ? undefined : (this.fields[other] ?? undefined);
+    const matchingKey = Object.keys(this.fields).find((key) => key.toLowerCase() === name.toLowerCase());
+    return matchingKey === undefined ? undefined : (this.fields[matchingKey] ?? undefined);
   }
 
   text(name: string): string | undefined {
@@ -50,23 +50,23 @@ export class JsonObjectReader {
     const value = this.get(name);
     if (value === undefined) return undefined;
     if (typeof value !== "string" && typeof value !== "number") throw new UnmarshalTypeError(name);
-    return readable(name, () => canonicalQuantity(String(value)));
+    return convertOrThrow(name, () => canonicalQuantity(String(value)));
   }
 
   /** Reads a metav1.Time field. Returns undefined if it is absent or Go's zero time. */
   time(name: string): string | undefined {
     const value = this.text(name);
-    return value === undefined ? undefined : (readable(name, () => canonicalTime(value)) ?? undefined);
+    return value === undefined ? undefined : (convertOrThrow(name, () => canonicalTime(value)) ?? undefined);
   }
 
   object(name: string): JsonObjectReader | undefined {
     const value = this.get(name);
-    return value === undefined ? undefined : new JsonObjectReader(fieldsOf(value));
+    return value === undefined ? undefined : new JsonObjectReader(expectObject(value));
   }
 
   list<T>(name: string, item: (reader: JsonObjectReader) => T): T[] | undefined {
     const value = this.get(name);
-    return value === undefined ? undefined : items(value, item);
+    return value === undefined ? undefined : readItems(value, item);
   }
 
   /** Reads a metav1.LabelSelector field. */
@@ -92,7 +92,7 @@ export class JsonObjectReader {
   }
 }
 
-function readable<T>(name: string, read: () => T): T {
+function convertOrThrow<T>(name: string, read: () => T): T {
   try {
     return read();
   } catch {
@@ -100,17 +100,17 @@ function readable<T>(name: string, read: () => T): T {
   }
 }
 
-function fieldsOf(value: unknown): JsonFields {
+function expectObject(value: unknown): JsonFields {
   if (!isFields(value)) throw new UnmarshalTypeError();
   return value;
 }
 
-function items<T>(value: unknown, item: (reader: JsonObjectReader) => T): T[] {
+function readItems<T>(value: unknown, item: (reader: JsonObjectReader) => T): T[] {
   if (!Array.isArray(value)) throw new UnmarshalTypeError();
-  return value.map((element) => item(new JsonObjectReader(element === null ? {} : fieldsOf(element))));
+  return value.map((element) => item(new JsonObjectReader(element === null ? {} : expectObject(element))));
 }
 
-function attempt<T>(text: string, read: (value: unknown) => T): T | undefined {
+function tryParse<T>(text: string, read: (value: unknown) => T): T | undefined {
   try {
     return read(JSON.parse(text));
   } catch (error) {

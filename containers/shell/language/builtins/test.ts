@@ -59,9 +59,9 @@ class TestEvaluator {
 
   private parseOr(): boolean {
     return parseBinaryOperators([["-o"], ["-a"]], {
-      take: (operators) => (operators.includes(this.words[this.at]) ? this.words[this.at++] : undefined),
-      operand: () => this.not(),
-      join: (operator, left, right) => (operator === "-o" ? left || right : left && right),
+      acceptOperator: (operators) => (operators.includes(this.words[this.at]) ? this.words[this.at++] : undefined),
+      parseOperand: () => this.not(),
+      createNode: (operator, left, right) => (operator === "-o" ? left || right : left && right),
     });
   }
 

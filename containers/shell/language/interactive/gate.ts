@@ -32,7 +32,7 @@ export class TerminalGate {
       ...(gatedSource ? { source: gatedSource } : {}),
       ...(gatedSink ? { sink: gatedSink } : {}),
       terminal,
-      hold: () => inner.hold(),
+      retain: () => inner.retain(),
       release: () => inner.release(),
     };
   }

@@ -70,7 +70,7 @@ async function runCompleter(
     }
     return decode(Buffer.concat(chunks));
   };
-  reader.hold();
+  reader.retain();
   try {
     const text = await ui.interruptible(read());
     if (text === undefined) shell.process.machine.signal(-child.pid, "INT");

@@ -71,18 +71,18 @@ export function ipv6Text(bytes: Uint8Array): string {
 }
 
 class AnswerReader {
-  at = 0;
+  offset = 0;
 
   constructor(private readonly bytes: Buffer) {}
 
-  number(length: 1 | 2 | 4): number {
-    return this.take(length).readUIntBE(0, length);
+  readUint(length: 1 | 2 | 4): number {
+    return this.readBytes(length).readUIntBE(0, length);
   }
 
-  take(length: number): Buffer {
-    if (this.at + length > this.bytes.length) throw new DnsError("too short");
-    const part = this.bytes.subarray(this.at, this.at + length);
-    this.at += length;
+  readBytes(length: number): Buffer {
+    if (this.offset + length > this.bytes.length) throw new DnsError("too short");
+    const part = this.bytes.subarray(this.offset, this.offset + length);
+    this.offset += length;
     return part;
   }
 
@@ -90,49 +90,49 @@ class AnswerReader {
   name(): string {
     const labels: string[] = [];
     let end: number | undefined;
-    for (let length = this.number(1); length > 0; length = this.number(1)) {
+    for (let length = this.readUint(1); length > 0; length = this.readUint(1)) {
       if (length < 0xc0) {
-        labels.push(this.take(length).toString());
+        labels.push(this.readBytes(length).toString());
         if (labels.length > 128) throw new DnsError("a name without end");
         continue;
       }
-      const to = ((length & 0x3f) << 8) | this.number(1);
-      if (to >= this.at - 2) throw new DnsError("a name without end");
-      end ??= this.at;
-      this.at = to;
+      const to = ((length & 0x3f) << 8) | this.readUint(1);
+      if (to >= this.offset - 2) throw new DnsError("a name without end");
+      end ??= this.offset;
+      this.offset = to;
     }
-    this.at = end ?? this.at;
+    this.offset = end ?? this.offset;
     return labels.join(".") || ".";
   }
 
-  private texts(end: number): string[] {
+  private readStrings(end: number): string[] {
     const texts: string[] = [];
-    while (this.at < end) texts.push(this.take(this.number(1)).toString());
+    while (this.offset < end) texts.push(this.readBytes(this.readUint(1)).toString());
     return texts;
   }
 
-  private data(type: string, length: number): readonly (string | number)[] {
-    const end = this.at + length;
-    if (type === "A" && length === 4) return [[...this.take(4)].join(".")];
-    if (type === "AAAA" && length === 16) return [ipv6Text(this.take(16))];
+  private readRecordData(type: string, length: number): readonly (string | number)[] {
+    const end = this.offset + length;
+    if (type === "A" && length === 4) return [[...this.readBytes(4)].join(".")];
+    if (type === "AAAA" && length === 16) return [ipv6Text(this.readBytes(16))];
     if (type === "NS" || type === "CNAME" || type === "PTR") return [this.name()];
-    if (type === "MX") return [this.number(2), this.name()];
-    if (type === "SRV") return [this.number(2), this.number(2), this.number(2), this.name()];
-    if (type === "TXT" || type === "HINFO") return this.texts(end);
-    if (type === "SOA") return [this.name(), this.name(), ...Array.from({ length: 5 }, () => this.number(4))];
-    return [this.take(length).toString("hex")];
+    if (type === "MX") return [this.readUint(2), this.name()];
+    if (type === "SRV") return [this.readUint(2), this.readUint(2), this.readUint(2), this.name()];
+    if (type === "TXT" || type === "HINFO") return this.readStrings(end);
+    if (type === "SOA") return [this.name(), this.name(), ...Array.from({ length: 5 }, () => this.readUint(4))];
+    return [this.readBytes(length).toString("hex")];
   }
 
   record(): DnsRecord {
     const name = this.name();
-    const number = this.number(2);
+    const number = this.readUint(2);
     const type = (Object.keys(TYPES) as RecordType[]).find((typeName) => TYPES[typeName] === number) ?? `TYPE${number}`;
-    this.at += 2;
-    const ttl = this.number(4);
-    const length = this.number(2);
-    const end = this.at + length;
-    const fields = this.data(type, length).map(String);
-    this.at = end;
+    this.offset += 2;
+    const ttl = this.readUint(4);
+    const length = this.readUint(2);
+    const end = this.offset + length;
+    const fields = this.readRecordData(type, length).map(String);
+    this.offset = end;
     return { name, type, ttl, fields };
   }
 }
@@ -142,10 +142,10 @@ const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 
 /** Decodes a DNS response. Throws DnsError if it is malformed. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
-  const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.number(2));
+  const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
   for (let i = 0; i < questions; i++) {
     reader.name();
-    reader.take(4);
+    reader.readBytes(4);
   }
   // OPT records belong to the transport, and are not shown
   const [answers, authorities, additional] = counts.map((count) =>

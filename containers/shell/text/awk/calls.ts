@@ -11,7 +11,7 @@ import type { AwkExpression, AwkTarget } from "./tree.js";
 import { type AwkValue, InputText, requireArray, requireScalar } from "./values.js";
 
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
-const RECORD: AwkTarget = { kind: "field", of: { kind: "constant", value: 0 } };
+const RECORD: AwkTarget = { kind: "field", operand: { kind: "constant", value: 0 } };
 /** Parses a replacement: `&` is the match, `\&` an ampersand. */
 function parseReplacement(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];

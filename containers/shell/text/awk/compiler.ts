@@ -107,8 +107,8 @@ export class ExpressionCompiler {
         const storage = this.compileTarget(node.to);
         this.emit((machine) => {
           const before = toNumber(storage.load(machine));
-          storage.store(machine, before + node.by);
-          machine.push(node.isBefore ? before + node.by : before);
+          storage.store(machine, before + node.delta);
+          machine.push(node.isPrefix ? before + node.delta : before);
         });
         return;
       }
@@ -117,10 +117,10 @@ export class ExpressionCompiler {
         const end = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, no);
-        this.compileExpression(node.yes);
+        this.compileExpression(node.whenTrue);
         this.jump(end);
         this.bindLabel(no);
-        this.compileExpression(node.no);
+        this.compileExpression(node.whenFalse);
         this.bindLabel(end);
         return;
       }
@@ -146,7 +146,7 @@ export class ExpressionCompiler {
         return;
       }
       case "unary":
-        this.compileExpression(node.of);
+        this.compileExpression(node.operand);
         this.emit(unary(node.operator));
         return;
       case "match":
@@ -193,7 +193,7 @@ export class ExpressionCompiler {
       };
     }
     if (node.kind === "field") {
-      this.compileExpression(node.of);
+      this.compileExpression(node.operand);
       this.emit((machine) => machine.push(toFieldIndex(machine.pop())));
       return {
         load: (machine) => machine.record.get(machine.stack.at(-1) as number),

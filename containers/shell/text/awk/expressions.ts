@@ -5,7 +5,7 @@ import type { AwkExpression, AwkTarget } from "./tree.js";
 
 const RELATIONS = new Set(["<", "<=", "==", "!=", ">=", ">"]);
 const ASSIGNMENTS = new Set(["=", "+=", "-=", "*=", "/=", "%=", "^="]);
-const SUMS = [
+const ARITHMETIC_LEVELS = [
   ["+", "-"],
   ["*", "/", "%"],
 ];
@@ -38,8 +38,8 @@ export class ExpressionParser {
   }
 
   /** Whether the text after the current token matches. */
-  protected follows(pattern: RegExp): boolean {
-    return this.tokens.follows(pattern);
+  protected isFollowedBy(pattern: RegExp): boolean {
+    return this.tokens.isFollowedBy(pattern);
   }
 
   protected isAt(...texts: readonly string[]): boolean {
@@ -61,18 +61,18 @@ export class ExpressionParser {
     return this.advance().text;
   }
 
-  protected skipLines(): void {
+  protected skipNewlines(): void {
     while (this.token.kind === "newline") this.advance();
   }
 
-  protected items(end: string): AwkExpression[] {
+  protected parseList(end: string): AwkExpression[] {
     const items: AwkExpression[] = [];
-    this.skipLines();
+    this.skipNewlines();
     while (!this.isAt(end)) {
-      items.push(this.expression());
-      this.skipLines();
+      items.push(this.parseExpression());
+      this.skipNewlines();
       if (!this.accept(",")) break;
-      this.skipLines();
+      this.skipNewlines();
     }
     this.expect(end);
     return items;
@@ -84,92 +84,97 @@ export class ExpressionParser {
     this.isInPrint = true;
     const items: AwkExpression[] = [];
     do {
-      this.skipLines();
-      items.push(this.expression());
+      this.skipNewlines();
+      items.push(this.parseExpression());
     } while (this.accept(","));
     this.isInPrint = false;
     const [only] = items;
     return items.length === 1 && only.kind === "list" ? only.items : items;
   }
 
-  protected expression(): AwkExpression {
+  protected parseExpression(): AwkExpression {
     if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
-    const left = this.conditional();
+    const left = this.parseConditional();
     let result = left;
     if (this.token.kind === "mark" && ASSIGNMENTS.has(this.token.text)) {
       const operator = this.advance().text;
-      this.skipLines();
-      result = { kind: "assign", operator, to: this.target(left), value: this.expression() };
+      this.skipNewlines();
+      result = { kind: "assign", operator, to: this.toAssignable(left), value: this.parseExpression() };
     }
     this.depth--;
     return result;
   }
 
   /** Parses the target of an output redirection, which may be a concatenation but not a comparison. */
-  protected destination(): AwkExpression {
-    return this.concatenation();
+  protected parseRedirectTarget(): AwkExpression {
+    return this.parseConcatenation();
   }
 
-  private target(node: AwkExpression): AwkTarget {
+  private toAssignable(node: AwkExpression): AwkTarget {
     if (node.kind === "name" || node.kind === "element" || node.kind === "field") return node;
     return this.fail();
   }
 
-  private conditional(): AwkExpression {
-    const condition = this.logical();
+  private parseConditional(): AwkExpression {
+    const condition = this.parseLogical();
     if (!this.accept("?")) return condition;
-    this.skipLines();
-    const yes = this.expression();
-    this.skipLines();
+    this.skipNewlines();
+    const whenTrue = this.parseExpression();
+    this.skipNewlines();
     this.expect(":");
-    this.skipLines();
-    return { kind: "choice", condition, yes, no: this.expression() };
+    this.skipNewlines();
+    return { kind: "choice", condition, whenTrue, whenFalse: this.parseExpression() };
   }
 
   private operator(texts: readonly string[]): string | undefined {
     return this.isAt(...texts) ? this.advance().text : undefined;
   }
 
-  private logical(): AwkExpression {
+  private parseLogical(): AwkExpression {
     return parseBinaryOperators<AwkExpression>([["||"], ["&&"]], {
-      take: (operators) => {
+      acceptOperator: (operators) => {
         const operator = this.operator(operators);
-        if (operator) this.skipLines();
+        if (operator) this.skipNewlines();
         return operator;
       },
-      operand: () => this.membership(),
-      join: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
+      parseOperand: () => this.parseMembership(),
+      createNode: (operator, left, right) => ({ kind: operator === "||" ? "or" : "and", left, right }),
     });
   }
 
-  private membership(): AwkExpression {
-    let left = this.match();
+  private parseMembership(): AwkExpression {
+    let left = this.parseMatch();
     while (this.accept("in"))
       left = { kind: "in", keys: left.kind === "list" ? left.items : [left], name: this.expectName() };
     return left;
   }
 
-  private match(): AwkExpression {
-    let left = this.relation();
+  private parseMatch(): AwkExpression {
+    let left = this.parseRelation();
     while (this.isAt("~", "!~")) {
       const isInverse = this.advance().text === "!~";
-      const found: AwkExpression = { kind: "match", text: left, pattern: this.relation() };
-      left = isInverse ? { kind: "unary", operator: "!", of: found } : found;
+      const found: AwkExpression = { kind: "match", text: left, pattern: this.parseRelation() };
+      left = isInverse ? { kind: "unary", operator: "!", operand: found } : found;
     }
     return left;
   }
 
-  private relation(): AwkExpression {
-    const left = this.parsePipedGetline(this.concatenation());
+  private parseRelation(): AwkExpression {
+    const left = this.parsePipedGetline(this.parseConcatenation());
     if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isInPrint && this.token.text === ">"))
       return left;
-    return { kind: "binary", operator: this.advance().text, left, right: this.parsePipedGetline(this.concatenation()) };
+    return {
+      kind: "binary",
+      operator: this.advance().text,
+      left,
+      right: this.parsePipedGetline(this.parseConcatenation()),
+    };
   }
 
   /** Parses `COMMAND | getline`. */
   private parsePipedGetline(command: AwkExpression): AwkExpression {
     let result = command;
-    while (this.isAt("|") && this.follows(/[ \t]*getline\b/y)) {
+    while (this.isAt("|") && this.isFollowedBy(/[ \t]*getline\b/y)) {
       this.advance();
       this.advance();
       result = { kind: "getline", from: { kind: "command", source: result }, to: this.optionalTarget() };
@@ -177,9 +182,9 @@ export class ExpressionParser {
     return result;
   }
 
-  private concatenation(): AwkExpression {
-    let left = this.sum();
-    while (this.beginsOperand()) left = { kind: "binary", operator: " ", left, right: this.sum() };
+  private parseConcatenation(): AwkExpression {
+    let left = this.parseArithmetic();
+    while (this.beginsOperand()) left = { kind: "binary", operator: " ", left, right: this.parseArithmetic() };
     return left;
   }
 
@@ -194,68 +199,69 @@ export class ExpressionParser {
     );
   }
 
-  private sum(): AwkExpression {
-    return parseBinaryOperators<AwkExpression>(SUMS, {
-      take: (operators) => this.operator(operators),
-      operand: () => this.unary(),
-      join: (operator, left, right) => ({ kind: "binary", operator, left, right }),
+  private parseArithmetic(): AwkExpression {
+    return parseBinaryOperators<AwkExpression>(ARITHMETIC_LEVELS, {
+      acceptOperator: (operators) => this.operator(operators),
+      parseOperand: () => this.parseUnary(),
+      createNode: (operator, left, right) => ({ kind: "binary", operator, left, right }),
     });
   }
 
-  private unary(): AwkExpression {
-    if (!this.isAt("!", "-", "+")) return this.power();
+  private parseUnary(): AwkExpression {
+    if (!this.isAt("!", "-", "+")) return this.parsePower();
     if (++this.depth > MAX_DEPTH) this.tokens.fail("Too many levels of parentheses");
     const operator = this.advance().text;
-    const of = this.unary();
+    const operand = this.parseUnary();
     this.depth--;
-    return { kind: "unary", operator, of };
+    return { kind: "unary", operator, operand };
   }
 
-  private power(): AwkExpression {
-    const left = this.increment();
+  private parsePower(): AwkExpression {
+    const left = this.parseIncrement();
     if (!this.accept("^")) return left;
     // exponentiation is right-associative, and the exponent may have a sign
-    const right = this.isAt("-", "+", "!") ? this.unary() : this.power();
+    const right = this.isAt("-", "+", "!") ? this.parseUnary() : this.parsePower();
     return { kind: "binary", operator: "^", left, right };
   }
 
-  private increment(): AwkExpression {
+  private parseIncrement(): AwkExpression {
     if (this.isAt("++", "--")) {
-      const by = this.advance().text === "++" ? 1 : -1;
-      return { kind: "step", by, isBefore: true, to: this.target(this.primary()) };
+      const delta = this.advance().text === "++" ? 1 : -1;
+      return { kind: "step", delta, isPrefix: true, to: this.toAssignable(this.parsePrimary()) };
     }
-    const node = this.primary();
+    const node = this.parsePrimary();
     if (!this.isAt("++", "--") || !(node.kind === "name" || node.kind === "element" || node.kind === "field"))
       return node;
-    return { kind: "step", by: this.advance().text === "++" ? 1 : -1, isBefore: false, to: node };
+    return { kind: "step", delta: this.advance().text === "++" ? 1 : -1, isPrefix: false, to: node };
   }
 
   private optionalTarget(): AwkTarget | undefined {
-    return this.token.kind === "name" || this.isAt("$") ? this.target(this.primary()) : undefined;
+    return this.token.kind === "name" || this.isAt("$") ? this.toAssignable(this.parsePrimary()) : undefined;
   }
 
-  private primary(): AwkExpression {
+  private parsePrimary(): AwkExpression {
     const { token } = this;
     if (token.kind === "number") return { kind: "constant", value: Number(this.advance().text) };
     if (token.kind === "string") return { kind: "constant", value: this.advance().text };
     if (token.kind === "name") {
       const name = this.advance().text;
-      if (this.accept("[")) return { kind: "element", name, keys: this.items("]") };
+      if (this.accept("[")) return { kind: "element", name, keys: this.parseList("]") };
       return name === "length" ? { kind: "call", name, args: [], line: token.line } : { kind: "name", name };
     }
     if (token.kind === "function") {
       const name = this.advance().text;
       this.advance();
-      return { kind: "call", name, args: this.parenthesized(() => this.items(")")), line: token.line };
+      return { kind: "call", name, args: this.parenthesized(() => this.parseList(")")), line: token.line };
     }
     if (this.isAt("/", "/=")) {
-      const source = this.tokens.regex(token);
+      const source = this.tokens.readRegex(token);
       this.token = this.tokens.next();
       return { kind: "regex", regex: new Regex(source, { extended: true, escapes: "awk" }) };
     }
-    if (this.accept("$")) return { kind: "field", of: this.isAt("++", "--", "-") ? this.unary() : this.primary() };
+    if (this.accept("$"))
+      return { kind: "field", operand: this.isAt("++", "--", "-") ? this.parseUnary() : this.parsePrimary() };
     if (this.accept("(")) {
-      const items = this.parenthesized(() => this.items(")"));
+      const items = this.parenthesized(() => this.parseList(")"));
       if (items.length === 0) this.fail();
       return items.length > 1 ? { kind: "list", items } : items[0];
     }
@@ -264,7 +270,7 @@ export class ExpressionParser {
       return {
         kind: "getline",
         to,
-        ...(this.accept("<") && { from: { kind: "file" as const, source: this.primary() } }),
+        ...(this.accept("<") && { from: { kind: "file" as const, source: this.parsePrimary() } }),
       };
     }
     return this.fail();

@@ -31,19 +31,19 @@ export class AwkParser extends ExpressionParser {
     const parameters: string[] = [];
     while (!this.accept(")")) {
       parameters.push(this.expectName());
-      if (this.accept(",")) this.skipLines();
+      if (this.accept(",")) this.skipNewlines();
     }
-    this.skipLines();
+    this.skipNewlines();
     this.functions.set(name, { parameters, body: this.block() });
   }
 
   private rule(): void {
     const patterns: AwkExpression[] = [];
     if (!this.isAt("{")) {
-      patterns.push(this.expression());
+      patterns.push(this.parseExpression());
       if (this.accept(",")) {
-        this.skipLines();
-        patterns.push(this.expression());
+        this.skipNewlines();
+        patterns.push(this.parseExpression());
       }
     }
     this.rules.push({ patterns, body: this.isAt("{") ? this.block() : PRINT });
@@ -71,7 +71,7 @@ export class AwkParser extends ExpressionParser {
       this.expect("while");
       const condition = this.condition();
       this.endStatement();
-      return { kind: "loop", condition, body, isAfter: true };
+      return { kind: "loop", condition, body, isDoWhile: true };
     }
     if (this.accept("for")) return this.loop();
     const statement = this.simple();
@@ -86,13 +86,13 @@ export class AwkParser extends ExpressionParser {
 
   private condition(): AwkExpression {
     this.expect("(");
-    const condition = this.expression();
+    const condition = this.parseExpression();
     this.expect(")");
     return condition;
   }
 
   private body(): AwkStatement {
-    this.skipLines();
+    this.skipNewlines();
     return this.statement();
   }
 
@@ -101,13 +101,13 @@ export class AwkParser extends ExpressionParser {
     const yes = this.body();
     // an `else` may be on a later line
     this.skipTerminators();
-    if (!this.accept("else")) return { kind: "if", condition, yes };
-    return { kind: "if", condition, yes, no: this.body() };
+    if (!this.accept("else")) return { kind: "if", condition, whenTrue: yes };
+    return { kind: "if", condition, whenTrue: yes, whenFalse: this.body() };
   }
 
   private loop(): AwkStatement {
     this.expect("(");
-    if (this.token.kind === "name" && this.follows(/\s*in\s+[A-Za-z_]\w*\s*\)/y)) {
+    if (this.token.kind === "name" && this.isFollowedBy(/\s*in\s+[A-Za-z_]\w*\s*\)/y)) {
       const name = this.expectName();
       this.expect("in");
       const array = this.expectName();
@@ -117,15 +117,15 @@ export class AwkParser extends ExpressionParser {
     const part = <T>(end: string, read: () => T): T | undefined => {
       const found = this.isAt(end) ? undefined : read();
       this.expect(end);
-      if (end === ";") this.skipLines();
+      if (end === ";") this.skipNewlines();
       return found;
     };
     const first = part(";", () => this.simple());
-    const condition = part(";", () => this.expression());
+    const condition = part(";", () => this.parseExpression());
     const step = part(")", () => this.simple());
     return {
       kind: "loop",
-      first,
+      init: first,
       condition,
       step,
       body: this.accept(";") ? { kind: "block", statements: [] } : this.body(),
@@ -137,7 +137,7 @@ export class AwkParser extends ExpressionParser {
       const kind = this.advance().text as "print" | "printf";
       const items = this.parsePrintItems();
       if (!this.isAt(">", ">>", "|")) return { kind, items };
-      return { kind, items, to: { how: this.advance().text as ">", target: this.destination() } };
+      return { kind, items, to: { operator: this.advance().text as ">", target: this.parseRedirectTarget() } };
     }
     if (this.isAt("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
     if (this.isAt("exit", "return")) {
@@ -147,13 +147,13 @@ export class AwkParser extends ExpressionParser {
         value:
           this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}")
             ? undefined
-            : this.expression(),
+            : this.parseExpression(),
       };
     }
     if (this.accept("delete")) {
       const name = this.expectName();
-      return { kind: "delete", name, ...(this.accept("[") && { keys: this.items("]") }) };
+      return { kind: "delete", name, ...(this.accept("[") && { keys: this.parseList("]") }) };
     }
-    return { kind: "expression", of: this.expression() };
+    return { kind: "expression", operand: this.parseExpression() };
   }
 }

@@ -87,7 +87,7 @@ export class Compiler extends ExpressionCompiler {
         for (const child of node.statements) this.compileStatement(child);
         return;
       case "expression":
-        this.compileExpression(node.of);
+        this.compileExpression(node.operand);
         this.emit((machine) => void machine.pop());
         return;
       case "print":
@@ -99,10 +99,10 @@ export class Compiler extends ExpressionCompiler {
         const end = { at: 0 };
         this.compileExpression(node.condition);
         this.jumpIf(false, no);
-        this.compileStatement(node.yes);
-        if (node.no) this.jump(end);
+        this.compileStatement(node.whenTrue);
+        if (node.whenFalse) this.jump(end);
         this.bindLabel(no);
-        if (node.no) this.compileStatement(node.no);
+        if (node.whenFalse) this.compileStatement(node.whenFalse);
         this.bindLabel(end);
         return;
       }
@@ -151,7 +151,13 @@ export class Compiler extends ExpressionCompiler {
     }
   }
 
-  private loop({ first, condition, step, body, isAfter }: Extract<AwkStatement, { kind: "loop" }>): void {
+  private loop({
+    init: first,
+    condition,
+    step,
+    body,
+    isDoWhile: isAfter,
+  }: Extract<AwkStatement, { kind: "loop" }>): void {
     const top = { at: 0 };
     const again = { at: 0 };
     const result = { at: 0 };
@@ -211,7 +217,7 @@ export class Compiler extends ExpressionCompiler {
     if (to) this.compileExpression(to.target);
     const count = items.length;
     this.emit((machine) => {
-      const output = to ? machine.streams.output(to.how, machine.popText()) : machine.streams.stdout;
+      const output = to ? machine.streams.output(to.operator, machine.popText()) : machine.streams.stdout;
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
         return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));

@@ -96,7 +96,7 @@ export class AwkStreams {
 
   private commandToWrite(command: string): OpenStream<BufferedOutput> {
     const { reader, writer: end } = pipe();
-    end.hold();
+    end.retain();
     const child = this.start(command, { 0: reader });
     const writer = new BufferedOutput({ write: (data) => this.put(end, data) });
     return {
@@ -111,7 +111,7 @@ export class AwkStreams {
 
   private commandToRead(command: string): OpenStream<RecordReader> {
     const { reader: end, writer } = pipe();
-    end.hold();
+    end.retain();
     const child = this.start(command, { 1: writer });
     return {
       end: new RecordReader(this.process, toProgramInput(this.process, end.source as ByteSource)),

@@ -7,7 +7,7 @@ export type TokenKind = "number" | "string" | "name" | "function" | "word" | "ma
 export interface AwkToken {
   readonly kind: TokenKind;
   readonly text: string;
-  readonly at: number;
+  readonly offset: number;
   readonly line: number;
 }
 
@@ -17,7 +17,7 @@ const KEYWORDS = new Set(
   ),
 );
 const PUNCTUATION = /&&|\|\||\+\+|--|\*\*=|\*\*|[-+*/%^!=<>]=|>>|!~|[-+*/%^!=<>{}()[\];,?:~$|]/y;
-const CHARS: Readonly<Record<string, string>> = {
+const ESCAPES: Readonly<Record<string, string>> = {
   n: "\n",
   t: "\t",
   r: "\r",
@@ -35,11 +35,14 @@ const CHARS: Readonly<Record<string, string>> = {
  * expression.
  */
 export const decodeAwkEscapes = (text: string): string =>
-  text.replace(/\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g, (all, octal?: string, hex?: string, char = "") => {
-    if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
-    if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
-    return CHARS[char] ?? (char === "\n" ? "" : all);
-  });
+  text.replace(
+    /\\(?:([0-7]{1,3})|x([0-9a-fA-F]{1,2})|([\s\S]))/g,
+    (sequence, octal?: string, hex?: string, char = "") => {
+      if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8) & 255);
+      if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
+      return ESCAPES[char] ?? (char === "\n" ? "" : sequence);
+    },
+  );
 
 /**
  * Splits a program into tokens, one at a time: only the parser knows whether a slash divides or begins a regular
@@ -54,15 +57,15 @@ export class AwkLexer extends TextScanner {
 
   next(): AwkToken {
     this.match(/(?:[ \t\r]|\\\r?\n|#[^\n]*)*/y);
-    const { source, position: at, line } = this;
-    const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, at, line });
-    if (at >= source.length) return token("end", "");
+    const { source, position: offset, line } = this;
+    const token = (kind: TokenKind, text: string): AwkToken => ({ kind, text, offset, line });
+    if (offset >= source.length) return token("end", "");
     if (this.match(/\n/y)) return token("newline", "\n");
     const number = this.match(/0[xX][0-9a-fA-F]+|(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/y);
     if (number) return token("number", number);
     const name = this.match(/[A-Za-z_]\w*/y);
     if (name) return token(KEYWORDS.has(name) ? "word" : source[this.position] === "(" ? "function" : "name", name);
-    if (source[at] === '"') {
+    if (source[offset] === '"') {
       const text = this.match(/"(?:[^"\\\n]|\\[\s\S])*"/y);
       if (!text) this.fail("Unexpected end of string");
       return token("string", decodeAwkEscapes(text.slice(1, -1)));
@@ -73,15 +76,15 @@ export class AwkLexer extends TextScanner {
   }
 
   /** Reads a regular expression, up to the next slash. */
-  regex(slash: AwkToken): string {
-    this.position = slash.at + 1;
+  readRegex(slash: AwkToken): string {
+    this.position = slash.offset + 1;
     const text = this.match(/(?:[^\\\n[/]|\\[^\n]|\[\^?\]?(?:\[:\w+:\]|\\[^\n]|[^\]\\\n])*\])*/y);
     if (this.source[this.position] !== "/") this.fail("Unexpected end of string");
     this.position++;
     return text;
   }
 
-  follows(pattern: RegExp): boolean {
+  isFollowedBy(pattern: RegExp): boolean {
     pattern.lastIndex = this.position;
     return pattern.test(this.source);
   }

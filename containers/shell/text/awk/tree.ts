@@ -4,7 +4,7 @@ import type { Regex } from "../regex.js";
 export type AwkTarget =
   | { readonly kind: "name"; readonly name: string }
   | { readonly kind: "element"; readonly name: string; readonly keys: readonly AwkExpression[] }
-  | { readonly kind: "field"; readonly of: AwkExpression };
+  | { readonly kind: "field"; readonly operand: AwkExpression };
 
 export type AwkExpression =
   | AwkTarget
@@ -13,16 +13,16 @@ export type AwkExpression =
   /** An assignment, such as `a = b` or `a += b`. */
   | { readonly kind: "assign"; readonly operator: string; readonly to: AwkTarget; readonly value: AwkExpression }
   /** An increment or decrement, such as `i++` or `--i`. */
-  | { readonly kind: "step"; readonly by: 1 | -1; readonly isBefore: boolean; readonly to: AwkTarget }
+  | { readonly kind: "step"; readonly delta: 1 | -1; readonly isPrefix: boolean; readonly to: AwkTarget }
   | {
       readonly kind: "choice";
       readonly condition: AwkExpression;
-      readonly yes: AwkExpression;
-      readonly no: AwkExpression;
+      readonly whenTrue: AwkExpression;
+      readonly whenFalse: AwkExpression;
     }
   | { readonly kind: "and" | "or"; readonly left: AwkExpression; readonly right: AwkExpression }
   | { readonly kind: "binary"; readonly operator: string; readonly left: AwkExpression; readonly right: AwkExpression }
-  | { readonly kind: "unary"; readonly operator: string; readonly of: AwkExpression }
+  | { readonly kind: "unary"; readonly operator: string; readonly operand: AwkExpression }
   | { readonly kind: "match"; readonly text: AwkExpression; readonly pattern: AwkExpression }
   | { readonly kind: "in"; readonly keys: readonly AwkExpression[]; readonly name: string }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly AwkExpression[]; readonly line: number }
@@ -36,20 +36,25 @@ export type AwkExpression =
 
 export type AwkStatement =
   | { readonly kind: "block"; readonly statements: readonly AwkStatement[] }
-  | { readonly kind: "expression"; readonly of: AwkExpression }
+  | { readonly kind: "expression"; readonly operand: AwkExpression }
   | {
       readonly kind: "print" | "printf";
       readonly items: readonly AwkExpression[];
-      readonly to?: { readonly how: ">" | ">>" | "|"; readonly target: AwkExpression };
+      readonly to?: { readonly operator: ">" | ">>" | "|"; readonly target: AwkExpression };
     }
-  | { readonly kind: "if"; readonly condition: AwkExpression; readonly yes: AwkStatement; readonly no?: AwkStatement }
+  | {
+      readonly kind: "if";
+      readonly condition: AwkExpression;
+      readonly whenTrue: AwkStatement;
+      readonly whenFalse?: AwkStatement;
+    }
   | {
       readonly kind: "loop";
-      readonly first?: AwkStatement;
+      readonly init?: AwkStatement;
       readonly condition?: AwkExpression;
       readonly step?: AwkStatement;
       readonly body: AwkStatement;
-      readonly isAfter?: true;
+      readonly isDoWhile?: true;
     }
   | { readonly kind: "each"; readonly name: string; readonly array: string; readonly body: AwkStatement }
   | { readonly kind: "delete"; readonly name: string; readonly keys?: readonly AwkExpression[] }

@@ -60,8 +60,8 @@ class Bc {
     await this.process.turn();
     switch (node.kind) {
       case "show": {
-        const value = await this.value(node.of);
-        if (node.of.kind === "assign") return undefined;
+        const value = await this.value(node.operand);
+        if (node.operand.kind === "assign") return undefined;
         this.variables.set("last", value);
         await this.write(`${this.formatValue(value)}\n`);
         return undefined;
@@ -77,10 +77,10 @@ class Bc {
         }
         return undefined;
       case "if":
-        if (isTrue(await this.value(node.condition))) return this.execute(node.yes);
-        return node.no && this.execute(node.no);
+        if (isTrue(await this.value(node.condition))) return this.execute(node.whenTrue);
+        return node.whenFalse && this.execute(node.whenFalse);
       case "loop":
-        if (node.first) await this.value(node.first);
+        if (node.init) await this.value(node.init);
         while (!node.condition || isTrue(await this.value(node.condition))) {
           const jump = await this.execute(node.body);
           if (jump === "break") break;
@@ -120,12 +120,12 @@ class Bc {
       case "step": {
         const key = await this.variableKey(node.to);
         const before = this.variables.get(key) ?? ZERO;
-        const after = calculate("+", before, fromInteger(node.by), scale);
+        const after = calculate("+", before, fromInteger(node.delta), scale);
         this.variables.set(key, after);
-        return node.isBefore ? after : before;
+        return node.isPrefix ? after : before;
       }
       case "unary": {
-        const value = await this.value(node.of);
+        const value = await this.value(node.operand);
         return node.operator === "-" ? { ...value, digits: -value.digits } : fromInteger(isTrue(value) ? 0 : 1);
       }
       case "binary":

@@ -13,22 +13,27 @@ export type BcExpression =
     }
   | {
       readonly kind: "step";
-      readonly by: number;
-      readonly isBefore: boolean;
+      readonly delta: number;
+      readonly isPrefix: boolean;
       readonly to: Extract<BcExpression, { kind: "name" }>;
     }
   | { readonly kind: "binary"; readonly operator: string; readonly left: BcExpression; readonly right: BcExpression }
-  | { readonly kind: "unary"; readonly operator: string; readonly of: BcExpression }
+  | { readonly kind: "unary"; readonly operator: string; readonly operand: BcExpression }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly BcExpression[] };
 
 export type BcStatement =
-  | { readonly kind: "show"; readonly of: BcExpression }
+  | { readonly kind: "show"; readonly operand: BcExpression }
   | { readonly kind: "print"; readonly items: readonly (string | BcExpression)[] }
   | { readonly kind: "block"; readonly statements: readonly BcStatement[] }
-  | { readonly kind: "if"; readonly condition: BcExpression; readonly yes: BcStatement; readonly no?: BcStatement }
+  | {
+      readonly kind: "if";
+      readonly condition: BcExpression;
+      readonly whenTrue: BcStatement;
+      readonly whenFalse?: BcStatement;
+    }
   | {
       readonly kind: "loop";
-      readonly first?: BcExpression;
+      readonly init?: BcExpression;
       readonly condition?: BcExpression;
       readonly step?: BcExpression;
       readonly body: BcStatement;
@@ -112,8 +117,8 @@ export class BcParser extends TokenScanner {
     }
     if (this.accept("if")) {
       const condition = this.condition();
-      const yes = this.body();
-      return { kind: "if", condition, yes, ...(this.accept("else") && { no: this.body() }) };
+      const whenTrue = this.body();
+      return { kind: "if", condition, whenTrue, ...(this.accept("else") && { whenFalse: this.body() }) };
     }
     if (this.accept("while")) return { kind: "loop", condition: this.condition(), body: this.body() };
     if (this.accept("for")) return this.loop();
@@ -122,7 +127,7 @@ export class BcParser extends TokenScanner {
       return { kind: "return", value: ["\n", ";", "}", ""].includes(this.token) ? undefined : this.expression() };
     const word = this.accept("break", "continue", "quit", "halt");
     if (word) return { kind: word === "halt" ? "quit" : (word as "quit") };
-    return { kind: "show", of: this.expression() };
+    return { kind: "show", operand: this.expression() };
   }
 
   private condition(): BcExpression {
@@ -138,21 +143,21 @@ export class BcParser extends TokenScanner {
   }
 
   private loop(): BcStatement {
-    const part = (end: string): BcExpression | undefined => {
+    const parseClause = (end: string): BcExpression | undefined => {
       const found = this.token === end ? undefined : this.expression();
       this.expect(end);
       return found;
     };
     this.expect("(");
-    const first = part(";");
-    const condition = part(";");
-    const step = part(")");
-    return { kind: "loop", first, condition, step, body: this.body() };
+    const init = parseClause(";");
+    const condition = parseClause(";");
+    const step = parseClause(")");
+    return { kind: "loop", init, condition, step, body: this.body() };
   }
 
   private definition(): BcStatement {
     const name = this.advance();
-    const names = (end: readonly string[]): string[] => {
+    const parseNames = (end: readonly string[]): string[] => {
       const found: string[] = [];
       while (!this.accept(...end)) {
         found.push(this.advance());
@@ -162,11 +167,11 @@ export class BcParser extends TokenScanner {
       return found;
     };
     this.expect("(");
-    const parameters = names([")"]);
+    const parameters = parseNames([")"]);
     while (this.accept("\n"));
     this.expect("{");
     while (this.accept("\n", ";"));
-    const locals = this.accept("auto") ? names(["\n", ";"]) : [];
+    const locals = this.accept("auto") ? parseNames(["\n", ";"]) : [];
     return { kind: "define", name, parameters, locals, body: this.block() };
   }
 
@@ -180,15 +185,15 @@ export class BcParser extends TokenScanner {
 
   private binary(): BcExpression {
     return parseBinaryOperators<BcExpression>(LEVELS, {
-      take: (operators) => this.accept(...operators),
-      operand: () => this.signed(),
-      join: (operator, left, right) => ({ kind: "binary", operator, left, right }),
+      acceptOperator: (operators) => this.accept(...operators),
+      parseOperand: () => this.signed(),
+      createNode: (operator, left, right) => ({ kind: "binary", operator, left, right }),
     });
   }
 
   private signed(): BcExpression {
     const operator = this.accept("-", "!");
-    if (operator) return { kind: "unary", operator, of: this.signed() };
+    if (operator) return { kind: "unary", operator, operand: this.signed() };
     const left = this.operand();
     return this.accept("^") ? { kind: "binary", operator: "^", left, right: this.signed() } : left;
   }
@@ -197,9 +202,9 @@ export class BcParser extends TokenScanner {
     const step = this.accept("++", "--");
     const operand = this.primary();
     if (operand.kind !== "name") return operand;
-    if (step) return { kind: "step", by: step === "++" ? 1 : -1, isBefore: true, to: operand };
+    if (step) return { kind: "step", delta: step === "++" ? 1 : -1, isPrefix: true, to: operand };
     const after = this.accept("++", "--");
-    return after ? { kind: "step", by: after === "++" ? 1 : -1, isBefore: false, to: operand } : operand;
+    return after ? { kind: "step", delta: after === "++" ? 1 : -1, isPrefix: false, to: operand } : operand;
   }
 
   private primary(): BcExpression {

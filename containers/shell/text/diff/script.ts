@@ -19,54 +19,63 @@ const BATCH_SIZE = 16_384;
 export async function computeChanges(
   oldLines: readonly string[],
   newLines: readonly string[],
-  turn: () => Promise<void> | undefined,
+  yieldToEventLoop: () => Promise<void> | undefined,
 ): Promise<LineChange[]> {
   let start = 0;
   while (start < oldLines.length && start < newLines.length && oldLines[start] === newLines[start])
-    if (++start % BATCH_SIZE === 0) await turn();
+    if (++start % BATCH_SIZE === 0) await yieldToEventLoop();
   let oldEnd = oldLines.length;
   let newEnd = newLines.length;
   while (oldEnd > start && newEnd > start && oldLines[oldEnd - 1] === newLines[newEnd - 1]) {
     oldEnd--;
-    if (--newEnd % BATCH_SIZE === 0) await turn();
+    if (--newEnd % BATCH_SIZE === 0) await yieldToEventLoop();
   }
-  const n = oldEnd - start;
-  const m = newEnd - start;
-  if (n === 0 && m === 0) return [];
+  const oldLength = oldEnd - start;
+  const newLength = newEnd - start;
+  if (oldLength === 0 && newLength === 0) return [];
   const traces: Int32Array[] = [];
   let furthest = new Int32Array(3);
-  for (let edits = 0; edits <= Math.min(n + m, MAX_EDITS); edits++) {
+  for (let edits = 0; edits <= Math.min(oldLength + newLength, MAX_EDITS); edits++) {
     // the furthest point on each diagonal after this many edits
     const next = new Int32Array(2 * edits + 3);
     traces.push(furthest);
-    for (let k = -edits; k <= edits; k += 2) {
-      const left = furthest[k + edits - 1] ?? 0;
-      const right = furthest[k + edits + 1] ?? 0;
-      let x = edits === 0 ? 0 : k === -edits || (k !== edits && left < right) ? right : left + 1;
-      while (x < n && x - k < m && oldLines[start + x] === newLines[start + x - k]) x++;
-      next[k + edits + 1] = x;
-      if (x >= n && x - k >= m) return backtrack(traces, n, m, start, edits);
+    for (let diagonal = -edits; diagonal <= edits; diagonal += 2) {
+      const left = furthest[diagonal + edits - 1] ?? 0;
+      const right = furthest[diagonal + edits + 1] ?? 0;
+      let x = edits === 0 ? 0 : diagonal === -edits || (diagonal !== edits && left < right) ? right : left + 1;
+      while (x < oldLength && x - diagonal < newLength && oldLines[start + x] === newLines[start + x - diagonal]) x++;
+      next[diagonal + edits + 1] = x;
+      if (x >= oldLength && x - diagonal >= newLength) return backtrack(traces, oldLength, newLength, start, edits);
     }
     furthest = next;
-    await turn();
+    await yieldToEventLoop();
   }
   return [{ from: [start, oldEnd], to: [start, newEnd] }];
 }
 
 /** Follows the edits back from the end, and joins neighbouring ones. */
-function backtrack(traces: readonly Int32Array[], n: number, m: number, start: number, edits: number): LineChange[] {
+function backtrack(
+  traces: readonly Int32Array[],
+  oldLength: number,
+  newLength: number,
+  start: number,
+  edits: number,
+): LineChange[] {
   const result: LineChange[] = [];
-  let x = n;
-  let y = m;
-  for (let d = edits; d > 0; d--) {
-    const furthest = traces[d];
-    const k = x - y;
-    const left = furthest[k + d - 1] ?? 0;
-    const right = furthest[k + d + 1] ?? 0;
-    const isInsert = k === -d || (k !== d && left < right);
+  let x = oldLength;
+  let y = newLength;
+  for (let edit = edits; edit > 0; edit--) {
+    const furthest = traces[edit];
+    const diagonal = x - y;
+    const left = furthest[diagonal + edit - 1] ?? 0;
+    const right = furthest[diagonal + edit + 1] ?? 0;
+    const isInsert = diagonal === -edit || (diagonal !== edit && left < right);
     const from = isInsert ? right : left + 1;
-    const [beforeX, beforeY] = isInsert ? [from, from - k - 1] : [from - 1, from - k];
-    const change: LineChange = { from: [start + beforeX, start + from], to: [start + beforeY, start + from - k] };
+    const [beforeX, beforeY] = isInsert ? [from, from - diagonal - 1] : [from - 1, from - diagonal];
+    const change: LineChange = {
+      from: [start + beforeX, start + from],
+      to: [start + beforeY, start + from - diagonal],
+    };
     const last = result.at(-1);
     if (last && last.from[0] === change.from[1] && last.to[0] === change.to[1])
       result[result.length - 1] = { from: [change.from[0], last.from[1]], to: [change.to[0], last.to[1]] };

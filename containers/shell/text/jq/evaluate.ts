@@ -70,32 +70,35 @@ export class JqEvaluator {
         yield { value: node.value };
         return;
       case "string":
-        return yield* this.string(node, scope, input);
+        return yield* this.interpolate(node, scope, input);
       case "format":
         yield { value: format(node.name, input.value) };
         return;
       case "index":
-        for (const of of this.run(node.of, scope, input))
-          for (const { value: key } of this.run(node.at, scope, withoutPath(input))) yield childAt(of, key);
+        for (const container of this.run(node.operand, scope, input))
+          for (const { value: key } of this.run(node.index, scope, withoutPath(input))) yield childAt(container, key);
         return;
       case "slice":
-        for (const of of this.run(node.of, scope, input))
+        for (const container of this.run(node.operand, scope, input))
           for (const to of node.to ? this.run(node.to, scope, withoutPath(input)) : [NULL])
             for (const from of node.from ? this.run(node.from, scope, withoutPath(input)) : [NULL])
-              yield childAt(of, sliceKey(from.value, to.value));
+              yield childAt(container, sliceKey(from.value, to.value));
         return;
       case "each":
-        for (const of of this.run(node.of, scope, input)) {
-          if (isArray(of.value)) for (let i = 0; i < of.value.length; i++) yield childAt(of, i);
-          else if (isObject(of.value)) for (const key of of.value.keys()) yield childAt(of, key);
-          else throw new JqError(`Cannot iterate over ${of.value === null ? "null" : describeValue(of.value)}`);
+        for (const container of this.run(node.operand, scope, input)) {
+          if (isArray(container.value)) for (let i = 0; i < container.value.length; i++) yield childAt(container, i);
+          else if (isObject(container.value)) for (const key of container.value.keys()) yield childAt(container, key);
+          else
+            throw new JqError(
+              `Cannot iterate over ${container.value === null ? "null" : describeValue(container.value)}`,
+            );
         }
         return;
       case "array":
-        yield { value: node.of ? this.collect(node.of, scope, input) : [] };
+        yield { value: node.operand ? this.collect(node.operand, scope, input) : [] };
         return;
       case "object":
-        return yield* this.object(node, scope, input);
+        return yield* this.buildObject(node, scope, input);
       case "pipe":
         for (const item of this.run(node.left, scope, input)) yield* this.run(node.right, scope, item);
         return;
@@ -119,7 +122,7 @@ export class JqEvaluator {
             yield { value: RELATIONS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right) };
         return;
       case "minus":
-        for (const { value } of this.run(node.of, scope, withoutPath(input))) {
+        for (const { value } of this.run(node.operand, scope, withoutPath(input))) {
           if (typeof value !== "number") throw new JqError(`${describeValue(value)} cannot be negated`);
           yield { value: -value };
         }
@@ -128,7 +131,7 @@ export class JqEvaluator {
         return yield* this.update(node, scope, input);
       case "if":
         for (const { value } of this.run(node.condition, scope, withoutPath(input))) {
-          const chosen = isTrue(value) ? node.yes : node.no;
+          const chosen = isTrue(value) ? node.whenTrue : node.whenFalse;
           if (chosen) yield* this.run(chosen, scope, input);
           else yield input;
         }
@@ -171,7 +174,7 @@ export class JqEvaluator {
         return;
       }
       case "break": {
-        const found = find(scope, `*${node.name}`);
+        const found = lookUp(scope, `*${node.name}`);
         if (!found) throw new FilterError(`$*label-${node.name} is not defined`);
         throw new Break(found.value as symbol);
       }
@@ -184,13 +187,13 @@ export class JqEvaluator {
     return values;
   }
 
-  private *string(
+  private *interpolate(
     { parts, format: name }: Extract<JqFilter, { kind: "string" }>,
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
     const filters = parts.filter((part) => typeof part !== "string");
-    for (const values of this.product(filters, scope, input)) {
+    for (const values of this.cartesianProduct(filters, scope, input)) {
       const left = [...values];
       yield {
         value: parts.map((part) => (typeof part === "string" ? part : format(name, left.shift() as JqJson))).join(""),
@@ -198,25 +201,25 @@ export class JqEvaluator {
     }
   }
 
-  private *object(
+  private *buildObject(
     { entries }: Extract<JqFilter, { kind: "object" }>,
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
     const filters = entries.flatMap(({ key, value }) => [key, value]);
-    for (const values of this.product(filters, scope, input)) {
-      const object = new Map<string, JqJson>();
+    for (const values of this.cartesianProduct(filters, scope, input)) {
+      const buildObject = new Map<string, JqJson>();
       for (let i = 0; i < values.length; i += 2) {
         const key = values[i];
         if (typeof key !== "string") throw new JqError("Object keys must be strings");
-        object.set(key, values[i + 1]);
+        buildObject.set(key, values[i + 1]);
       }
-      yield { value: object };
+      yield { value: buildObject };
     }
   }
 
   /** The Cartesian product of the filters' outputs. The first filter varies slowest. */
-  private *product(
+  private *cartesianProduct(
     filters: readonly JqFilter[],
     scope: JqScope | undefined,
     input: LocatedValue,
@@ -225,7 +228,7 @@ export class JqEvaluator {
     if (found.length === filters.length) yield found;
     else
       for (const { value } of this.run(filters[found.length], scope, withoutPath(input)))
-        yield* this.product(filters, scope, input, [...found, value]);
+        yield* this.cartesianProduct(filters, scope, input, [...found, value]);
   }
 
   /**
@@ -251,7 +254,7 @@ export class JqEvaluator {
     if (!isFound) yield* this.run(right, scope, input);
   }
 
-  private paths(node: JqFilter, scope: JqScope | undefined, value: JqJson): JqPath[] {
+  private collectPaths(node: JqFilter, scope: JqScope | undefined, value: JqJson): JqPath[] {
     const paths: JqPath[] = [];
     for (const item of this.run(node, scope, { value, path: [] })) {
       if (!item.path)
@@ -268,7 +271,7 @@ export class JqEvaluator {
     scope: JqScope | undefined,
     { value: input }: LocatedValue,
   ): Generator<LocatedValue> {
-    const paths = this.paths(left, scope, input);
+    const paths = this.collectPaths(left, scope, input);
     if (operator === "|=") {
       let result = input;
       const deletedPaths: JqPath[] = [];
@@ -318,18 +321,19 @@ export class JqEvaluator {
     parts: Extract<JqPattern, { kind: "object" }>["entries"],
     value: JqJson,
     scope: JqScope | undefined,
-    at: number,
+    index: number,
   ): Generator<JqScope | undefined> {
-    if (at === parts.length) {
+    if (index === parts.length) {
       yield scope;
       return;
     }
-    const { key, name, value: inner } = parts[at];
+    const { key, name, value: inner } = parts[index];
     for (const { value: chosen } of this.run(key, scope, { value })) {
       const found = getKey(value, chosen);
-      const named: JqScope | undefined = name === undefined ? scope : { name: `$${name}`, value: found, next: scope };
-      for (const bound of inner ? this.bind(inner, found, named) : [named])
-        yield* this.bindParts(parts, value, bound, at + 1);
+      const namedScope: JqScope | undefined =
+        name === undefined ? scope : { name: `$${name}`, value: found, next: scope };
+      for (const bound of inner ? this.bind(inner, found, namedScope) : [namedScope])
+        yield* this.bindParts(parts, value, bound, index + 1);
     }
   }
 
@@ -338,7 +342,7 @@ export class JqEvaluator {
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
-    for (const { value: first } of this.run(node.first, scope, withoutPath(input))) {
+    for (const { value: first } of this.run(node.init, scope, withoutPath(input))) {
       let state: JqJson = first;
       for (const { value } of this.run(node.source, scope, withoutPath(input)))
         for (const inner of this.bind(node.pattern, value, scope)) {
@@ -347,7 +351,7 @@ export class JqEvaluator {
             state = next.value;
             isEmpty = false;
             if (node.kind === "foreach")
-              yield* node.shown ? this.run(node.shown, inner, { value: state }) : [{ value: state }];
+              yield* node.extract ? this.run(node.extract, inner, { value: state }) : [{ value: state }];
           }
           if (isEmpty && node.kind === "reduce") state = null;
         }
@@ -356,7 +360,7 @@ export class JqEvaluator {
   }
 
   private variable(name: string, scope: JqScope | undefined): JqJson {
-    const found = find(scope, `$${name}`);
+    const found = lookUp(scope, `$${name}`);
     const value = found ? found.value : this.variables.get(name);
     if (value === undefined) throw new FilterError(`$${name} is not defined at <top-level>`);
     return value as JqJson;
@@ -369,13 +373,13 @@ export class JqEvaluator {
     input: LocatedValue,
   ): Generator<LocatedValue> {
     const key = `${name}/${args.length}`;
-    const found = find(scope, key);
+    const found = lookUp(scope, key);
     if (found && isClosure(found.value)) return yield* this.apply(found.value, found, args, scope, input);
-    const closureScope: JqDefinition | undefined = prelude(key);
-    if (closureScope) return yield* this.apply({ ...closureScope, scope: undefined }, undefined, args, scope, input);
+    const definition: JqDefinition | undefined = prelude(key);
+    if (definition) return yield* this.apply({ ...definition, scope: undefined }, undefined, args, scope, input);
     if (key === "empty/0") return;
     if (key === "path/1") {
-      for (const path of this.paths(args[0], scope, input.value)) yield { value: path };
+      for (const path of this.collectPaths(args[0], scope, input.value)) yield { value: path };
       return;
     }
     if (key === "getpath/1") {
@@ -400,19 +404,19 @@ export class JqEvaluator {
     const builtin = BUILTINS[key];
     if (!builtin) throw new FilterError(unsimulatedOrUnknown(key));
     // the values of the last argument change slowest
-    for (const values of this.product(args.toReversed(), scope, input))
+    for (const values of this.cartesianProduct(args.toReversed(), scope, input))
       yield { value: builtin.call(this, input.value, ...values.toReversed()) };
   }
 
   private *apply(
     { parameters, body, scope: closureScope }: Closure,
-    at: JqScope | undefined,
+    definitionScope: JqScope | undefined,
     args: readonly JqFilter[],
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
     // lexical scope: a function sees itself and earlier definitions, and a filter argument sees the caller's scope
-    let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : at;
+    let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : definitionScope;
     const values = parameters.flatMap((parameter, i) =>
       parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
     );
@@ -423,7 +427,7 @@ export class JqEvaluator {
         next: inner,
       };
     const filters = values.map(({ filter }) => filter);
-    for (const found of this.product(filters, scope, input)) {
+    for (const found of this.cartesianProduct(filters, scope, input)) {
       const bound = found.reduce<JqScope | undefined>(
         (next, value, i) => ({ name: values[i].name, value, next }),
         inner,
@@ -443,7 +447,7 @@ function childAt({ value, path }: LocatedValue, key: JqJson): LocatedValue {
   return path ? { value: getKey(value, key), path: [...path, key] } : { value: getKey(value, key) };
 }
 
-function find(scope: JqScope | undefined, name: string): JqScope | undefined {
-  for (let at = scope; at; at = at.next) if (at.name === name) return at;
+function lookUp(scope: JqScope | undefined, name: string): JqScope | undefined {
+  for (let current = scope; current; current = current.next) if (current.name === name) return current;
   return undefined;
 }

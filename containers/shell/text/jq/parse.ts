@@ -37,7 +37,7 @@ export class FilterParser extends TokenScanner {
 
   /** Parses the filter. Throws FilterError. */
   parse(): JqFilter {
-    const filter = this.token === "" ? IDENTITY : this.pipe();
+    const filter = this.token === "" ? IDENTITY : this.parsePipe();
     if (this.token !== "") this.fail();
     return filter;
   }
@@ -50,9 +50,9 @@ export class FilterParser extends TokenScanner {
   }
 
   protected fail(): never {
-    const what = this.token === "" ? "end of file" : `'${this.token}'`;
+    const unexpected = this.token === "" ? "end of file" : `'${this.token}'`;
     throw new FilterError(
-      `syntax error, unexpected ${what} at <top-level>, line ${this.source.slice(0, this.start).split("\n").length}:\n${this.source}`,
+      `syntax error, unexpected ${unexpected} at <top-level>, line ${this.source.slice(0, this.start).split("\n").length}:\n${this.source}`,
     );
   }
 
@@ -73,79 +73,79 @@ export class FilterParser extends TokenScanner {
     return this.token === token;
   }
 
-  private word(): string {
+  private expectWord(): string {
     if (!/^[A-Za-z_]/.test(this.token)) this.fail();
     return this.advance();
   }
 
-  private pipe(): JqFilter {
+  private parsePipe(): JqFilter {
     if (++this.depth > MAX_DEPTH) throw new FilterError("too many levels of parentheses");
     try {
       if (this.isAt("def")) {
         const definition = this.definition();
-        return { kind: "define", definition, body: this.isAt("") || this.isAt(")") ? IDENTITY : this.pipe() };
+        return { kind: "define", definition, body: this.isAt("") || this.isAt(")") ? IDENTITY : this.parsePipe() };
       }
       if (this.accept("label")) {
         this.expect("$");
-        const name = this.word();
+        const name = this.expectWord();
         this.expect("|");
-        return { kind: "label", name, body: this.pipe() };
+        return { kind: "label", name, body: this.parsePipe() };
       }
-      const left = this.comma();
+      const left = this.parseComma();
       if (this.accept("as")) {
         const pattern = this.pattern();
         this.expect("|");
-        return this.bound(left, pattern, this.pipe());
+        return this.bindLastTerm(left, pattern, this.parsePipe());
       }
-      return this.accept("|") ? { kind: "pipe", left, right: this.pipe() } : left;
+      return this.accept("|") ? { kind: "pipe", left, right: this.parsePipe() } : left;
     } finally {
       this.depth--;
     }
   }
 
   /** `a, b as $x | c` binds only the term directly before `as`. */
-  private bound(left: JqFilter, pattern: JqPattern, body: JqFilter): JqFilter {
+  private bindLastTerm(left: JqFilter, pattern: JqPattern, body: JqFilter): JqFilter {
     if ((left.kind === "comma" || left.kind === "binary" || left.kind === "otherwise") && "right" in left)
-      return { ...left, right: this.bound(left.right, pattern, body) } as JqFilter;
+      return { ...left, right: this.bindLastTerm(left.right, pattern, body) } as JqFilter;
     return { kind: "bind", source: left, pattern, body };
   }
 
   private definition(): JqDefinition {
     this.expect("def");
-    const name = this.word();
+    const name = this.expectWord();
     const parameters: string[] = [];
     if (this.accept("("))
-      do parameters.push((this.accept("$") ?? "") + this.word());
+      do parameters.push((this.accept("$") ?? "") + this.expectWord());
       while (this.accept(";"));
     if (parameters.length > 0) this.expect(")");
     this.expect(":");
-    const body = this.pipe();
+    const body = this.parsePipe();
     this.expect(";");
     return { name, parameters, body };
   }
 
-  private comma(): JqFilter {
-    let left = this.alternative();
-    while (this.accept(",")) left = { kind: "comma", left, right: this.alternative() };
+  private parseComma(): JqFilter {
+    let left = this.parseAlternative();
+    while (this.accept(",")) left = { kind: "comma", left, right: this.parseAlternative() };
     return left;
   }
 
-  private alternative(): JqFilter {
-    const left = this.update();
-    return this.accept("//") ? { kind: "otherwise", left, right: this.alternative() } : left;
+  private parseAlternative(): JqFilter {
+    const left = this.parseUpdate();
+    return this.accept("//") ? { kind: "otherwise", left, right: this.parseAlternative() } : left;
   }
 
-  private update(): JqFilter {
-    const left = this.binary();
+  private parseUpdate(): JqFilter {
+    const left = this.parseBinary();
     const operator = this.accept(...UPDATES);
-    return operator ? { kind: "update", operator, left, right: this.binary() } : left;
+    return operator ? { kind: "update", operator, left, right: this.parseBinary() } : left;
   }
 
-  private binary(): JqFilter {
+  private parseBinary(): JqFilter {
     return parseBinaryOperators<JqFilter>(LEVELS, {
-      take: (operators) => this.accept(...operators),
-      operand: () => this.postfix(),
-      join: (operator, left, right) =>
+      acceptOperator: (operators) => this.accept(...operators),
+      parseOperand: () => this.parsePostfix(),
+      createNode: (operator, left, right) =>
         operator === "or" || operator === "and"
           ? { kind: operator, left, right }
           : { kind: "binary", operator, left, right },
@@ -153,43 +153,43 @@ export class FilterParser extends TokenScanner {
   }
 
   /** A term with its suffixes, such as `.name` and `[0]`. */
-  private postfix(): JqFilter {
-    if (this.accept("-")) return { kind: "minus", of: this.postfix() };
+  private parsePostfix(): JqFilter {
+    if (this.accept("-")) return { kind: "minus", operand: this.parsePostfix() };
     let term = this.term();
     for (;;) {
       if (this.accept("?")) term = { kind: "try", body: term };
-      else if (this.accept("[")) term = this.brackets(term);
+      else if (this.accept("[")) term = this.parseBrackets(term);
       else if (this.token === "." && /[A-Za-z_"[]/.test(this.source[this.position] ?? "")) {
         this.advance();
-        term = this.accept("[") ? this.brackets(term) : { kind: "index", of: term, at: this.key() };
+        term = this.accept("[") ? this.parseBrackets(term) : { kind: "index", operand: term, index: this.key() };
       } else return term;
     }
   }
 
   /** Parses an index, slice or `[]` after its opening bracket. */
-  private brackets(of: JqFilter): JqFilter {
-    if (this.accept("]")) return { kind: "each", of };
+  private parseBrackets(operand: JqFilter): JqFilter {
+    if (this.accept("]")) return { kind: "each", operand };
     if (this.accept(":")) {
-      const to = this.pipe();
+      const to = this.parsePipe();
       this.expect("]");
-      return { kind: "slice", of, to };
+      return { kind: "slice", operand, to };
     }
-    const at = this.pipe();
+    const index = this.parsePipe();
     if (!this.accept(":")) {
       this.expect("]");
-      return { kind: "index", of, at };
+      return { kind: "index", operand, index };
     }
-    const to = this.token === "]" ? undefined : this.pipe();
+    const to = this.token === "]" ? undefined : this.parsePipe();
     this.expect("]");
-    return { kind: "slice", of, from: at, to };
+    return { kind: "slice", operand, from: index, to };
   }
 
   /** Parses a field name, which may be quoted. */
   private key(): JqFilter {
-    return this.token === '"' ? this.string("text") : { kind: "literal", value: this.word() };
+    return this.token === '"' ? this.parseString("text") : { kind: "literal", value: this.expectWord() };
   }
 
-  private string(format: string): JqFilter {
+  private parseString(format: string): JqFilter {
     const parts: (string | JqFilter)[] = [];
     let text = "";
     this.position = this.start + 1;
@@ -209,7 +209,7 @@ export class FilterParser extends TokenScanner {
         parts.push(text);
         text = "";
         this.advance();
-        parts.push(this.pipe());
+        parts.push(this.parsePipe());
         if (this.token !== ")") this.fail();
         // the string continues directly after the parenthesis
         this.position = this.start + 1;
@@ -227,44 +227,44 @@ export class FilterParser extends TokenScanner {
       this.advance();
       return { kind: "literal", value };
     }
-    if (token === '"') return this.string("text");
+    if (token === '"') return this.parseString("text");
     if (this.accept("..")) return { kind: "call", name: "recurse", args: [] };
     if (token === ".") {
       const isKey = /[A-Za-z_"]/.test(this.source[this.position] ?? "");
       this.advance();
-      return isKey ? { kind: "index", of: IDENTITY, at: this.key() } : IDENTITY;
+      return isKey ? { kind: "index", operand: IDENTITY, index: this.key() } : IDENTITY;
     }
     if (this.accept("(")) {
-      const inner = this.pipe();
+      const inner = this.parsePipe();
       this.expect(")");
       return inner;
     }
     if (this.accept("[")) {
       if (this.accept("]")) return { kind: "array" };
-      const of = this.pipe();
+      const operand = this.parsePipe();
       this.expect("]");
-      return { kind: "array", of };
+      return { kind: "array", operand };
     }
-    if (this.accept("{")) return this.object();
-    if (this.accept("$")) return { kind: "variable", name: this.word() };
+    if (this.accept("{")) return this.parseObject();
+    if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
     if (this.accept("@")) {
-      const name = this.word();
-      return this.token === '"' ? this.string(name) : { kind: "format", name };
+      const name = this.expectWord();
+      return this.token === '"' ? this.parseString(name) : { kind: "format", name };
     }
-    if (this.accept("if")) return this.conditional();
+    if (this.accept("if")) return this.parseConditional();
     if (this.accept("try")) {
-      const body = this.postfix();
-      return { kind: "try", body, ...(this.accept("catch") && { caught: this.postfix() }) };
+      const body = this.parsePostfix();
+      return { kind: "try", body, ...(this.accept("catch") && { caught: this.parsePostfix() }) };
     }
-    if (token === "reduce" || token === "foreach") return this.fold(this.advance() as "reduce");
+    if (token === "reduce" || token === "foreach") return this.parseFold(this.advance() as "reduce");
     if (this.accept("break")) {
       this.expect("$");
-      return { kind: "break", name: this.word() };
+      return { kind: "break", name: this.expectWord() };
     }
-    const name = this.word();
+    const name = this.expectWord();
     const args: JqFilter[] = [];
     if (this.accept("(")) {
-      do args.push(this.pipe());
+      do args.push(this.parsePipe());
       while (this.accept(";"));
       this.expect(")");
     }
@@ -272,30 +272,30 @@ export class FilterParser extends TokenScanner {
   }
 
   /** Parses a conditional after its `if` or `elif`. */
-  private conditional(): JqFilter {
-    const condition = this.pipe();
+  private parseConditional(): JqFilter {
+    const condition = this.parsePipe();
     this.expect("then");
-    const yes = this.pipe();
-    if (this.accept("elif")) return { kind: "if", condition, yes, no: this.conditional() };
-    const no = this.accept("else") ? this.pipe() : undefined;
+    const whenTrue = this.parsePipe();
+    if (this.accept("elif")) return { kind: "if", condition, whenTrue, whenFalse: this.parseConditional() };
+    const whenFalse = this.accept("else") ? this.parsePipe() : undefined;
     this.expect("end");
-    return { kind: "if", condition, yes, no };
+    return { kind: "if", condition, whenTrue, whenFalse };
   }
 
-  private fold(kind: "reduce" | "foreach"): JqFilter {
-    const source = this.postfix();
+  private parseFold(kind: "reduce" | "foreach"): JqFilter {
+    const source = this.parsePostfix();
     this.expect("as");
     const pattern = this.pattern();
     this.expect("(");
-    const first = this.pipe();
+    const init = this.parsePipe();
     this.expect(";");
-    const step = this.pipe();
-    const shown = kind === "foreach" && this.accept(";") ? this.pipe() : undefined;
+    const step = this.parsePipe();
+    const extract = kind === "foreach" && this.accept(";") ? this.parsePipe() : undefined;
     this.expect(")");
-    return kind === "reduce" ? { kind, source, pattern, first, step } : { kind, source, pattern, first, step, shown };
+    return kind === "reduce" ? { kind, source, pattern, init, step } : { kind, source, pattern, init, step, extract };
   }
 
-  private object(): JqFilter {
+  private parseObject(): JqFilter {
     const entries: { key: JqFilter; value: JqFilter }[] = [];
     while (!this.accept("}")) {
       if (entries.length > 0) {
@@ -303,26 +303,29 @@ export class FilterParser extends TokenScanner {
         if (this.accept("}")) break;
       }
       if (this.accept("$")) {
-        const name = this.word();
+        const name = this.expectWord();
         entries.push({ key: { kind: "literal", value: name }, value: { kind: "variable", name } });
         continue;
       }
       const isGrouped = this.accept("(") !== undefined;
-      const key = isGrouped ? this.pipe() : this.accept("@") ? this.string(this.word()) : this.key();
+      const key = isGrouped ? this.parsePipe() : this.accept("@") ? this.parseString(this.expectWord()) : this.key();
       if (isGrouped) this.expect(")");
-      entries.push({ key, value: this.accept(":") ? this.member() : { kind: "index", of: IDENTITY, at: key } });
+      entries.push({
+        key,
+        value: this.accept(":") ? this.parseMemberValue() : { kind: "index", operand: IDENTITY, index: key },
+      });
     }
     return { kind: "object", entries };
   }
 
   /** Parses an object member's value, which may contain pipes but not commas. */
-  private member(): JqFilter {
-    const left = this.alternative();
-    return this.accept("|") ? { kind: "pipe", left, right: this.member() } : left;
+  private parseMemberValue(): JqFilter {
+    const left = this.parseAlternative();
+    return this.accept("|") ? { kind: "pipe", left, right: this.parseMemberValue() } : left;
   }
 
   private pattern(): JqPattern {
-    if (this.accept("$")) return { kind: "variable", name: this.word() };
+    if (this.accept("$")) return { kind: "variable", name: this.expectWord() };
     if (this.accept("[")) {
       const items = [this.pattern()];
       while (this.accept(",")) items.push(this.pattern());
@@ -332,7 +335,7 @@ export class FilterParser extends TokenScanner {
     this.expect("{");
     const entries: { key: JqFilter; name?: string; value?: JqPattern }[] = [];
     do {
-      const name = this.accept("$") ? this.word() : undefined;
+      const name = this.accept("$") ? this.expectWord() : undefined;
       const key: JqFilter = name === undefined ? this.key() : { kind: "literal", value: name };
       entries.push({ key, name, ...(this.accept(":") && { value: this.pattern() }) });
     } while (this.accept(","));

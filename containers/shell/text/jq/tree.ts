@@ -22,32 +22,32 @@ export type JqFilter =
   /** An interpolated string: literal parts and filters. */
   | { readonly kind: "string"; readonly parts: readonly (string | JqFilter)[]; readonly format: string }
   | { readonly kind: "format"; readonly name: string }
-  | { readonly kind: "index"; readonly of: JqFilter; readonly at: JqFilter }
-  | { readonly kind: "slice"; readonly of: JqFilter; readonly from?: JqFilter; readonly to?: JqFilter }
-  | { readonly kind: "each"; readonly of: JqFilter }
-  | { readonly kind: "array"; readonly of?: JqFilter }
+  | { readonly kind: "index"; readonly operand: JqFilter; readonly index: JqFilter }
+  | { readonly kind: "slice"; readonly operand: JqFilter; readonly from?: JqFilter; readonly to?: JqFilter }
+  | { readonly kind: "each"; readonly operand: JqFilter }
+  | { readonly kind: "array"; readonly operand?: JqFilter }
   | { readonly kind: "object"; readonly entries: readonly { readonly key: JqFilter; readonly value: JqFilter }[] }
   | { readonly kind: "pipe" | "comma" | "and" | "or" | "otherwise"; readonly left: JqFilter; readonly right: JqFilter }
   | { readonly kind: "binary"; readonly operator: string; readonly left: JqFilter; readonly right: JqFilter }
   | { readonly kind: "update"; readonly operator: string; readonly left: JqFilter; readonly right: JqFilter }
-  | { readonly kind: "minus"; readonly of: JqFilter }
-  | { readonly kind: "if"; readonly condition: JqFilter; readonly yes: JqFilter; readonly no?: JqFilter }
+  | { readonly kind: "minus"; readonly operand: JqFilter }
+  | { readonly kind: "if"; readonly condition: JqFilter; readonly whenTrue: JqFilter; readonly whenFalse?: JqFilter }
   | { readonly kind: "try"; readonly body: JqFilter; readonly caught?: JqFilter }
   | { readonly kind: "bind"; readonly source: JqFilter; readonly pattern: JqPattern; readonly body: JqFilter }
   | {
       readonly kind: "reduce";
       readonly source: JqFilter;
       readonly pattern: JqPattern;
-      readonly first: JqFilter;
+      readonly init: JqFilter;
       readonly step: JqFilter;
     }
   | {
       readonly kind: "foreach";
       readonly source: JqFilter;
       readonly pattern: JqPattern;
-      readonly first: JqFilter;
+      readonly init: JqFilter;
       readonly step: JqFilter;
-      readonly shown?: JqFilter;
+      readonly extract?: JqFilter;
     }
   | { readonly kind: "define"; readonly definition: JqDefinition; readonly body: JqFilter }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly JqFilter[] }

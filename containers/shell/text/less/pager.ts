@@ -37,25 +37,25 @@ export class LessPager implements FullScreen {
   readonly hasContent = new Promise<void>((resolve) => {
     this.markHasContent = resolve;
   });
-  private show = (): void => {};
+  private redraw = (): void => {};
 
   constructor(private readonly options: LessOptions) {
     this.message = options.name === "" ? "" : `\x1b[7m${options.name}\x1b[27m`;
   }
 
-  attach(show: () => void): void {
-    this.show = show;
+  attach(redraw: () => void): void {
+    this.redraw = redraw;
     // more input may have arrived since the first frame
-    show();
+    redraw();
   }
 
   /** Appends input lines. Returns a promise to await if enough has been read ahead. */
   add(lines: readonly string[]): Promise<void> | undefined {
-    const isShort = this.lines.length < this.top.line + this.height;
+    const isScreenUnfilled = this.lines.length < this.top.line + this.height;
     // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
     for (const line of lines) this.lines.push(line.replace(/\x1b\[[\d;]*[mK]|\r$/g, ""));
     this.markHasContent();
-    if (isShort) this.show();
+    if (isScreenUnfilled) this.redraw();
     if (this.needsMore) return undefined;
     return new Promise((resolve) => {
       this.resumeReading = resolve;
@@ -69,7 +69,7 @@ export class LessPager implements FullScreen {
     this.pendingAction = undefined;
     pendingAction?.();
     this.markHasContent();
-    this.show();
+    this.redraw();
   }
 
   press(key: string): void {
@@ -130,12 +130,12 @@ export class LessPager implements FullScreen {
   }
 
   /** Scrolls by a number of rows, stopping at the last page. */
-  move(by: number): void {
+  move(delta: number): void {
     if (this.lines.length === 0) return;
     const { rows } = this;
-    const to = by < 0 ? rows.up(this.top, -by) : rows.down(this.top, by);
+    const to = delta < 0 ? rows.up(this.top, -delta) : rows.down(this.top, delta);
     const last = rows.up(rows.end, this.height - 1);
-    this.top = isAbove(last, to) ? (by < 0 ? to : isAbove(this.top, last) ? last : this.top) : to;
+    this.top = isAbove(last, to) ? (delta < 0 ? to : isAbove(this.top, last) ? last : this.top) : to;
   }
 
   /** Scrolls to a one-based line number. */
@@ -155,13 +155,13 @@ export class LessPager implements FullScreen {
       this.message = "No previous regular expression";
       return;
     }
-    const by = search.isBackward === isReversed ? 1 : -1;
-    for (let line = this.top.line + by; line >= 0 && line < lines.length; line += by)
+    const delta = search.isBackward === isReversed ? 1 : -1;
+    for (let line = this.top.line + delta; line >= 0 && line < lines.length; line += delta)
       if (search.find(lines[line]).length > 0) {
         this.top = { line, row: 0 };
         return;
       }
-    if (by > 0 && !this.isComplete) this.whenComplete(() => this.findNext(isReversed));
+    if (delta > 0 && !this.isComplete) this.whenComplete(() => this.findNext(isReversed));
     else this.message = "Pattern not found";
   }
 
@@ -204,13 +204,13 @@ export class LessPager implements FullScreen {
       return;
     }
     try {
-      const wanted = text || this.search?.text;
+      const pattern = text || this.search?.text;
       const isBackward = mark === "?";
       const { ignoreCase } = this.options;
-      if (wanted)
+      if (pattern)
         this.search = {
-          find: regexSearch(new Regex(toRegexText(wanted), { extended: true, ignoreCase })),
-          text: wanted,
+          find: regexSearch(new Regex(toRegexText(pattern), { extended: true, ignoreCase })),
+          text: pattern,
           isBackward,
         };
       // the search begins with the first line that is shown
@@ -223,8 +223,8 @@ export class LessPager implements FullScreen {
   }
 }
 
-const page = (pager: LessPager): number => pager.height;
-const half = (pager: LessPager): number => Math.ceil(pager.height / 2);
+const pageHeight = (pager: LessPager): number => pager.height;
+const halfPageHeight = (pager: LessPager): number => Math.ceil(pager.height / 2);
 const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, G: begin, end";
 
 const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
@@ -233,15 +233,17 @@ const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined
       ["q Q", (pager) => pager.quit()],
       ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
       ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
-      ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? page(pager))],
-      ["b w ^B page-up", (pager, count) => pager.move(-(count ?? page(pager)))],
-      ["d ^D", (pager, count) => pager.move(count ?? half(pager))],
-      ["u ^U", (pager, count) => pager.move(-(count ?? half(pager)))],
+      ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? pageHeight(pager))],
+      ["b w ^B page-up", (pager, count) => pager.move(-(count ?? pageHeight(pager)))],
+      ["d ^D", (pager, count) => pager.move(count ?? halfPageHeight(pager))],
+      ["u ^U", (pager, count) => pager.move(-(count ?? halfPageHeight(pager)))],
       ["g < home first-line", (pager, count = 1) => pager.goTo(count)],
       ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
       ["n", (pager) => pager.findNext()],
       ["N", (pager) => pager.findNext(true)],
       ["h H", (pager) => pager.setMessage(HELP)],
     ] satisfies (readonly [string, (pager: LessPager, count: number | undefined) => void])[]
-  ).flatMap(([names, act]) => names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), act])),
+  ).flatMap(([names, action]) =>
+    names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), action]),
+  ),
 );

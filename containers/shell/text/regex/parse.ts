@@ -1,5 +1,16 @@
 import { CommandError } from "../../options.js";
-import { ANY, type ByteSet, CLASSES, folded, inverse, SPACE, setOf, single, union, WORD } from "./sets.js";
+import {
+  ANY,
+  type ByteSet,
+  CLASSES,
+  createByteSet,
+  foldCase,
+  inverse,
+  SPACE,
+  singleByteSet,
+  union,
+  WORD,
+} from "./sets.js";
 
 /** A syntax error in a POSIX regular expression, with libc's message. */
 export class RegexError extends CommandError {}
@@ -172,24 +183,24 @@ export class RegexParser {
   }
 
   private char(char: string): RegexNode {
-    return this.set(single(char.charCodeAt(0)));
+    return this.set(singleByteSet(char.charCodeAt(0)));
   }
 
   private set(set: ByteSet): RegexNode {
-    return { kind: "set", set: this.syntax.ignoreCase ? folded(set) : set };
+    return { kind: "set", set: this.syntax.ignoreCase ? foldCase(set) : set };
   }
 
   private brackets(): ByteSet {
     const isInverse = this.source[this.position] === "^";
     if (isInverse) this.position++;
-    let set = setOf(() => false);
+    let set = createByteSet(() => false);
     for (let isFirst = true; isFirst || this.source[this.position] !== "]"; isFirst = false) {
       const named = /\[:(\w*):\]/y;
       named.lastIndex = this.position;
       const name = named.exec(this.source)?.[1];
       if (name !== undefined) {
         if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
-        set = union(set, setOf(CLASSES[name]));
+        set = union(set, createByteSet(CLASSES[name]));
         this.position = named.lastIndex;
         continue;
       }
@@ -206,12 +217,12 @@ export class RegexParser {
       }
       set = union(
         set,
-        setOf((code) => code >= from && code <= to),
+        createByteSet((code) => code >= from && code <= to),
       );
     }
     this.position++;
     // the case must be ignored before the set is inverted
-    const full = this.syntax.ignoreCase ? folded(set) : set;
+    const full = this.syntax.ignoreCase ? foldCase(set) : set;
     return isInverse ? inverse(full) : full;
   }
 

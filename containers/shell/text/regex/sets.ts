@@ -1,25 +1,25 @@
 /** Sets of bytes, with 1 for each byte in the set. */
 export type ByteSet = Uint8Array;
 
-export const setOf = (has: (code: number) => boolean): ByteSet =>
+export const createByteSet = (has: (code: number) => boolean): ByteSet =>
   Uint8Array.from({ length: 256 }, (_, code) => (has(code) ? 1 : 0));
-export const single = (code: number): ByteSet => setOf((byte) => byte === code);
+export const singleByteSet = (code: number): ByteSet => createByteSet((byte) => byte === code);
 export const inverse = (set: ByteSet): ByteSet => set.map((has) => 1 - has);
 export const union = (left: ByteSet, right: ByteSet): ByteSet => left.map((has, code) => has | right[code]);
 export const intersects = (left: ByteSet, right: ByteSet): boolean =>
   left.some((has, code) => has === 1 && right[code] === 1);
 
-const within = (from: string, to: string) => {
+const inRange = (from: string, to: string) => {
   const first = from.charCodeAt(0);
   const last = to.charCodeAt(0);
   return (code: number): boolean => code >= first && code <= last;
 };
-const upper = within("A", "Z");
-const lower = within("a", "z");
-const digit = within("0", "9");
+const upper = inRange("A", "Z");
+const lower = inRange("a", "z");
+const digit = inRange("0", "9");
 const alpha = (code: number): boolean => upper(code) || lower(code);
 const alnum = (code: number): boolean => alpha(code) || digit(code);
-const graph = within("!", "~");
+const graph = inRange("!", "~");
 const space = (code: number): boolean => code === 32 || (code >= 9 && code <= 13);
 
 /** `[:alpha:]` and the other classes, as in the C locale. */
@@ -33,17 +33,17 @@ export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   space,
   blank: (code) => code === 32 || code === 9,
   cntrl: (code) => code < 32 || code === 127,
-  print: within(" ", "~"),
+  print: inRange(" ", "~"),
   punct: (code) => graph(code) && !alnum(code),
-  xdigit: (code) => digit(code) || within("a", "f")(code) || within("A", "F")(code),
+  xdigit: (code) => digit(code) || inRange("a", "f")(code) || inRange("A", "F")(code),
 };
 
 /** Whether this is a word character, as for `\w`. */
 export const isWord = (code: number): boolean => alnum(code) || code === 95;
-export const WORD = setOf(isWord);
-export const SPACE = setOf(space);
-export const ANY = setOf(() => true);
+export const WORD = createByteSet(isWord);
+export const SPACE = createByteSet(space);
+export const ANY = createByteSet(() => true);
 
 /** Makes a set case-insensitive. */
-export const folded = (set: ByteSet): ByteSet =>
-  setOf((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));
+export const foldCase = (set: ByteSet): ByteSet =>
+  createByteSet((code) => set[code] === 1 || (alpha(code) && set[code ^ 32] === 1));

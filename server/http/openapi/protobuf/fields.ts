@@ -4,14 +4,14 @@ import type { FieldType, MessageType } from "./encode.js";
 
 type Fields = MessageType["fields"];
 
-export const many = (type: FieldType): FieldType => ({ list: type });
-export const of = (name: string): FieldType => ({ message: name });
+export const repeated = (type: FieldType): FieldType => ({ list: type });
+export const messageType = (name: string): FieldType => ({ message: name });
 
 const has = (value: unknown, key: string): boolean => typeof value === "object" && value !== null && key in value;
 
 /** A message with either the value or a reference to it. */
 export const orReference = (type: FieldType, reference: string): FieldType => ({
-  pick: (value) => (has(value, "$ref") ? { field: 2, type: of(reference) } : { field: 1, type }),
+  pick: (value) => (has(value, "$ref") ? { field: 2, type: messageType(reference) } : { field: 1, type }),
 });
 
 export const orBool = (type: FieldType): FieldType => ({
@@ -19,19 +19,19 @@ export const orBool = (type: FieldType): FieldType => ({
 });
 
 /** Assigns consecutive field numbers. */
-const numbered = (first: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>
-  Object.fromEntries(fields.map(([key, type], i) => [key, [first + i, type]]));
+const numbered = (firstNumber: number, fields: readonly (readonly [key: string, type: FieldType])[]): Fields =>
+  Object.fromEntries(fields.map(([key, type], i) => [key, [firstNumber + i, type]]));
 
 /** The operations of a path item. */
-export const operations = (first: number): Fields =>
+export const operations = (firstNumber: number): Fields =>
   numbered(
-    first,
-    METHODS.map((method) => [method, of("Operation")]),
+    firstNumber,
+    METHODS.map((method) => [method, messageType("Operation")]),
   );
 
 /** The fields of a schema that restrict values. */
-export const restrictions = (first: number): Fields =>
-  numbered(first, [
+export const restrictions = (firstNumber: number): Fields =>
+  numbered(firstNumber, [
     ["multipleOf", "double"],
     ["maximum", "double"],
     ["exclusiveMaximum", "bool"],
@@ -45,6 +45,6 @@ export const restrictions = (first: number): Fields =>
     ["uniqueItems", "bool"],
     ["maxProperties", "int"],
     ["minProperties", "int"],
-    ["required", many("string")],
-    ["enum", many("any")],
+    ["required", repeated("string")],
+    ["enum", repeated("any")],
   ]);

@@ -1,9 +1,9 @@
 import type { FieldType, Messages, MessageType } from "./encode.js";
-import { many, of, operations, orBool, orReference, restrictions } from "./fields.js";
+import { messageType, operations, orBool, orReference, repeated, restrictions } from "./fields.js";
 
 /** The messages of openapi.v2 that mockube's documents contain. Source: gnostic-models openapiv2/OpenAPIv2.proto. */
 
-const schema = of("Schema");
+const schema = messageType("Schema");
 
 /** Parameters of query and path differ only in the numbers after `name`. */
 const nonBody = (shift: number): MessageType => ({
@@ -22,38 +22,38 @@ const nonBody = (shift: number): MessageType => ({
 const nonBodyParameter: FieldType = {
   pick: (value) =>
     (value as { in?: string }).in === "path"
-      ? { field: 4, type: of("PathParameter") }
-      : { field: 3, type: of("QueryParameter") },
+      ? { field: 4, type: messageType("PathParameter") }
+      : { field: 3, type: messageType("QueryParameter") },
 };
 const parameter: FieldType = {
   pick: (value) =>
     (value as { in?: string }).in === "body"
-      ? { field: 1, type: of("BodyParameter") }
+      ? { field: 1, type: messageType("BodyParameter") }
       : { field: 2, type: nonBodyParameter },
 };
-const parameters = many(orReference(parameter, "JsonReference"));
+const parameters = repeated(orReference(parameter, "JsonReference"));
 const schemaItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
 /** A message with one repeated field, for one value or several. */
 const oneOrMore = (type: FieldType): FieldType => ({
-  pick: (value) => ({ field: 1, type: Array.isArray(value) ? many(type) : type }),
+  pick: (value) => ({ field: 1, type: Array.isArray(value) ? repeated(type) : type }),
 });
-const apiKey: FieldType = { pick: () => ({ field: 2, type: of("ApiKeySecurity") }) };
+const apiKey: FieldType = { pick: () => ({ field: 2, type: messageType("ApiKeySecurity") }) };
 
 export const V2_MESSAGES: Messages = {
   Document: {
     fields: {
       swagger: [1, "string"],
-      info: [2, of("Info")],
-      paths: [8, of("Paths")],
-      definitions: [9, of("Definitions")],
-      parameters: [10, of("ParameterDefinitions")],
-      security: [12, many(of("SecurityRequirement"))],
-      securityDefinitions: [13, of("SecurityDefinitions")],
+      info: [2, messageType("Info")],
+      paths: [8, messageType("Paths")],
+      definitions: [9, messageType("Definitions")],
+      parameters: [10, messageType("ParameterDefinitions")],
+      security: [12, repeated(messageType("SecurityRequirement"))],
+      securityDefinitions: [13, messageType("SecurityDefinitions")],
     },
     extensions: 16,
   },
   Info: { fields: { title: [1, "string"], version: [2, "string"] }, extensions: 7 },
-  Paths: { fields: {}, extensions: 1, rest: [2, of("PathItem")] },
+  Paths: { fields: {}, extensions: 1, rest: [2, messageType("PathItem")] },
   PathItem: {
     fields: {
       ...operations(2),
@@ -63,18 +63,18 @@ export const V2_MESSAGES: Messages = {
   },
   Operation: {
     fields: {
-      tags: [1, many("string")],
+      tags: [1, repeated("string")],
       description: [3, "string"],
       operationId: [5, "string"],
-      produces: [6, many("string")],
-      consumes: [7, many("string")],
+      produces: [6, repeated("string")],
+      consumes: [7, repeated("string")],
       parameters: [8, parameters],
-      responses: [9, of("Responses")],
-      schemes: [10, many("string")],
+      responses: [9, messageType("Responses")],
+      schemes: [10, repeated("string")],
     },
     extensions: 13,
   },
-  Responses: { fields: {}, extensions: 2, rest: [1, orReference(of("Response"), "JsonReference")] },
+  Responses: { fields: {}, extensions: 2, rest: [1, orReference(messageType("Response"), "JsonReference")] },
   Response: { fields: { description: [1, "string"], schema: [2, schemaItem] }, extensions: 5 },
   JsonReference: { fields: { $ref: [1, "string"], description: [2, "string"] } },
   BodyParameter: {
@@ -103,8 +103,8 @@ export const V2_MESSAGES: Messages = {
       additionalProperties: [21, orBool(schema)],
       type: [22, oneOrMore("string")],
       items: [23, oneOrMore(schema)],
-      allOf: [24, many(schema)],
-      properties: [25, of("Properties")],
+      allOf: [24, repeated(schema)],
+      properties: [25, messageType("Properties")],
       example: [30, "any"],
     },
     extensions: 31,

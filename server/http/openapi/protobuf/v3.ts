@@ -1,9 +1,9 @@
 import type { FieldType, Messages } from "./encode.js";
-import { many, of, operations, orBool, orReference, restrictions } from "./fields.js";
+import { messageType, operations, orBool, orReference, repeated, restrictions } from "./fields.js";
 
 /** The messages of openapi.v3 that mockube's documents contain. Source: gnostic-models openapiv3/OpenAPIv3.proto. */
 
-const orRef = (name: string): FieldType => orReference(of(name), "Reference");
+const orRef = (name: string): FieldType => orReference(messageType(name), "Reference");
 
 const schema = orRef("Schema");
 const itemsItem: FieldType = { pick: () => ({ field: 1, type: schema }) };
@@ -20,29 +20,29 @@ export const V3_MESSAGES: Messages = {
   Document: {
     fields: {
       openapi: [1, "string"],
-      info: [2, of("Info")],
-      paths: [4, of("Paths")],
-      components: [5, of("Components")],
+      info: [2, messageType("Info")],
+      paths: [4, messageType("Paths")],
+      components: [5, messageType("Components")],
     },
     extensions: 9,
   },
   Info: { fields: { title: [1, "string"], version: [6, "string"] }, extensions: 7 },
-  Paths: { fields: {}, extensions: 2, rest: [1, of("PathItem")] },
+  Paths: { fields: {}, extensions: 2, rest: [1, messageType("PathItem")] },
   PathItem: {
     fields: {
       ...operations(4),
-      parameters: [13, many(orRef("Parameter"))],
+      parameters: [13, repeated(orRef("Parameter"))],
     },
     extensions: 14,
   },
   Operation: {
     fields: {
-      tags: [1, many("string")],
+      tags: [1, repeated("string")],
       description: [3, "string"],
       operationId: [5, "string"],
-      parameters: [6, many(orRef("Parameter"))],
+      parameters: [6, repeated(orRef("Parameter"))],
       requestBody: [7, orRef("RequestBody")],
-      responses: [8, of("Responses")],
+      responses: [8, messageType("Responses")],
     },
     extensions: 13,
   },
@@ -57,15 +57,18 @@ export const V3_MESSAGES: Messages = {
     extensions: 14,
   },
   RequestBody: {
-    fields: { description: [1, "string"], content: [2, of("MediaTypes")], required: [3, "bool"] },
+    fields: { description: [1, "string"], content: [2, messageType("MediaTypes")], required: [3, "bool"] },
     extensions: 4,
   },
-  MediaTypes: { fields: {}, rest: [1, of("MediaType")] },
+  MediaTypes: { fields: {}, rest: [1, messageType("MediaType")] },
   MediaType: { fields: { schema: [1, schema] }, extensions: 5 },
   Responses: { fields: { default: [1, orRef("Response")] }, extensions: 3, rest: [2, orRef("Response")] },
-  Response: { fields: { description: [1, "string"], content: [3, of("MediaTypes")] }, extensions: 5 },
+  Response: { fields: { description: [1, "string"], content: [3, messageType("MediaTypes")] }, extensions: 5 },
   Reference: { fields: { $ref: [1, "string"] } },
-  Components: { fields: { schemas: [1, of("Schemas")], securitySchemes: [7, of("SecuritySchemes")] }, extensions: 10 },
+  Components: {
+    fields: { schemas: [1, messageType("Schemas")], securitySchemes: [7, messageType("SecuritySchemes")] },
+    extensions: 10,
+  },
   Schemas: { fields: {}, rest: [1, schema] },
   Properties: { fields: {}, rest: [1, schema] },
   SecuritySchemes: { fields: {}, rest: [1, orRef("SecurityScheme")] },
@@ -80,12 +83,12 @@ export const V3_MESSAGES: Messages = {
       title: [9, "string"],
       ...restrictions(10),
       type: [25, "string"],
-      allOf: [26, many(schema)],
-      oneOf: [27, many(schema)],
-      anyOf: [28, many(schema)],
-      not: [29, of("Schema")],
+      allOf: [26, repeated(schema)],
+      oneOf: [27, repeated(schema)],
+      anyOf: [28, repeated(schema)],
+      not: [29, messageType("Schema")],
       items: [30, itemsItem],
-      properties: [31, of("Properties")],
+      properties: [31, messageType("Properties")],
       additionalProperties: [32, orBool(schema)],
       default: [33, defaultType],
       description: [34, "string"],

@@ -46,17 +46,17 @@ export class FieldSetBuilder implements MutableFieldSet {
   insert(path: FieldSetPath): void {
     const last = path.length - 1;
     if (last < 0) return;
-    let at: MutableFieldSet = this;
-    for (let i = 0; i < last; i++) at = descend(at, path[i]);
-    addMember(at, path[last]);
+    let node: MutableFieldSet = this;
+    for (let i = 0; i < last; i++) node = descend(node, path[i]);
+    addMember(node, path[last]);
   }
 
   /** Adds all of these elements directly below a path. */
   insertBelow(path: FieldSetPath, members: ReadonlySet<string>): void {
-    let at: MutableFieldSet = this;
-    for (const element of path) at = descend(at, element);
-    if (at.members === EMPTY.members) at.members = members;
-    else for (const element of members) addMember(at, element);
+    let node: MutableFieldSet = this;
+    for (const element of path) node = descend(node, element);
+    if (node.members === EMPTY.members) node.members = members;
+    else for (const element of members) addMember(node, element);
   }
 }
 
@@ -74,12 +74,12 @@ export function isEmpty(set: FieldSet): boolean {
 }
 
 export function has(set: FieldSet, path: FieldSetPath): boolean {
-  let at: FieldSet | undefined = set;
+  let node: FieldSet | undefined = set;
   for (let i = 0; i < path.length - 1; i++) {
-    at = at.children.get(path[i]);
-    if (!at) return false;
+    node = node.children.get(path[i]);
+    if (!node) return false;
   }
-  return path.length > 0 && at.members.has(path[path.length - 1]);
+  return path.length > 0 && node.members.has(path[path.length - 1]);
 }
 
 /** Returns the subtree under a path element, or EMPTY. */
@@ -87,7 +87,7 @@ export const subtree = (set: FieldSet, element: string): FieldSet => set.childre
 
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   if (a.size !== b.size) return false;
-  for (const m of a) if (!b.has(m)) return false;
+  for (const member of a) if (!b.has(member)) return false;
   return true;
 }
 
@@ -105,10 +105,10 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || (b.members.size === 0 && b.children.size === 0)) return a;
   if (a.members.size === 0 && a.children.size === 0) return b;
   let members: Set<string> | undefined;
-  for (const m of b.members) {
-    if (a.members.has(m)) continue;
+  for (const member of b.members) {
+    if (a.members.has(member)) continue;
     members ??= new Set(a.members);
-    members.add(m);
+    members.add(member);
   }
   let children: Map<string, FieldSet> | undefined;
   for (const [element, child] of b.children) {
@@ -129,8 +129,8 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
   for (const set of sets) {
     for (const element of set.members) members.add(element);
     for (const [element, child] of set.children) {
-      const same = parts.get(element);
-      if (same) same.push(child);
+      const siblings = parts.get(element);
+      if (siblings) siblings.push(child);
       else parts.set(element, [child]);
     }
   }
@@ -141,7 +141,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   if ((b.members.size === 0 && b.children.size === 0) || (a.members.size === 0 && a.children.size === 0)) return EMPTY;
   const members = new Set<string>();
-  for (const m of b.members) if (a.members.has(m)) members.add(m);
+  for (const member of b.members) if (a.members.has(member)) members.add(member);
   const children = new Map<string, FieldSet>();
   for (const [element, child] of b.children) {
     const existing = a.children.get(element);
@@ -166,14 +166,14 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
   if (b.members.size === 0 && b.children.size === 0) return a;
   let members: Set<string> | undefined;
   let children: Map<string, FieldSet> | undefined;
-  for (const m of b.members) {
-    if (a.members.has(m)) {
+  for (const member of b.members) {
+    if (a.members.has(member)) {
       members ??= new Set(a.members);
-      members.delete(m);
+      members.delete(member);
     }
-    if (recursive && a.children.has(m)) {
+    if (recursive && a.children.has(member)) {
       children ??= new Map(a.children);
-      children.delete(m);
+      children.delete(member);
     }
   }
   for (const [element, child] of b.children) {
@@ -193,15 +193,15 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
   const members = new Set(set.members);
   const children = new Map<string, FieldSet>();
   for (const [element, child] of set.children) {
-    let inner: MergeType | undefined;
+    let childType: MergeType | undefined;
     if (element.startsWith("f:") && type?.map) {
       const field = type.map.fields.get(element.slice(2));
       if (field) members.add(element);
-      inner = field?.type ?? type.map.of;
+      childType = field?.type ?? type.map.of;
     } else if (element.startsWith("k:")) {
-      inner = type?.list?.of;
+      childType = type?.list?.of;
     }
-    children.set(element, ensureNamedFields(child, inner));
+    children.set(element, ensureNamedFields(child, childType));
   }
   return { members, children };
 }
@@ -235,8 +235,8 @@ function compareValues(a: unknown, b: unknown): number {
     if (typeof value === "string") return 1;
     return typeof value === "boolean" ? 2 : 3;
   };
-  const d = rank(a) - rank(b);
-  if (d !== 0) return d;
+  const rankOrder = rank(a) - rank(b);
+  if (rankOrder !== 0) return rankOrder;
   if (typeof a === "number" || typeof a === "bigint" || typeof a === "string" || typeof a === "boolean") {
     if (a < (b as typeof a)) return -1;
     return a > (b as typeof a) ? 1 : 0;
@@ -285,11 +285,11 @@ function rankElement(element: string): RankedElement {
 
 function compareKeys(left: KeyFields, right: KeyFields): number {
   for (let i = 0; i < left.length && i < right.length; i++) {
-    const [ln, lv] = left[i];
-    const [rn, rv] = right[i];
-    if (ln !== rn) return ln < rn ? -1 : 1;
-    const c = compareValues(lv, rv);
-    if (c !== 0) return c;
+    const [leftName, leftValue] = left[i];
+    const [rightName, rightValue] = right[i];
+    if (leftName !== rightName) return leftName < rightName ? -1 : 1;
+    const order = compareValues(leftValue, rightValue);
+    if (order !== 0) return order;
   }
   return left.length - right.length;
 }
@@ -306,14 +306,14 @@ function compareRanked(a: RankedElement, b: RankedElement): number {
 export function compareElements(a: string, b: string): number {
   if (a === b) return 0;
   // most elements are fields
-  if (a.charCodeAt(0) === F && b.charCodeAt(0) === F) return a < b ? -1 : 1;
+  if (a.charCodeAt(0) === FIELD_PREFIX_CODE && b.charCodeAt(0) === FIELD_PREFIX_CODE) return a < b ? -1 : 1;
   return compareRanked(rankElement(a), rankElement(b));
 }
-const F = 0x66;
+const FIELD_PREFIX_CODE = 0x66;
 
 /** Sorts path elements in place, with a fast path for the common case that they are already sorted. */
 export function sortElements(elements: string[]): string[] {
-  if (elements.every((element) => element.charCodeAt(0) === F)) {
+  if (elements.every((element) => element.charCodeAt(0) === FIELD_PREFIX_CODE)) {
     for (let i = 1; i < elements.length; i++) if (elements[i - 1] > elements[i]) return elements.sort();
     return elements;
   }
@@ -321,7 +321,7 @@ export function sortElements(elements: string[]): string[] {
   for (let i = 1; i < sorted.length; i++) {
     if (compareRanked(sorted[i - 1], sorted[i]) <= 0) continue;
     sorted.sort(compareRanked);
-    for (let at = 0; at < sorted.length; at++) elements[at] = sorted[at].element;
+    for (let index = 0; index < sorted.length; index++) elements[index] = sorted[index].element;
     break;
   }
   return elements;

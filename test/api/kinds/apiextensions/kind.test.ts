@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { kindOf, kindsOf } from "../../../../api/kinds/apiextensions/kind.js";
-import { jsonPath } from "../../../../api/kinds/apiextensions/objects/jsonpath.js";
+import { compileJsonPath } from "../../../../api/kinds/apiextensions/objects/jsonpath.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type {
@@ -284,6 +284,6 @@ describe("JSONPath", () => {
     ['.a[?(@.v=="y")].v', []],
     [".a[", undefined],
   ])("evaluates %s", (path, found) => {
-    expect(jsonPath(path)?.(object)).toEqual(found);
+    expect(compileJsonPath(path)?.(object)).toEqual(found);
   });
 });

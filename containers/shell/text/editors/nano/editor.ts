@@ -19,12 +19,12 @@ const errorMessage = (error: unknown): string => {
 
 export class NanoEditor implements FullScreen {
   status: number | undefined;
-  private readonly clip = { text: "" };
+  private readonly clipboard = { text: "" };
   private height = 20;
   private text: NanoText;
   private name = "";
   private isDos = false;
-  private question: ActivePrompt | undefined;
+  private prompt: ActivePrompt | undefined;
   private searchText = "";
   private hasNumbers: boolean;
   /** Set while the help screen is shown. */
@@ -66,14 +66,14 @@ export class NanoEditor implements FullScreen {
       this.handleKey(key, pasted);
     } catch (error) {
       if (!(error instanceof TextTooLong)) throw error;
-      this.question = undefined;
+      this.prompt = undefined;
       this.setMessage(error.message);
     }
   }
 
   private handleKey(key: string, pasted: string | undefined): void {
     this.setMessage("");
-    if (this.question) this.answer(this.question, key, pasted);
+    if (this.prompt) this.answer(this.prompt, key, pasted);
     else if (this.help) {
       if (/^(?:\^[XGC]|q)$/.test(key)) this.help = undefined;
       else this.scrollHelp(this.help, key);
@@ -82,7 +82,7 @@ export class NanoEditor implements FullScreen {
 
   render(size: WindowSize): ScreenFrame {
     this.height = Math.max(1, size.rows - 4);
-    const { help, question, text } = this;
+    const { help, prompt, text } = this;
     const { buffer, marked } = help ?? text;
     const { tab } = this.options;
     const [name, hasNumbers] = help ? ["Help", false] : [this.name, this.hasNumbers];
@@ -90,7 +90,7 @@ export class NanoEditor implements FullScreen {
       buffer,
       name,
       message: text.message,
-      question,
+      question: prompt,
       marked,
       hasNumbers,
       tab,
@@ -101,19 +101,19 @@ export class NanoEditor implements FullScreen {
     return frame;
   }
 
-  save(then = (): void => {}): void {
+  save(onSaved = (): void => {}): void {
     const answer = (path: string): void => {
-      const write = (): void => this.write(path, then);
+      const write = (): void => this.write(path, onSaved);
       if (path === "") this.setMessage("Cancelled");
       else if (path === this.name || !this.exists(path)) write();
       else {
         const check = (key: string): void => {
           if (key === "Y") write();
         };
-        this.ask({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer: check });
+        this.openPrompt({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer: check });
       }
     };
-    this.ask({ label: "File Name to Write: ", answer }, this.name);
+    this.openPrompt({ label: "File Name to Write: ", answer }, this.name);
   }
 
   /** Saves the file under its name. */
@@ -127,7 +127,8 @@ export class NanoEditor implements FullScreen {
       this.status = 0;
     };
     const answer = (key: string): void => (key === "Y" ? this.save(end) : end());
-    if (this.text.buffer.isModified) this.ask({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, answer });
+    if (this.text.buffer.isModified)
+      this.openPrompt({ label: "Save modified buffer? ", keys: { Y: "Yes", N: "No" }, answer });
     else end();
   }
 
@@ -141,7 +142,7 @@ export class NanoEditor implements FullScreen {
         this.setMessage(`Error reading ${path}: ${errorMessage(error)}`);
       }
     };
-    this.ask({ label: "File to insert: ", answer });
+    this.openPrompt({ label: "File to insert: ", answer });
   }
 
   search(): void {
@@ -149,7 +150,7 @@ export class NanoEditor implements FullScreen {
       this.searchText = text || this.searchText;
       this.findNext();
     };
-    this.ask({ label: `Search${this.searchText === "" ? "" : ` [${this.searchText}]`}: `, answer });
+    this.openPrompt({ label: `Search${this.searchText === "" ? "" : ` [${this.searchText}]`}: `, answer });
   }
 
   findNext(): void {
@@ -167,19 +168,19 @@ export class NanoEditor implements FullScreen {
 
   replace(): void {
     const { buffer } = this.text;
-    const parts = {
+    const context = {
       buffer,
-      ask: (question: NanoPrompt) => this.ask(question),
+      ask: (prompt: NanoPrompt) => this.openPrompt(prompt),
       say: (message: string) => this.setMessage(message),
     };
     const start = (pattern: string): void => {
       if (pattern !== "")
-        this.ask({
+        this.openPrompt({
           label: "Replace with: ",
-          answer: (text) => replaceFrom({ ...parts, wanted: pattern, text }, buffer.cursor),
+          answer: (text) => replaceFrom({ ...context, searchText: pattern, replacement: text }, buffer.cursor),
         });
     };
-    this.ask({ label: "Search (to replace): ", answer: start });
+    this.openPrompt({ label: "Search (to replace): ", answer: start });
   }
 
   goTo(): void {
@@ -188,7 +189,7 @@ export class NanoEditor implements FullScreen {
       if (text !== "" && Number.isInteger(line) && Number.isInteger(column)) this.text.goTo(line, column);
       else this.setMessage("Invalid line or column number");
     };
-    this.ask({ label: "Enter line number, column number: ", answer });
+    this.openPrompt({ label: "Enter line number, column number: ", answer });
   }
 
   showHelp(): void {
@@ -200,7 +201,7 @@ export class NanoEditor implements FullScreen {
   }
 
   private createText(text: string): NanoText {
-    return new NanoText(text, this.options, this.clip, () => this.height);
+    return new NanoText(text, this.options, this.clipboard, () => this.height);
   }
 
   private get lineCount(): number {
@@ -212,14 +213,14 @@ export class NanoEditor implements FullScreen {
     this.text.message = message;
   }
 
-  private ask(question: NanoPrompt, text = ""): void {
-    this.question = new ActivePrompt(question, text);
+  private openPrompt(prompt: NanoPrompt, text = ""): void {
+    this.prompt = new ActivePrompt(prompt, text);
   }
 
-  private answer(question: ActivePrompt, key: string, pasted: string | undefined): void {
-    if (!question.press(key, pasted)) return;
+  private answer(prompt: ActivePrompt, key: string, pasted: string | undefined): void {
+    if (!prompt.press(key, pasted)) return;
     // Close the prompt, unless its handler has opened a new one.
-    if (this.question === question) this.question = undefined;
+    if (this.prompt === prompt) this.prompt = undefined;
     if (key === "^C") this.setMessage("Cancelled");
   }
 
@@ -248,7 +249,7 @@ export class NanoEditor implements FullScreen {
     }
   }
 
-  private write(path: string, then = (): void => {}): void {
+  private write(path: string, onSaved = (): void => {}): void {
     const { buffer } = this.text;
     if (buffer.lines.at(-1) !== "") buffer.replace(buffer.last, buffer.last, "\n");
     try {
@@ -260,7 +261,7 @@ export class NanoEditor implements FullScreen {
     this.name = path;
     buffer.markSaved();
     this.setMessage(`Wrote ${formatLineCount(this.lineCount)}`);
-    then();
+    onSaved();
   }
 }
 

@@ -11,18 +11,18 @@ export interface NanoPrompt {
 
 /** An active prompt and its input so far. */
 export class ActivePrompt {
-  private at: number;
+  private position: number;
 
   constructor(
     readonly question: NanoPrompt,
     public text = "",
   ) {
-    this.at = text.length;
+    this.position = text.length;
   }
 
   /** Where the cursor is in the text. */
   get cursor(): number {
-    return this.at;
+    return this.position;
   }
 
   /** Returns true if the prompt is finished. */
@@ -39,20 +39,20 @@ export class ActivePrompt {
       answer(this.text);
       return true;
     }
-    if (key === "left") this.at = previousCharIndex(this.text, this.at);
-    else if (key === "right") this.at = nextCharIndex(this.text, this.at);
-    else if (key === "home" || key === "^A") this.at = 0;
-    else if (key === "end" || key === "^E") this.at = this.text.length;
-    else if (key === "backspace") this.change(previousCharIndex(this.text, this.at), this.at);
-    else if (key === "delete" || key === "^D") this.change(this.at, nextCharIndex(this.text, this.at));
-    else if (key === "^K" || key === "^U") this.change(0, this.text.length);
-    else if (key === "paste") this.change(this.at, this.at, pasted?.replaceAll("\n", " "));
-    else if ([...key].length === 1) this.change(this.at, this.at, key);
+    if (key === "left") this.position = previousCharIndex(this.text, this.position);
+    else if (key === "right") this.position = nextCharIndex(this.text, this.position);
+    else if (key === "home" || key === "^A") this.position = 0;
+    else if (key === "end" || key === "^E") this.position = this.text.length;
+    else if (key === "backspace") this.splice(previousCharIndex(this.text, this.position), this.position);
+    else if (key === "delete" || key === "^D") this.splice(this.position, nextCharIndex(this.text, this.position));
+    else if (key === "^K" || key === "^U") this.splice(0, this.text.length);
+    else if (key === "paste") this.splice(this.position, this.position, pasted?.replaceAll("\n", " "));
+    else if ([...key].length === 1) this.splice(this.position, this.position, key);
     return false;
   }
 
-  private change(from: number, to: number, added = ""): void {
+  private splice(from: number, to: number, added = ""): void {
     this.text = this.text.slice(0, from) + added + this.text.slice(to);
-    this.at = from + added.length;
+    this.position = from + added.length;
   }
 }

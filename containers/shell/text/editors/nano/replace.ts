@@ -5,31 +5,31 @@ import type { NanoPrompt } from "./prompt.js";
 
 interface ReplaceContext {
   readonly buffer: EditBuffer;
-  readonly wanted: string;
-  readonly text: string;
-  ask(question: NanoPrompt): void;
-  say(message: string): void;
+  readonly searchText: string;
+  readonly replacement: string;
+  prompt(question: NanoPrompt): void;
+  showMessage(message: string): void;
 }
 
 /** A search starts after its position, so step back one column to include it. */
 const justBefore = ({ line, column }: TextPosition): TextPosition => ({ line, column: column - 1 });
 
-function findNextMatch({ buffer, wanted }: ReplaceContext, from: TextPosition): FoundText | undefined {
-  const found = findFrom(buffer, plainSearch(wanted), justBefore(from));
-  return found && !found.isWrapped && !isBefore(found.from, from) ? found : undefined;
+function findNextMatch({ buffer, searchText }: ReplaceContext, from: TextPosition): FoundText | undefined {
+  const match = findFrom(buffer, plainSearch(searchText), justBefore(from));
+  return match && !match.isWrapped && !isBefore(match.from, from) ? match : undefined;
 }
 
 /** Replaces all remaining matches, a line at a time, and returns their number. */
-function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPosition): number {
+function replaceRest({ buffer, searchText, replacement }: ReplaceContext, from: TextPosition): number {
   let count = 0;
   // lines that the new text adds are not searched
   for (let line = from.line; line < buffer.lines.length; ) {
     const old = buffer.lines[line];
-    const hits = plainSearch(wanted)(old).filter(([start]) => line > from.line || start >= from.column);
+    const hits = plainSearch(searchText)(old).filter(([start]) => line > from.line || start >= from.column);
     let newLine = "";
     let end = 0;
     for (const [start, stop] of hits) {
-      newLine += old.slice(end, start) + text;
+      newLine += old.slice(end, start) + replacement;
       end = stop;
     }
     if (hits.length > 0)
@@ -42,21 +42,23 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
 
 /** Prompts for each match up to the end of the buffer. `count` is the number of replacements so far. */
 export function replaceFrom(context: ReplaceContext, from: TextPosition, count = 0): void {
-  const { buffer, text, wanted } = context;
-  const finish = (all: number): void => {
-    const hasMatch = all > 0 || findFrom(buffer, plainSearch(wanted), buffer.cursor) !== undefined;
-    context.say(hasMatch ? `Replaced ${all} ${all === 1 ? "occurrence" : "occurrences"}` : `"${wanted}" not found`);
+  const { buffer, replacement, searchText } = context;
+  const finish = (total: number): void => {
+    const hasMatch = total > 0 || findFrom(buffer, plainSearch(searchText), buffer.cursor) !== undefined;
+    context.showMessage(
+      hasMatch ? `Replaced ${total} ${total === 1 ? "occurrence" : "occurrences"}` : `"${searchText}" not found`,
+    );
   };
-  const found = findNextMatch(context, from);
-  if (!found) {
+  const match = findNextMatch(context, from);
+  if (!match) {
     finish(count);
     return;
   }
-  buffer.cursor = found.from;
+  buffer.cursor = match.from;
   const answer = (key: string): void => {
-    if (key === "N") replaceFrom(context, found.to, count);
-    else if (key === "Y") replaceFrom(context, buffer.replace(found.from, found.to, text), count + 1);
-    else finish(count + replaceRest(context, found.from));
+    if (key === "N") replaceFrom(context, match.to, count);
+    else if (key === "Y") replaceFrom(context, buffer.replace(match.from, match.to, replacement), count + 1);
+    else finish(count + replaceRest(context, match.from));
   };
-  context.ask({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
+  context.prompt({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
 }

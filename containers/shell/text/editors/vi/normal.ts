@@ -29,15 +29,15 @@ interface ViOperand {
 }
 
 /** Reads an operator's motion or text object: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
-function* operand(vi: ViSession, key: string, count: number | undefined): ViSteps<ViOperand | undefined> {
+function* readOperand(vi: ViSession, key: string, count: number | undefined): ViSteps<ViOperand | undefined> {
   const from = vi.cursor;
   const next = yield* readCount(yield);
-  const all = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
+  const totalCount = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
   if (next.key === key || next.key === key.slice(-1)) {
     const isLast = from.line + 1 === vi.lines.length;
-    return isLast && (all ?? 1) > 1
+    return isLast && (totalCount ?? 1) > 1
       ? undefined
-      : { range: linesOf(vi, from.line, from.line + (all ?? 1) - 1), start: from };
+      : { range: linesOf(vi, from.line, from.line + (totalCount ?? 1) - 1), start: from };
   }
   if (next.key === "i" || next.key === "a") {
     const range = objectAt(vi, next.key === "a", (yield).name);
@@ -45,8 +45,8 @@ function* operand(vi: ViSession, key: string, count: number | undefined): ViStep
   }
   const isWord = /^[wW]$/.test(next.key);
   // `cw` changes only the word, without the space behind it
-  const isShort = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
-  const motion = yield* readMotion(vi, isShort ? endKey(vi, next.key, all) : next.key, all);
+  const stopsAtWordEnd = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
+  const motion = yield* readMotion(vi, stopsAtWordEnd ? endKey(vi, next.key, totalCount) : next.key, totalCount);
   return motion && { range: rangeOf(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
 }
 
@@ -60,11 +60,11 @@ function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
 
 function* runOperator(vi: ViSession, { key, count, register }: ViCommand): ViSteps<boolean> {
   const from = vi.cursor;
-  const found = yield* operand(vi, key, count);
+  const target = yield* readOperand(vi, key, count);
   vi.cursor = from;
-  if (!found) return false;
-  const changed = yield* operate(vi, key, found.range, register);
-  if (key === "y" || key.startsWith("g")) vi.cursor = found.start;
+  if (!target) return false;
+  const changed = yield* operate(vi, key, target.range, register);
+  if (key === "y" || key.startsWith("g")) vi.cursor = target.start;
   return changed;
 }
 
@@ -74,12 +74,12 @@ const shorthand = (key: string, motion: string): CommandRun =>
     const { cursor } = vi;
     if (motion === key)
       return yield* operate(vi, key, linesOf(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
-    const found = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
-    if (!found && (key !== "c" || vi.line !== "")) return false;
+    const movement = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
+    if (!movement && (key !== "c" || vi.line !== "")) return false;
     return yield* operate(
       vi,
       key,
-      found ? rangeOf(vi, cursor, found) : { from: cursor, to: cursor, isLinewise: false },
+      movement ? rangeOf(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false },
       register,
     );
   };
@@ -99,9 +99,9 @@ function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<bo
   return true;
 }
 
-const insertAt = (place: (vi: ViSession) => number): CommandRun =>
+const insertAt = (getColumn: (vi: ViSession) => number): CommandRun =>
   function* (vi, { count }) {
-    vi.cursor = { line: vi.cursor.line, column: place(vi) };
+    vi.cursor = { line: vi.cursor.line, column: getColumn(vi) };
     yield* insertText(vi, count);
     return true;
   };
@@ -124,10 +124,10 @@ const singleKey = (run: (vi: ViSession, command: ViCommand) => unknown): Command
     return run(vi, command) === true;
   };
 
-function goBack(vi: ViSession, act: () => boolean, what: string, count = 1): void {
+function moveInHistory(vi: ViSession, step: () => boolean, limitName: string, count = 1): void {
   let isDone = false;
-  for (let i = 0; i < count && act(); i++) isDone = true;
-  if (!isDone) vi.message = `Already at ${what} change`;
+  for (let i = 0; i < count && step(); i++) isDone = true;
+  if (!isDone) vi.message = `Already at ${limitName} change`;
 }
 
 function switchCase(vi: ViSession, count = 1): boolean {
@@ -139,8 +139,8 @@ function switchCase(vi: ViSession, count = 1): boolean {
   return true;
 }
 
-const page = ({ height }: ViSession): number => Math.max(1, height - 2);
-const half = ({ height }: ViSession): number => Math.ceil(height / 2);
+const pageHeight = ({ height }: ViSession): number => Math.max(1, height - 2);
+const halfPageHeight = ({ height }: ViSession): number => Math.ceil(height / 2);
 
 const COMMANDS: Readonly<Record<string, CommandRun>> = {
   i: insertAt(({ cursor }) => cursor.column),
@@ -167,14 +167,14 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
   p: singleKey((vi, { count = 1, register }) => put(vi, count, false, register)),
   P: singleKey((vi, { count = 1, register }) => put(vi, count, true, register)),
   "~": singleKey((vi, { count }) => switchCase(vi, count)),
-  u: singleKey((vi, { count }) => goBack(vi, () => vi.buffer.undo(), "oldest", count)),
-  "^R": singleKey((vi, { count }) => goBack(vi, () => vi.buffer.redo(), "newest", count)),
-  "^F": singleKey((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
-  "page down": singleKey((vi, { count = 1 }) => scrollBy(vi, count * page(vi))),
-  "^B": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
-  "page up": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * page(vi))),
-  "^D": singleKey((vi, { count }) => scrollBy(vi, count ?? half(vi))),
-  "^U": singleKey((vi, { count }) => scrollBy(vi, -(count ?? half(vi)))),
+  u: singleKey((vi, { count }) => moveInHistory(vi, () => vi.buffer.undo(), "oldest", count)),
+  "^R": singleKey((vi, { count }) => moveInHistory(vi, () => vi.buffer.redo(), "newest", count)),
+  "^F": singleKey((vi, { count = 1 }) => scrollBy(vi, count * pageHeight(vi))),
+  "page down": singleKey((vi, { count = 1 }) => scrollBy(vi, count * pageHeight(vi))),
+  "^B": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * pageHeight(vi))),
+  "page up": singleKey((vi, { count = 1 }) => scrollBy(vi, -count * pageHeight(vi))),
+  "^D": singleKey((vi, { count }) => scrollBy(vi, count ?? halfPageHeight(vi))),
+  "^U": singleKey((vi, { count }) => scrollBy(vi, -(count ?? halfPageHeight(vi)))),
   "^E": singleKey((vi, { count = 1 }) => scrollBy(vi, count, true)),
   "^Y": singleKey((vi, { count = 1 }) => scrollBy(vi, -count, true)),
   *"^G"(vi) {

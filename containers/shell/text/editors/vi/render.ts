@@ -9,18 +9,18 @@ import type { ViSession } from "./session.js";
 import { selected } from "./visual.js";
 
 /** The width of the cursor position in the status line. */
-const RULER = 18;
+const RULER_WIDTH = 18;
 
 /** Chooses the top row of the screen so that the cursor is visible. */
-function computeTopRow({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
-  const isFar = Math.abs(at.line - top.line) >= 2 * height;
-  const highest = rows.up(at, height - 1);
+function computeTopRow({ top }: ViSession, rows: TextRows, cursorRow: TextRow, height: number): TextRow {
+  const isFar = Math.abs(cursorRow.line - top.line) >= 2 * height;
+  const highest = rows.up(cursorRow, height - 1);
   if (!isFar) {
-    if (isAbove(at, top)) return at;
+    if (isAbove(cursorRow, top)) return cursorRow;
     return isAbove(top, highest) ? highest : top;
   }
   const end = rows.up(rows.end, height - 1);
-  const middle = rows.up(at, Math.floor(height / 2));
+  const middle = rows.up(cursorRow, Math.floor(height / 2));
   return isAbove(end, middle) ? end : middle;
 }
 
@@ -43,9 +43,9 @@ function renderStatusLine(vi: ViSession, columns: number): string {
   const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
   const byteColumn = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
   const scrollPosition = formatScrollPosition(vi);
-  const place = `${cursor.line + 1},${line === "" ? "0-1" : byteColumn === column ? byteColumn : `${byteColumn}-${column}`}`;
-  const room = columns - RULER - textWidth(text);
-  return room < 1 ? text : `${text}${" ".repeat(room)}${place.padEnd(14)}${scrollPosition}`;
+  const cursorLabel = `${cursor.line + 1},${line === "" ? "0-1" : byteColumn === column ? byteColumn : `${byteColumn}-${column}`}`;
+  const padding = columns - RULER_WIDTH - textWidth(text);
+  return padding < 1 ? text : `${text}${" ".repeat(padding)}${cursorLabel.padEnd(14)}${scrollPosition}`;
 }
 
 export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFrame {
@@ -56,7 +56,7 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
   const column = toScreenColumn(vi.line, cursor.column, settings.tabstop);
   // in normal mode, the cursor is on the end of a tab
-  const shown =
+  const cursorColumn =
     vi.mode === "" && vi.line[cursor.column] === "\t"
       ? toScreenColumn(vi.line, cursor.column + 1, settings.tabstop) - 1
       : column;
@@ -64,26 +64,28 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
   vi.top = computeTopRow(vi, layout, { line: cursor.line, row }, height);
   const range = selected(vi);
   const text: string[] = [];
-  let at: readonly [number, number] = [0, 0];
+  let screenCursor: readonly [number, number] = [0, 0];
   for (let { line, row: skipped } = vi.top; text.length < height && line < lines.length; line++, skipped = 0) {
     const isMarked =
       range &&
-      ((place: number): boolean =>
-        !isBefore({ line, column: place }, range.from) && isBefore({ line, column: place }, range.to));
+      ((offset: number): boolean =>
+        !isBefore({ line, column: offset }, range.from) && isBefore({ line, column: offset }, range.to));
     const starts = layout.starts(line);
     for (let i = skipped; i < starts.length && text.length < height; i++) {
       const number = marginNumber(vi, line);
-      const head = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
+      const marginText = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
       if (line === cursor.line && i === row)
-        at = [text.length, Math.min(columns - 1, margin + shown - starts[i].column)];
+        screenCursor = [text.length, Math.min(columns - 1, margin + cursorColumn - starts[i].column)];
       const from = starts[i].column;
       const width = (starts[i + 1]?.column ?? from + layout.width) - from;
-      text.push(head + renderRow(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }));
+      text.push(
+        marginText + renderRow(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }),
+      );
     }
   }
   while (text.length < height) text.push("~");
   return {
     rows: [...text, renderStatusLine(vi, columns)],
-    cursor: vi.typed === undefined ? at : [height, Math.min(columns - 1, textWidth(vi.typed))],
+    cursor: vi.typed === undefined ? screenCursor : [height, Math.min(columns - 1, textWidth(vi.typed))],
   };
 }
