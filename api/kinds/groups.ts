@@ -11,7 +11,7 @@ export interface ApiGroup {
  * CompareKubeAwareVersionStrings.
  */
 export function compareVersions(a: string, b: string): number {
-  const rank = (value: string): readonly [number, number, number] | undefined => {
+  const rank = (value: string): readonly [stability: number, major: number, minor: number] | undefined => {
     const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(value);
     return match
       ? [match[2] === undefined ? 2 : match[2] === "beta" ? 1 : 0, Number(match[1]), Number(match[3] ?? 0)]

@@ -36,6 +36,9 @@ const isAnchored = (node: RegExpNode): boolean => {
  */
 export function compileProgram(root: RegExpNode): RegExpProgram {
   const steps: RegExpInstruction[] = [{ op: "match" }];
+  /**
+   * Adds a step and returns its index. Each function below returns the index of the first step that it added to run.
+   */
   const add = (step: RegExpInstruction): number => steps.push(step) - 1;
 
   const loop = (sub: RegExpNode, greedy: boolean, next: number): number => {

@@ -52,7 +52,7 @@ export interface Terminal {
 const noop = (): void => {};
 
 /** A reference count that calls `close` when it drops to zero. */
-export function refCounted(close: () => void): Pick<Descriptor, "hold" | "release"> {
+export function refCounted(close: () => void): Pick<Descriptor, "retain" | "release"> {
   let holders = 0;
   return {
     retain: () => void holders++,

@@ -18,7 +18,7 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
 };
 const OWN_NO_SCHEDULE = new Set([
   UNSCHEDULABLE,
-  ...Object.values(BY_CONDITION).flatMap((readonly) => Object.values(readonly)),
+  ...Object.values(BY_CONDITION).flatMap((keyByStatus) => Object.values(keyByStatus)),
 ]);
 const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 

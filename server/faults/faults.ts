@@ -53,7 +53,7 @@ export class Faults<Target, Effect> {
 
   /** Adds a fault, and returns its hit counter. */
   add(id: string, rule: FaultRule<Target, Effect>): HitCount {
-    const entry = { id, rule, seen: 0, hits: 0 };
+    const entry = { id, rule, skipped: 0, hits: 0 };
     this.entries.set(id, entry);
     this.active++;
     return entry;
@@ -88,8 +88,8 @@ export class Faults<Target, Effect> {
   private shouldTrigger(entry: FaultEntry<Target, Effect>, target: Target): boolean {
     const { skip = 0, chance = 1 } = entry.rule;
     if (isExhausted(entry) || !entry.rule.matches(target)) return false;
-    if (entry.seen < skip) {
-      entry.seen++;
+    if (entry.skipped < skip) {
+      entry.skipped++;
       return false;
     }
     return chance >= 1 || this.random() < chance;

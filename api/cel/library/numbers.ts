@@ -2,6 +2,7 @@
 
 /** Returns the exact value in units of 10^-places, rounded half to even. */
 function rounded(value: number, places: number): bigint {
+  // Decompose the IEEE 754 double into mantissa * 2^power.
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
   const exponent = bits.getUint16(0) >> 4;

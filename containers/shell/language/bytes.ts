@@ -7,19 +7,17 @@ const OFFSET = 0xdc00;
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 
+function sequenceLength(leadByte: number): number {
+  if (leadByte < 0x80) return 1;
+  if (leadByte < 0xc2) return 0;
+  if (leadByte < 0xe0) return 2;
+  if (leadByte < 0xf0) return 3;
+  return leadByte < 0xf5 ? 4 : 0;
+}
+
 /** Returns the byte length of the UTF-8 sequence at an offset, or 0 if the sequence is invalid. */
 function lengthAt(bytes: Uint8Array, at: number): number {
-  const first = bytes[at];
-  const length =
-    first < 0x80
-      ? 1
-      : first >= 0xc2 && first < 0xe0
-        ? 2
-        : first >= 0xe0 && first < 0xf0
-          ? 3
-          : first >= 0xf0 && first < 0xf5
-            ? 4
-            : 0;
+  const length = sequenceLength(bytes[at]);
   if (length < 2) return length;
   return loose.decode(bytes.subarray(at, at + length)).includes("\ufffd") ? 0 : length;
 }
@@ -52,4 +50,5 @@ export function encode(text: string): Uint8Array {
 
 /** Represents one byte as a character, escaping non-ASCII bytes as lone surrogates. */
 export const byteText = (byte: number): string => String.fromCharCode(byte < 0x80 ? byte : OFFSET + (byte & 0xff));
+/** Replaces adjacent escaped bytes that form valid UTF-8 with the character that they encode. */
 export const mergeEscapedBytes = (text: string): string => (text.isWellFormed() ? text : decode(encode(text)));

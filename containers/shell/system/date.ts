@@ -34,23 +34,16 @@ export const date = printingProgram((process) => {
   if (others.length > 0) throw new UsageError(`extra operand '${others[0]}'`);
   if (reference !== undefined && !files.kind(reference))
     throw new UsageError(`can't stat '${reference}': ${new SystemError("ENOENT").message}`);
-  const ms =
-    reference !== undefined
-      ? files.stat(reference).modified
-      : text === undefined
-        ? process.now()
-        : parseDate(text, process.now(), zone);
+  let ms: number | undefined = process.now();
+  if (reference !== undefined) ms = files.stat(reference).modified;
+  else if (text !== undefined) ms = parseDate(text, ms, zone);
   if (ms === undefined) throw new UsageError(`invalid date '${text}'`);
   const iso = options.value("I");
   if (iso !== undefined && !Object.hasOwn(ISO, iso)) throw new UsageError(`invalid argument '${iso}' to '-I'`);
   const rfc = options.value("rfc-3339");
-  const wanted =
-    rfc !== undefined
-      ? (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".")
-      : iso !== undefined
-        ? ISO[iso]
-        : options.has("R")
-          ? "%a, %d %b %Y %H:%M:%S %z"
-          : format.slice(1);
+  let wanted = format.slice(1);
+  if (rfc !== undefined) wanted = (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".");
+  else if (iso !== undefined) wanted = ISO[iso];
+  else if (options.has("R")) wanted = "%a, %d %b %Y %H:%M:%S %z";
   return `${strftime(wanted, ms, zone)}\n`;
 });

@@ -7,7 +7,7 @@ import type { UpstreamHealth } from "./health.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream, UpstreamProtocol } from "./upstream.js";
 
-/** What one `forward` uses: servers, random numbers, a clock and counters. */
+/** The upstream servers and other dependencies of one `forward` directive. */
 export interface ForwardContext {
   readonly all: readonly {
     readonly upstream: Upstream;
@@ -19,13 +19,13 @@ export interface ForwardContext {
   readonly random: () => number;
   /** The real time in milliseconds, because it measures the real network. */
   readonly now: () => number;
-  /** Counts a question while all servers are down. */
+  /** Counts a query that arrived while all servers were down. */
   countAllDown(): void;
-  /** Counts a question that was refused because there were too many. */
+  /** Counts a query that was refused because of `max_concurrent`. */
   countRejected(): void;
 }
 
-type ForwardServer = ForwardContext["all"][number];
+type ForwardServer = ForwardContext["upstreams"][number];
 
 /** The time limit of a question, and how often each server may be tried. Source: CoreDNS plugin/forward/forward.go. */
 const DEADLINE_MS = 5000;

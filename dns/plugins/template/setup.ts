@@ -26,7 +26,7 @@ const parsePatterns = (property: CorefileDirective): Template["patterns"] =>
     if (written.length > MAX_REGEXP)
       throw new CorefileError(property.line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
     try {
-      return { pattern: compileGoRegexp(written, property.line), written };
+      return { pattern: compileGoRegexp(written, property.line), source: written };
     } catch (error) {
       throw new CorefileError(property.line, `could not parse regex: ${written}, ${(error as CorefileError).reason}`);
     }

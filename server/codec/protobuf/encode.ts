@@ -67,7 +67,7 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
   let always = 0;
   const bits = new Map<string, number>();
   for (const [i, field] of message.fields.entries())
-    if (isOptional(field) && "json" in field) bits.set(field.jsonName, 1 << i);
+    if (isOptional(field) && "jsonName" in field) bits.set(field.jsonName, 1 << i);
     else always |= 1 << i;
   return (writer, value) => {
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;

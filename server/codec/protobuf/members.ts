@@ -39,7 +39,7 @@ function getMemberWriters(struct: string): readonly MemberWriter[] {
 /** Returns a field's value if it is worth caching. Metadata is not, because every write replaces it. */
 function sharedMember(object: object, field: MessageField): object | undefined {
   const member =
-    "json" in field && field.jsonName !== "metadata" ? (object as EncodedFields)[field.jsonName] : undefined;
+    "jsonName" in field && field.jsonName !== "metadata" ? (object as EncodedFields)[field.jsonName] : undefined;
   return typeof member === "object" && member !== null ? member : undefined;
 }
 

@@ -133,8 +133,8 @@ function sortBy(
   const isDeleted = (item: PatchItem): boolean => kind === "map" && (item as PatchDocument).$patch === "delete";
   const deleted = items.filter(isDeleted);
   const positionOf = createIndexLookup(order, mergeKey, kind);
-  const positioned = items.filter((item) => !isDeleted(item)).map((item) => ({ item, at: positionOf(item) }));
-  if (positioned.every(({ at: position }) => position >= 0)) positioned.sort((a, b) => a.at - b.at);
+  const positioned = items.filter((item) => !isDeleted(item)).map((item) => ({ item, position: positionOf(item) }));
+  if (positioned.every(({ position }) => position >= 0)) positioned.sort((a, b) => a.position - b.position);
   else insertionSort(positioned);
   return [...positioned.map(({ item }) => item), ...deleted];
 }

@@ -22,7 +22,7 @@ describe("chooseDriver", () => {
     const unloadable = () => () => {
       throw new Error("was compiled against a different Node.js version");
     };
-    const rest = [{ name: "libsql", find: works }] as const;
+    const rest = [{ name: "libsql", load: works }] as const;
     expect(chooseDriver([{ name: "better-sqlite3", load: works }, ...rest]).name).toBe("better-sqlite3");
     expect(chooseDriver([{ name: "better-sqlite3", load: isMissing("better-sqlite3") }, ...rest]).name).toBe("libsql");
     expect(chooseDriver([{ name: "better-sqlite3", load: unloadable }, ...rest]).name).toBe("libsql");

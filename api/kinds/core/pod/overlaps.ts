@@ -46,6 +46,7 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
     }
     return pairs;
   };
+  // With too many pairs, binary-search for the shortest prefix of the list that exceeds the limit.
   let low = 0;
   let limit = paths.length;
   if (count(limit) > MAX_WARNINGS)

@@ -170,8 +170,8 @@ export class NanoEditor implements FullScreen {
     const { buffer } = this.text;
     const context = {
       buffer,
-      ask: (prompt: NanoPrompt) => this.openPrompt(prompt),
-      say: (message: string) => this.setMessage(message),
+      prompt: (prompt: NanoPrompt) => this.openPrompt(prompt),
+      showMessage: (message: string) => this.setMessage(message),
     };
     const start = (pattern: string): void => {
       if (pattern !== "")
