@@ -175,7 +175,7 @@ export function createControlPlane(
   const { waitForComponents, waitForQuiet } = createStartupGates(
     planeOptions,
     activity,
-    (uid) => pods?.kubelet.inside.knows(uid) !== false,
+    (uid) => pods?.kubelet.inside.hasSynced(uid) !== false,
   );
   const time = isManual(clock)
     ? manualTime(clock, activity, {

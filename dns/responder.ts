@@ -36,14 +36,14 @@ class UdpServer extends dns2.UDPServer {
       from.family === "IPv6" && !from.address.startsWith("::ffff:") ? "udp6" : "udp4",
       from,
     );
-    if (reply instanceof Promise) reply.then((late) => this.#reply(late, from)).catch(ignored);
+    if (reply instanceof Promise) reply.then((resolved) => this.#reply(resolved, from)).catch(ignoreError);
     else this.#reply(reply, from);
   }
 
   #reply(reply: Buffer | undefined, to: RemoteInfo): void {
     if (!reply || this.#closed) return;
     // errors are ignored, because the client may be gone
-    this.send(reply, to.port, to.address, ignored);
+    this.send(reply, to.port, to.address, ignoreError);
   }
 
   stop(): Promise<void> {
@@ -83,9 +83,9 @@ class TcpServer extends dns2.TCPServer {
       }
       pending++;
       reply
-        .then((late) => {
+        .then((resolved) => {
           pending--;
-          write(socket, late);
+          write(socket, resolved);
           endWhenAnswered();
         })
         .catch(() => socket.destroy());
@@ -107,12 +107,12 @@ function write(socket: Socket, reply: Buffer | undefined): void {
   socket.once("drain", () => socket.resume());
 }
 
-const ignored = (): void => {};
+const ignoreError = (): void => {};
 
-async function opened(server: UdpServer | TcpServer): Promise<void> {
+async function waitUntilListening(server: UdpServer | TcpServer): Promise<void> {
   await once(server, "listening");
   // later errors only concern a single message
-  server.on("error", ignored);
+  server.on("error", ignoreError);
 }
 
 /** Listens on one port for UDP and TCP; 0 picks a port that is free for both. Leaves no socket open if it throws. */
@@ -120,19 +120,19 @@ export async function listen(host: string, port: number, exchange: DnsExchange):
   for (let tries = MAX_PORT_ATTEMPTS; ; tries--) {
     const tcp = new TcpServer(exchange);
     tcp.listen(port, host);
-    await opened(tcp);
-    const taken = (tcp.address() as AddressInfo).port;
+    await waitUntilListening(tcp);
+    const boundPort = (tcp.address() as AddressInfo).port;
     const udp = new UdpServer(host, exchange);
     try {
-      udp.bind({ port: taken, address: host, exclusive: true });
-      await opened(udp);
+      udp.bind({ port: boundPort, address: host, exclusive: true });
+      await waitUntilListening(udp);
     } catch (error) {
       await tcp.stop();
       if (port !== 0 || tries === 1 || (error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
       continue;
     }
     return {
-      port: taken,
+      port: boundPort,
       async stop() {
         await Promise.all([tcp.stop(), udp.stop()]);
       },

@@ -73,7 +73,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
       const { image } = needed;
       const { nodeName = "" } = pod.spec;
       const { full } = resolveImage(image);
-      const images = imagesByNode.of(nodeName);
+      const images = imagesByNode.getOrCreate(nodeName);
       const isPresent = images.has(full) || isLoaded(nodeName, full);
       const spec = needed.isMounted ? { name: container.spec.name, ...needed } : container.spec;
       const outcome = behaviour.pull(pod, spec, isPresent);
@@ -94,7 +94,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
         fault: { reason: "ErrImagePull", pull: { failures, retryAt: now + backOffMs(failures), message, needed } },
       };
     },
-    adopt: (node, image) => void imagesByNode.of(node).add(resolveImage(image).full),
+    adopt: (node, image) => void imagesByNode.getOrCreate(node).add(resolveImage(image).full),
     missingSecrets,
     syncWarnings: (pod) => (features.PullSecretWarningOnlyOnFailure ? [] : missingSecretEvents(missingSecrets(pod))),
     forgetNode: (node) => imagesByNode.forget(node),

@@ -61,9 +61,9 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     name: "kubelet",
     inside: {
       container: async (uid, name) => inside?.container(uid, name),
-      knows: (uid) => inside?.knows(uid) ?? false,
+      hasSynced: (uid) => inside?.hasSynced(uid) ?? false,
       skipped: (uid, name) => inside?.skipped(uid, name) ?? [],
-      written: (uid, name) => inside?.written(uid, name) ?? 0,
+      writtenBytes: (uid, name) => inside?.writtenBytes(uid, name) ?? 0,
       podAt: (address) => inside?.podAt(address),
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,
     },

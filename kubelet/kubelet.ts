@@ -82,7 +82,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   const recordEvents = (pod: Pod, events: readonly PodEvent[]): void => {
     if (events.length === 0) return;
     const involved = pod.kind ? pod : { apiVersion: "v1", kind: "Pod", ...pod };
-    const { recorder } = clients.of(pod.spec.nodeName ?? "");
+    const { recorder } = clients.getOrCreate(pod.spec.nodeName ?? "");
     for (const event of events) recorder.event(involved, event.type, event.reason, event.message, event.fieldPath);
   };
 
@@ -106,7 +106,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     behaviourOn,
     lookup,
     history,
-    recovered(pod, runtime) {
+    onRecovered(pod, runtime) {
       for (const container of allContainers(runtime))
         if (container.id) images.adopt(runtime.node, container.spec.image ?? "");
       if (runtime.mounted) volumes.setUp(pod);
@@ -120,8 +120,8 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   });
   const volumes = createVolumeManager(ctx, {
     pace,
-    client: (node) => clients.of(node).client,
-    recorder: (node) => clients.of(node).recorder,
+    client: (node) => clients.getOrCreate(node).client,
+    recorder: (node) => clients.getOrCreate(node).recorder,
     lookup,
     certificates,
     onDisk: (node, path) => inside?.place.folders.onNode(node, path),
@@ -142,7 +142,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       }
     },
     isPrepared: (pod) => inside?.place.isPrepared?.(pod, () => wake(keyOf(pod))) ?? true,
-    runtimeOf: runtimes.of,
+    runtimeOf: runtimes.getOrCreate,
     find: runtimes.find,
     wake,
   });
@@ -162,7 +162,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
   });
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const statuses = createStatusManager({
-    client: (node) => clients.of(node).pods,
+    client: (node) => clients.getOrCreate(node).pods,
     hostIP: network.nodeIP,
     now,
     resizing,
@@ -176,7 +176,7 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
       const node = spec?.nodeName ? nodes.get("", spec.nodeName) : undefined;
       return node && !isStopped(node) ? node : undefined;
     },
-    client: (node) => clients.of(node).pods,
+    client: (node) => clients.getOrCreate(node).pods,
     devices: {
       faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)),
     },
@@ -253,7 +253,7 @@ function watchNodes(
         if (!hasRecovered(node, old)) return;
         // While the kubelet did not report, other clients may have changed the status of its pods.
         for (const pod of podsOn(name)) {
-          if (!isPodTerminal(pod)) runtimes.of(pod).dirty = true;
+          if (!isPodTerminal(pod)) runtimes.getOrCreate(pod).dirty = true;
           workers.update(keyOf(pod));
         }
       },

@@ -4,7 +4,7 @@ export class PerNode<T> {
 
   constructor(private readonly create: (node: string) => T) {}
 
-  of(node: string): T {
+  getOrCreate(node: string): T {
     const existing = this.values.get(node);
     if (existing !== undefined) return existing;
     const created = this.create(node);

@@ -60,15 +60,15 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
   const affinity = createAffinity(now);
   const hostPort = createHostPorts(informers);
 
-  const endpointsOf = (
+  const listEndpoints = (
     service: StoredService,
-    { name: wanted = "" }: ServicePort,
+    { name: portName = "" }: ServicePort,
     isIPv6: boolean,
   ): readonly ServiceEndpoint[] =>
     slicesOf(service)
       .filter(({ addressType }) => (addressType === "IPv6") === isIPv6)
       .flatMap(({ endpoints, ports }) => {
-        const port = ports?.find(({ name = "" }) => name === wanted)?.port;
+        const port = ports?.find(({ name = "" }) => name === portName)?.port;
         return port === undefined
           ? []
           : (endpoints ?? []).map((endpoint) => ({
@@ -77,32 +77,32 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
             }));
       });
 
-  /** Routes to the endpoints that `origin` may use. `as` is the source address after SNAT. */
+  /** Routes to the endpoints that `origin` may use. `snatAddress` is the source address after SNAT. */
   const route = (
     service: StoredService,
     port: ServicePort,
     origin: TrafficOrigin,
     from: string,
-    as?: string,
+    snatAddress?: string,
   ): Route | "lost" => {
-    const selected = selectEndpoints(endpointsOf(service, port, from.includes(":")), origin);
+    const selected = selectEndpoints(listEndpoints(service, port, from.includes(":")), origin);
     if (selected === "elsewhere") return "lost";
     const places = shuffled(
       selected.map(({ place }) => place),
       random,
     );
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
-    if (sessionAffinity !== "ClientIP") return { places, as };
+    if (sessionAffinity !== "ClientIP") return { places, as: snatAddress };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800;
     return {
       places: affinity(`${service.metadata.uid} ${protocolOf(port)} ${port.port}`, from, places, seconds * 1000),
-      as,
+      as: snatAddress,
     };
   };
 
   return (to, from, protocol) => {
     const clientNode = addresses.nodeOf(from);
-    const place = { node: clientNode?.metadata.name, zone: clientNode?.metadata.labels?.[ZONE] };
+    const clientLocation = { node: clientNode?.metadata.name, zone: clientNode?.metadata.labels?.[ZONE] };
     for (const service of services.byIndex(BY_ADDRESS, to.address)) {
       if (!isProxied(service)) return "lost";
       const port = service.spec.ports?.find(
@@ -115,7 +115,12 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
         continue;
       }
       if (isClusterIP)
-        return route(service, port, { ...place, isLocal: service.spec.internalTrafficPolicy === "Local" }, from);
+        return route(
+          service,
+          port,
+          { ...clientLocation, isLocal: service.spec.internalTrafficPolicy === "Local" },
+          from,
+        );
       const ranges = service.spec.loadBalancerSourceRanges ?? [];
       const isBalancer = !service.spec.externalIPs?.includes(to.address);
       if (isBalancer && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
@@ -125,7 +130,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       return route(
         service,
         port,
-        { ...place, isLocal: false },
+        { ...clientLocation, isLocal: false },
         from,
         isMasqueraded ? internalAddress(clientNode) : undefined,
       );

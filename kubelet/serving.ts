@@ -39,9 +39,9 @@ function portForwardError(uid: string, port: number, usesHostNetwork: boolean | 
   const id = sandboxID(uid);
   if (usesHostNetwork === undefined)
     return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
-  const [v4, v6] = ["4 127.0.0.1", "6 [::1]"].map((at) => `dial tcp${at}:${port}: connect: connection refused`);
-  const place = usesHostNetwork ? "host" : networkPath(uid);
-  return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${place}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
+  const [v4, v6] = ["4 127.0.0.1", "6 [::1]"].map((target) => `dial tcp${target}:${port}: connect: connection refused`);
+  const networkNamespace = usesHostNetwork ? "host" : networkPath(uid);
+  return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${networkNamespace}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
 }
 
 /** An exec whose command could not start. */
@@ -52,7 +52,7 @@ const failedExecution = (code: number, refusal: string): Execution & { readonly 
   refusal,
 });
 
-export function createServing({ inside, logs, containers, pod: podOf, now }: ServingOptions) {
+export function createServing({ inside, logs, containers, pod: getPod, now }: ServingOptions) {
   const requireRunningContainer = async ({ uid, container: name }: ContainerKey) => {
     const container = await inside.container(uid, name);
     if (!container) throw new Error(`container not found ("${name}")`);
@@ -61,9 +61,9 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
   return {
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
       // Start a deferred program now, so that the log has its startup output.
-      const awake = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
-      awake?.markLogRead();
-      const currentPod = podOf(namespace, pod);
+      const started = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
+      started?.markLogRead();
+      const currentPod = getPod(namespace, pod);
       const { restartCount = 0, state } =
         (currentPod && statusesOf(currentPod).find(({ name }) => name === container)) ?? {};
       const readsPreviousRun = options.previous && !state?.waiting;
@@ -91,7 +91,7 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
     attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> =>
       (await requireRunningContainer(target)).attach(streams),
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
-      const currentPod = podOf(namespace, pod);
+      const currentPod = getPod(namespace, pod);
       // another pod can have the same name by now
       if (currentPod?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
       try {

@@ -62,7 +62,7 @@ export class StoredEntry implements KeyValue {
   get bytes(): Buffer {
     const bytes = this.#bytes ?? this.#serialize();
     if (typeof bytes === "string") return Buffer.from(bytes);
-    return Buffer.isBuffer(bytes) ? bytes : bytes.at(this.#index);
+    return Buffer.isBuffer(bytes) ? bytes : bytes.bytesAt(this.#index);
   }
 
   /** The value as a string if it is held as one, and otherwise as a Buffer. */

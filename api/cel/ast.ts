@@ -1,5 +1,5 @@
 /**
- * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `at` is the position that errors
+ * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `offset` is the position that errors
  * about a node report.
  */
 
@@ -12,7 +12,7 @@ export interface MapEntry {
 }
 
 export interface FieldEntry {
-  readonly at: number;
+  readonly offset: number;
   readonly name: string;
   readonly value: Expr;
   readonly optional: boolean;
@@ -22,14 +22,14 @@ export interface FieldEntry {
 export type Expr =
   | {
       readonly kind: "literal";
-      readonly at: number;
+      readonly offset: number;
       readonly type: LiteralType;
       readonly value: boolean | string | number | bigint | null;
     }
-  | { readonly kind: "ident"; readonly at: number; readonly name: string }
+  | { readonly kind: "ident"; readonly offset: number; readonly name: string }
   | {
       readonly kind: "select";
-      readonly at: number;
+      readonly offset: number;
       readonly operand: Expr;
       readonly field: string;
       readonly testOnly: boolean;
@@ -37,30 +37,30 @@ export type Expr =
     }
   | {
       readonly kind: "call";
-      readonly at: number;
+      readonly offset: number;
       readonly name: string;
       readonly target?: Expr;
       readonly args: readonly Expr[];
     }
   | {
       readonly kind: "list";
-      readonly at: number;
+      readonly offset: number;
       readonly elements: readonly Expr[];
       readonly optional: ReadonlySet<number>;
     }
-  | { readonly kind: "map"; readonly at: number; readonly entries: readonly MapEntry[] }
-  | { readonly kind: "struct"; readonly at: number; readonly name: string; readonly fields: readonly FieldEntry[] }
+  | { readonly kind: "map"; readonly offset: number; readonly entries: readonly MapEntry[] }
+  | { readonly kind: "struct"; readonly offset: number; readonly name: string; readonly fields: readonly FieldEntry[] }
   | Comprehension
   /** Stands for a part that could not be parsed. */
-  | { readonly kind: "error"; readonly at: number };
+  | { readonly kind: "error"; readonly offset: number };
 
 export interface Comprehension {
   readonly kind: "comprehension";
-  readonly at: number;
+  readonly offset: number;
   readonly range: Expr;
-  readonly iter: string;
+  readonly iterVar: string;
   readonly iter2?: string;
-  readonly accu: string;
+  readonly accumulator: string;
   readonly init: Expr;
   readonly condition: Expr;
   readonly step: Expr;

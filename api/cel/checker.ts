@@ -136,7 +136,7 @@ export class Checker {
       case "literal":
         return simpleType(expr.type);
       case "ident":
-        return this.resolveVariable(expr, expr.name) ?? this.reportUndeclared(expr.at, expr.name);
+        return this.resolveVariable(expr, expr.name) ?? this.reportUndeclared(expr.offset, expr.name);
       case "select": {
         const name = qualifiedName(expr);
         const variableType = name === undefined ? undefined : this.resolveVariable(expr, name);
@@ -172,10 +172,10 @@ export class Checker {
     const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
-    else if (target.kind === "struct") result = this.fieldType(expr.at, target.name, field);
+    else if (target.kind === "struct") result = this.fieldType(expr.offset, target.name, field);
     else if (target.kind === "param") this.isAssignable([DYN], [target]);
     else if (!isDynOrError(target))
-      this.source.report(expr.at, `type '${formatType(target)}' does not support field selection`);
+      this.source.report(expr.offset, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
   }
 
@@ -189,7 +189,7 @@ export class Checker {
       const overloads = this.overloads(expr.name);
       return overloads
         ? this.resolveOverload(expr, expr.name, overloads, undefined)
-        : this.reportUndeclared(expr.at, expr.name);
+        : this.reportUndeclared(expr.offset, expr.name);
     }
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(expr.target);
@@ -199,7 +199,7 @@ export class Checker {
     const overloads = this.overloads(expr.name);
     return overloads
       ? this.resolveOverload(expr, expr.name, overloads, expr.target)
-      : this.reportUndeclared(expr.at, expr.name);
+      : this.reportUndeclared(expr.offset, expr.name);
   }
 
   private resolveOverload(
@@ -208,14 +208,14 @@ export class Checker {
     overloads: readonly Overload[],
     target: Expr | undefined,
   ): CelType {
-    const { at, args } = expr;
+    const { offset: at, args } = expr;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.rawType(node));
     // Logical operators are checked directly, without overload resolution.
     if (name === "_&&_" || name === "_||_") {
       const nonBoolean = args.filter((arg, i) => {
         const isMismatch = !this.isAssignable([types[i]], [BOOL]);
-        if (isMismatch) this.reportMismatch(arg.at, BOOL, types[i]);
+        if (isMismatch) this.reportMismatch(arg.offset, BOOL, types[i]);
         return isMismatch;
       });
       return nonBoolean.length > 0 ? ERROR : BOOL;
@@ -251,7 +251,7 @@ export class Checker {
   /** Returns the type that an optional element (`?x`) adds. */
   private optionalValue(expr: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
-    if (!wasOptional && !isDyn(value)) this.reportMismatch(expr.at, optionalType(value), value);
+    if (!wasOptional && !isDyn(value)) this.reportMismatch(expr.offset, optionalType(value), value);
     return value;
   }
 
@@ -279,20 +279,20 @@ export class Checker {
 
   private struct(expr: Expr & { kind: "struct" }): CelType {
     const declared = this.findDeclaredType(expr.name);
-    if (!declared) return this.reportUndeclared(expr.at, expr.name);
+    if (!declared) return this.reportUndeclared(expr.offset, expr.name);
     let type = ERROR;
     if (declared.kind !== "type") {
-      if (declared.kind !== "error") this.source.report(expr.at, `'${declared.name}' is not a type`);
+      if (declared.kind !== "error") this.source.report(expr.offset, `'${declared.name}' is not a type`);
     } else if (declared.params[0]?.kind === "struct") type = declared.params[0];
-    else this.source.report(expr.at, `'${declared.params[0]?.name ?? "type"}' is not a message type`);
+    else this.source.report(expr.offset, `'${declared.params[0]?.name ?? "type"}' is not a message type`);
     for (const field of expr.fields) {
       this.check(field.value);
-      const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : expr.name, field.name);
+      const expected = this.fieldType(field.offset, type.kind === "struct" ? type.name : expr.name, field.name);
       const valueType = this.rawType(field.value);
       const actual = field.optional ? this.optionalValue(field.value, valueType) : valueType;
       if (!this.isAssignable([expected], [actual]))
         this.source.report(
-          field.at,
+          field.offset,
           `expected type of field '${field.name}' is '${formatType(expected)}' but provided type is '${formatType(actual)}'`,
         );
     }
@@ -315,7 +315,7 @@ export class Checker {
         return hasTwoVariables ? [DYN, DYN] : [DYN];
       default:
         this.source.report(
-          range.at,
+          range.offset,
           `expression of type '${formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
         );
         return hasTwoVariables ? [ERROR, ERROR] : [ERROR];
@@ -323,7 +323,7 @@ export class Checker {
   }
 
   private assertType(expr: Expr, type: CelType): void {
-    if (!this.isAssignable([type], [this.rawType(expr)])) this.reportMismatch(expr.at, type, this.rawType(expr));
+    if (!this.isAssignable([type], [this.rawType(expr)])) this.reportMismatch(expr.offset, type, this.rawType(expr));
   }
 
   private checkComprehension(comprehension: Comprehension): CelType {
@@ -335,8 +335,8 @@ export class Checker {
       CelType | undefined,
     ];
     const outer = this.scopes;
-    const withAccu = [new Map([[comprehension.accu, accu]]), ...outer];
-    const inner = new Map([[comprehension.iter, first]]);
+    const withAccu = [new Map([[comprehension.accumulator, accu]]), ...outer];
+    const inner = new Map([[comprehension.iterVar, first]]);
     if (comprehension.iter2 !== undefined && second) inner.set(comprehension.iter2, second);
     this.scopes = [inner, ...withAccu];
     this.check(comprehension.condition);

@@ -40,7 +40,7 @@ export const CLAUSES: Readonly<Record<string, readonly [text: string, kinds: rea
 class FormatStringError extends Error {
   constructor(
     message: string,
-    readonly at?: number,
+    readonly offset?: number,
   ) {
     super(message);
   }
@@ -61,34 +61,37 @@ function findUnsupported(expr: Expr, kinds: readonly TypeKind[], deep: boolean, 
         ? expr.entries.flatMap((entry) => [entry.key, entry.value])
         : [];
   for (const part of parts) {
-    const bad = findUnsupported(part, kinds, true, checker);
-    if (bad) return bad;
+    const unsupported = findUnsupported(part, kinds, true, checker);
+    if (unsupported) return unsupported;
   }
   return undefined;
 }
 
 /** Checks the formatting clause that follows a percent sign, and returns the clause's length. */
 function checkClause(text: string, arg: Expr, checker: Checker): number {
-  const failed = (reason: string): FormatStringError =>
+  const parseError = (reason: string): FormatStringError =>
     new FormatStringError(`could not parse formatting clause: ${reason}`);
   let i = 0;
   if (text[0] === ".") {
     const digits = /^[0-9]*/.exec(text.slice(1))?.[0] ?? "";
     i = 1 + digits.length;
-    if (i >= text.length) throw failed("error while parsing precision: could not find end of precision specifier");
-    const wrong =
+    if (i >= text.length) throw parseError("error while parsing precision: could not find end of precision specifier");
+    const atoiError =
       digits === "" ? "invalid syntax" : Number(digits) > Number.MAX_SAFE_INTEGER ? "value out of range" : undefined;
-    if (wrong)
-      throw failed(
-        `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${wrong}`,
+    if (atoiError)
+      throw parseError(
+        `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
       );
   }
   const letter = text[i];
-  const known = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
-  if (!known) throw failed(`unrecognized formatting clause "${letter}"`);
-  const bad = findUnsupported(arg, known[1], letter === "s", checker);
-  if (bad)
-    throw new FormatStringError(`error during formatting: ${known[0]}, was given ${checker.typeOf(bad).name}`, bad.at);
+  const clause = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
+  if (!clause) throw parseError(`unrecognized formatting clause "${letter}"`);
+  const unsupported = findUnsupported(arg, clause[1], letter === "s", checker);
+  if (unsupported)
+    throw new FormatStringError(
+      `error during formatting: ${clause[0]}, was given ${checker.typeOf(unsupported).name}`,
+      unsupported.offset,
+    );
   return i + 1;
 }
 
@@ -129,11 +132,11 @@ export function validateFormat(expr: Expr, checker: Checker, source: CelSource):
     );
     if (list.elements.length > count)
       source.report(
-        expr.at,
+        expr.offset,
         `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`,
       );
   } catch (error) {
     if (!(error instanceof FormatStringError)) throw error;
-    source.report(error.at ?? expr.at, error.message);
+    source.report(error.offset ?? expr.offset, error.message);
   }
 }

@@ -16,7 +16,7 @@ export interface CelToken {
   readonly type: CelTokenKind;
   /** The token's source text. Empty for EOF and for tokens that error recovery inserted. */
   readonly text: string;
-  readonly at: number;
+  readonly offset: number;
 }
 
 const SYMBOLS = ["==", "!=", "<=", ">=", "&&", "||", ..."<>[]{}().,-!?:+*/%"];
@@ -40,35 +40,35 @@ const ESCAPES: readonly RegExp[] = [
 function endOfString(source: CelSource, start: number, raw: boolean): number {
   const { chars } = source;
   const quote = chars[start];
-  const long = chars[start + 1] === quote && chars[start + 2] === quote;
+  const isTripleQuoted = chars[start + 1] === quote && chars[start + 2] === quote;
   const stopsAt = (i: number): boolean =>
-    long ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote;
-  let i = start + (long ? 3 : 1);
+    isTripleQuoted ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote;
+  let i = start + (isTripleQuoted ? 3 : 1);
   while (i < chars.length) {
-    if (stopsAt(i)) return i + (long ? 3 : 1);
+    if (stopsAt(i)) return i + (isTripleQuoted ? 3 : 1);
     const char = chars[i];
-    if (!long && (char === "\n" || char === "\r")) break;
+    if (!isTripleQuoted && (char === "\n" || char === "\r")) break;
     if (char === "\\" && !raw) {
       const rest = source.slice(i + 1, i + 10);
-      const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((m) => m !== undefined);
-      if (sequence === undefined) return long ? start + 2 : ~badEscape(rest, i + 1);
+      const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((match) => match !== undefined);
+      if (sequence === undefined) return isTripleQuoted ? start + 2 : ~findEscapeError(rest, i + 1);
       i += 1 + sequence.length;
     } else i++;
   }
   // An unterminated triple quote lexes as an empty string, followed by a quote.
-  return long ? start + 2 : ~i;
+  return isTripleQuoted ? start + 2 : ~i;
 }
 
 /** Returns the position within an escape sequence at which it becomes invalid. */
-function badEscape(rest: string, at: number): number {
+function findEscapeError(rest: string, offset: number): number {
   const hex = /^[xXuU][0-9a-fA-F]*/.exec(rest)?.[0] ?? /^[0-3][0-7]?/.exec(rest)?.[0] ?? "";
-  return at + hex.length;
+  return offset + hex.length;
 }
 
-function readString(source: CelSource, at: number): { end: number; bytes: boolean } | undefined {
-  const prefix = /^(?:[bB]?[rR]?)(?=["'])/.exec(source.slice(at, at + 3))?.[0];
+function readString(source: CelSource, offset: number): { end: number; bytes: boolean } | undefined {
+  const prefix = /^(?:[bB]?[rR]?)(?=["'])/.exec(source.slice(offset, offset + 3))?.[0];
   if (prefix === undefined) return undefined;
-  return { end: endOfString(source, at + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
+  return { end: endOfString(source, offset + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
 }
 
 /** Splits the source into tokens, ending with EOF. */
@@ -77,13 +77,13 @@ export function tokenize(source: CelSource): CelToken[] {
   const { chars } = source;
   let i = 0;
   const push = (type: CelTokenKind, end: number): void => {
-    result.push({ type, text: source.slice(i, end), at: i });
+    result.push({ type, text: source.slice(i, end), offset: i });
     i = end;
   };
-  const fail = (bad: number): void => {
-    source.report(i, `Syntax error: token recognition error at: '${source.slice(i, bad + 1)}'`);
-    source.drop(i, bad + 1);
-    i = bad + 1;
+  const fail = (errorOffset: number): void => {
+    source.report(i, `Syntax error: token recognition error at: '${source.slice(i, errorOffset + 1)}'`);
+    source.drop(i, errorOffset + 1);
+    i = errorOffset + 1;
   };
   while (i < chars.length) {
     const char = chars[i];
@@ -105,8 +105,8 @@ export function tokenize(source: CelSource): CelToken[] {
     if (word !== undefined) {
       let end = i + word.length;
       while (end < chars.length && /[A-Za-z0-9_]/.test(chars[end])) end++;
-      const whole = source.slice(i, end);
-      push(KEYWORDS.has(whole) ? (whole as CelTokenKind) : "IDENTIFIER", end);
+      const identifier = source.slice(i, end);
+      push(KEYWORDS.has(identifier) ? (identifier as CelTokenKind) : "IDENTIFIER", end);
       continue;
     }
     const number = NUMBER.exec(rest);
@@ -124,10 +124,10 @@ export function tokenize(source: CelSource): CelToken[] {
       else fail(end);
       continue;
     }
-    const symbol = SYMBOLS.find((s) => rest.startsWith(s));
+    const symbol = SYMBOLS.find((candidate) => rest.startsWith(candidate));
     if (symbol !== undefined) push(symbol as CelTokenKind, i + symbol.length);
     else fail(text ? ~text.end : char === "=" || char === "&" || char === "|" ? i + 1 : i);
   }
-  result.push({ type: "EOF", text: "", at: chars.length });
+  result.push({ type: "EOF", text: "", offset: chars.length });
   return result;
 }

@@ -37,21 +37,27 @@ interface MacroLoop {
 /** Builds nodes that share one source position. Reuses the call's own nodes, which upstream copies. */
 class Builder {
   constructor(readonly at: number) {}
-  ident = (name: string): Expr => ({ kind: "ident", at: this.at, name });
+  ident = (name: string): Expr => ({ kind: "ident", offset: this.at, name });
   accu = (): Expr => this.ident(ACCU);
-  literal = (type: LiteralType, value: boolean | bigint): Expr => ({ kind: "literal", at: this.at, type, value });
-  list = (...elements: Expr[]): Expr => ({ kind: "list", at: this.at, elements, optional: new Set() });
-  call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", at: this.at, name, args });
-  method = (name: string, target: Expr, ...args: Expr[]): Expr => ({ kind: "call", at: this.at, name, target, args });
+  literal = (type: LiteralType, value: boolean | bigint): Expr => ({ kind: "literal", offset: this.at, type, value });
+  list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.at, elements, optional: new Set() });
+  call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", offset: this.at, name, args });
+  method = (name: string, target: Expr, ...args: Expr[]): Expr => ({
+    kind: "call",
+    offset: this.at,
+    name,
+    target,
+    args,
+  });
   loop({ range, vars, init, condition, step, result, accu = ACCU }: MacroLoop): Expr {
     const [iter = "", iter2] = vars;
     return {
       kind: "comprehension",
-      at: this.at,
+      offset: this.at,
       range,
-      iter,
+      iterVar: iter,
       ...(iter2 === undefined ? {} : { iter2 }),
-      accu,
+      accumulator: accu,
       init,
       condition,
       step,
@@ -112,16 +118,17 @@ function collect(
 
 /** Returns the single loop variable, or the error. */
 function variable(expr: Expr, message: string): string | { readonly at: number; readonly error: string } {
-  if (expr.kind !== "ident") return { at: expr.at, error: message };
+  if (expr.kind !== "ident") return { at: expr.offset, error: message };
   return RESERVED_ACCUS.has(expr.name)
-    ? { at: expr.at, error: "iteration variable overwrites accumulator variable" }
+    ? { at: expr.offset, error: "iteration variable overwrites accumulator variable" }
     : expr.name;
 }
 
 function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; readonly error: string } {
-  for (const expr of [a, b]) if (expr.kind !== "ident") return { at: expr.at, error: "argument must be a simple name" };
+  for (const expr of [a, b])
+    if (expr.kind !== "ident") return { at: expr.offset, error: "argument must be a simple name" };
   const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
-  if (first === second) return { at: b.at, error: `duplicate variable name: ${first}` };
+  if (first === second) return { at: b.offset, error: `duplicate variable name: ${first}` };
   for (const expr of [a, b]) {
     const name = variable(expr, "");
     if (typeof name !== "string") return name;
@@ -191,22 +198,30 @@ function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroEx
       into === "map"
         ? builder.call("cel.@mapInsert", builder.accu(), builder.ident(names[0]), value)
         : builder.call("cel.@mapInsert", builder.accu(), value);
-    return collect(builder, { range: target as Expr, vars: names, init: { kind: "map", at, entries: [] } }, add, only);
+    return collect(
+      builder,
+      { range: target as Expr, vars: names, init: { kind: "map", offset: at, entries: [] } },
+      add,
+      only,
+    );
   };
 }
 
 function has({ at, args }: MacroCall): MacroExpansion {
   const [arg] = args as [Expr];
   return arg.kind === "select"
-    ? { ...arg, at, testOnly: true }
-    : { at: arg.at, error: "invalid argument to has() macro" };
+    ? { ...arg, offset: at, testOnly: true }
+    : { offset: arg.offset, error: "invalid argument to has() macro" };
 }
 
 function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
     const [name, result] = args as [Expr, Expr];
     if (name.kind !== "ident")
-      return { at: name.at, error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier` };
+      return {
+        offset: name.offset,
+        error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier`,
+      };
     const builder = new Builder(at);
     const present = builder.method("hasValue", target as Expr);
     const bound = builder.bind(name.name, builder.method("value", target as Expr), result);
@@ -223,7 +238,7 @@ function sortBy({ at, target, args }: MacroCall): MacroExpansion {
   const expr = target as Expr;
   if (!["list", "select", "ident", "comprehension", "call"].includes(expr.kind))
     return {
-      at: expr.at,
+      offset: expr.offset,
       error: "sortBy can only be applied to a list, identifier, comprehension, call or select expression",
     };
   const builder = new Builder(at);
@@ -237,7 +252,8 @@ function sortBy({ at, target, args }: MacroCall): MacroExpansion {
 function bind({ at, target, args }: MacroCall): MacroExpansion {
   if (target?.kind !== "ident" || target.name !== "cel") return undefined;
   const [name, value, result] = args as [Expr, Expr, Expr];
-  if (name.kind !== "ident") return { at: name.at, error: "cel.bind() variable names must be simple identifiers" };
+  if (name.kind !== "ident")
+    return { offset: name.offset, error: "cel.bind() variable names must be simple identifiers" };
   return new Builder(at).bind(name.name, value, result);
 }
 

@@ -58,7 +58,7 @@ class CelParser extends PrimaryParser {
       const op = this.match(38, "?", EXPR);
       const whenTrue = this.logical("||", 39, tokenSet(":"));
       this.match(40, ":", EXPR);
-      return this.call(op.at, "_?_:_", [condition, whenTrue, this.expr(41, END)]);
+      return this.call(op.offset, "_?_:_", [condition, whenTrue, this.expr(41, END)]);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -79,7 +79,7 @@ class CelParser extends PrimaryParser {
       const ops: number[] = [];
       this.sync(isOr ? 50 : 58, afterTerm);
       while (this.peek() === op) {
-        ops.push(this.match(isOr ? 46 : 54, op, EXPR).at);
+        ops.push(this.match(isOr ? 46 : 54, op, EXPR).offset);
         terms.push(term(isOr ? 47 : 55));
         this.sync(isOr ? 52 : 60, afterTerm);
       }
@@ -96,11 +96,11 @@ class CelParser extends PrimaryParser {
     if (high < low) return terms[low];
     const mid = (low + high + 1) >> 1;
     const args = [this.balanced(name, terms, ops, low, mid - 1), this.balanced(name, terms, ops, mid + 1, high)];
-    return { kind: "call", at: ops[mid], name, args };
+    return { kind: "call", offset: ops[mid], name, args };
   }
 
   private binary(op: CelToken, left: Expr, right: Expr): Expr {
-    return this.call(op.at, OPERATORS[op.type], [left, right]);
+    return this.call(op.offset, OPERATORS[op.type], [left, right]);
   }
 
   private relation(state: number, precedence: number, follow: TokenSet): Expr {
@@ -166,7 +166,7 @@ class CelParser extends PrimaryParser {
           this.sync(90, tokenSet("!", PRIMARY), "loopBack");
         } while (this.peek() === "!");
         const operand = this.member(92, END);
-        return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "!_", [operand]);
+        return ops.length % 2 === 0 ? operand : this.call(ops[0].offset, "!_", [operand]);
       }
       if (this.peek() !== "-" || this.isNegativeLiteral()) {
         if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
@@ -181,7 +181,7 @@ class CelParser extends PrimaryParser {
         // After another minus, a minus before a number is an operator rather than a sign.
       } while (this.peek() === "-" && (this.isNegativeLiteral() || true));
       const operand = this.member(98, END);
-      return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
+      return ops.length % 2 === 0 ? operand : this.call(ops[0].offset, "-_", [operand]);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -222,12 +222,12 @@ class CelParser extends PrimaryParser {
     const op = this.match(105, ".", OPT_FIELD);
     this.sync(107, OPT_FIELD);
     const optional = this.peek() === "?" && this.match(106, "?", FIELD);
-    const at = this.token().at;
+    const at = this.token().offset;
     const field = this.field(109, AFTER_MEMBER);
     if (field === undefined) this.reportError(at, "unsupported ident kind");
-    if (!optional) return { kind: "select", at: op.at, operand, field: field ?? "", testOnly: false };
-    const name: Expr = { kind: "literal", at, type: "string", value: field ?? "" };
-    return { kind: "call", at: op.at, name: "_?._", args: [operand, name] };
+    if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
+    const name: Expr = { kind: "literal", offset: at, type: "string", value: field ?? "" };
+    return { kind: "call", offset: op.offset, name: "_?._", args: [operand, name] };
   }
 
   private indexed(target: Expr): Expr {
@@ -236,7 +236,7 @@ class CelParser extends PrimaryParser {
     const optional = this.peek() === "?" && this.match(120, "?", EXPR);
     const index = this.expr(123, tokenSet("]"));
     this.match(124, "]", AFTER_MEMBER);
-    return this.call(op.at, optional ? "_[?_]" : "_[_]", [target, index]);
+    return this.call(op.offset, optional ? "_[?_]" : "_[_]", [target, index]);
   }
 }
 
@@ -249,5 +249,5 @@ export function parse(source: CelSource, macros: MacroSet): Expr {
     undefined,
     `expression code point size exceeds limit: size: ${source.chars.length}, limit ${MAX_CODE_POINTS}`,
   );
-  return { kind: "error", at: 0 };
+  return { kind: "error", offset: 0 };
 }

@@ -48,16 +48,16 @@ export abstract class PrimaryParser extends Recovery {
     super(source, tokenize(source));
   }
 
-  protected errorNode = (): Expr => ({ kind: "error", at: this.token().at });
+  protected errorNode = (): Expr => ({ kind: "error", offset: this.token().offset });
 
   protected reportError(at: number, message: string): Expr {
     this.errors.push([at, message]);
-    return { kind: "error", at };
+    return { kind: "error", offset: at };
   }
 
   protected call(at: number, name: string, args: readonly Expr[], target?: Expr): Expr {
     const expanded = expandMacro(this.macros, { at, name, target, args });
-    if (expanded === undefined) return { kind: "call", at, name, ...(target ? { target } : {}), args };
+    if (expanded === undefined) return { kind: "call", offset: at, name, ...(target ? { target } : {}), args };
     return "error" in expanded ? this.reportError(expanded.at, expanded.error) : expanded;
   }
 
@@ -82,11 +82,11 @@ export abstract class PrimaryParser extends Recovery {
     try {
       this.match(close, ")", after);
     } finally {
-      this.lastCall = this.call(open.at, name, args, target);
+      this.lastCall = this.call(open.offset, name, args, target);
     }
     return this.lastCall;
   }
-  private lastCall: Expr = { kind: "error", at: 0 };
+  private lastCall: Expr = { kind: "error", offset: 0 };
 
   protected field(state: number, follow: TokenSet): string | undefined {
     return this.rule<string | undefined>(
@@ -98,7 +98,7 @@ export abstract class PrimaryParser extends Recovery {
         if (this.peek() === "IDENTIFIER") return this.match(233, "IDENTIFIER", END).text;
         if (this.peek() !== "ESC_IDENTIFIER") throw this.noViableAlternative(1);
         const token = this.match(234, "ESC_IDENTIFIER", END);
-        this.reportError(token.at, "unsupported syntax: '`'");
+        this.reportError(token.offset, "unsupported syntax: '`'");
         return "";
       },
       () => undefined,
@@ -134,7 +134,7 @@ export abstract class PrimaryParser extends Recovery {
       if (type === "{") return this.map(begin);
       if (LITERAL.has(type)) return this.literal(183);
       const choice = this.predictAlternative();
-      const at = this.token().at;
+      const at = this.token().offset;
       const dot = type === "." ? 1 : 0;
       if (choice === "message") return this.message(begin);
       const [leading, ident] = choice === "call" ? [135, 138] : [131, 134];
@@ -144,7 +144,7 @@ export abstract class PrimaryParser extends Recovery {
       const text = (dot ? "." : "") + name.text;
       const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
       if (choice === "ident")
-        return reserved ? this.reportError(at, reserved) : { kind: "ident", at: name.at, name: text };
+        return reserved ? this.reportError(at, reserved) : { kind: "ident", offset: name.offset, name: text };
       const open = this.match(139, "(", tokenSet(EXPR, ")"));
       if (!reserved) return this.arguments(open, text, OF_FUNCTION);
       this.reportError(at, reserved);
@@ -159,7 +159,7 @@ export abstract class PrimaryParser extends Recovery {
 
   private list(begin: (expr: Expr) => void): Expr {
     const open = this.match(148, "[", tokenSet(OPT_EXPR, ",", "]"));
-    begin({ kind: "list", at: open.at, elements: [], optional: new Set() });
+    begin({ kind: "list", offset: open.offset, elements: [], optional: new Set() });
     this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
@@ -185,7 +185,7 @@ export abstract class PrimaryParser extends Recovery {
         () => undefined,
       );
     this.close(153, 152, 155, "]");
-    return { kind: "list", at: open.at, elements, optional };
+    return { kind: "list", offset: open.offset, elements, optional };
   }
 
   /** Consumes an optional trailing comma and the closing bracket. */
@@ -213,7 +213,7 @@ export abstract class PrimaryParser extends Recovery {
 
   private map(begin: (expr: Expr) => void): Expr {
     const open = this.match(156, "{", tokenSet(OPT_EXPR, ",", "}"));
-    begin({ kind: "map", at: open.at, entries: [] });
+    begin({ kind: "map", offset: open.offset, entries: [] });
     this.sync(158, tokenSet(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
     const entry = (state: number): void => {
@@ -238,7 +238,7 @@ export abstract class PrimaryParser extends Recovery {
         () => undefined,
       );
     this.close(161, 160, 163, "}");
-    return { kind: "map", at: open.at, entries };
+    return { kind: "map", offset: open.offset, entries };
   }
 
   private message(begin: (expr: Expr) => void): Expr {
@@ -253,10 +253,10 @@ export abstract class PrimaryParser extends Recovery {
       this.sync(174, tokenSet(".", "{"), "loopBack");
     }
     const open = this.match(175, "{", tokenSet(OPT_FIELD, ",", "}"));
-    begin({ kind: "struct", at: open.at, name, fields: [] });
+    begin({ kind: "struct", offset: open.offset, name, fields: [] });
     this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
     const fields: FieldEntry[] = [];
-    const start = this.token().at;
+    const start = this.token().offset;
     const field = (state: number): void => {
       let optional = false;
       const key = this.rule<string | undefined>(
@@ -273,7 +273,7 @@ export abstract class PrimaryParser extends Recovery {
       const colon = this.match(state + 1, ":", EXPR);
       const value = this.expr(state + 2, MORE);
       if (key === undefined) this.reportError(start, "unsupported ident kind");
-      fields.push({ at: colon.at, name: key ?? "", value, optional });
+      fields.push({ offset: colon.offset, name: key ?? "", value, optional });
     };
     if (OPT_FIELD.has(this.peek()))
       this.rule(
@@ -292,7 +292,7 @@ export abstract class PrimaryParser extends Recovery {
         () => undefined,
       );
     this.close(180, 179, 182, "}");
-    return { kind: "struct", at: open.at, name, fields };
+    return { kind: "struct", offset: open.offset, name, fields };
   }
 
   private literal(state: number): Expr {
@@ -302,7 +302,7 @@ export abstract class PrimaryParser extends Recovery {
       END,
       () => {
         this.sync(256, LITERAL);
-        const at = this.token().at;
+        const at = this.token().offset;
         const negative = this.peek() === "-";
         if (negative && !isNumber(this.peek(2))) throw this.noViableAlternative(2);
         if (negative) this.take();
@@ -322,12 +322,12 @@ export abstract class PrimaryParser extends Recovery {
         const value = integer(unsigned ? text.slice(0, -1) : text, negative, unsigned);
         return value === undefined
           ? this.reportError(at, `invalid ${name} literal`)
-          : { kind: "literal", at, type: name, value };
+          : { kind: "literal", offset: at, type: name, value };
       }
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
         return Number.isFinite(value)
-          ? { kind: "literal", at, type: "double", value }
+          ? { kind: "literal", offset: at, type: "double", value }
           : this.reportError(at, "invalid double literal");
       }
       case "STRING":
@@ -335,12 +335,12 @@ export abstract class PrimaryParser extends Recovery {
         const bytes = type === "BYTES";
         const result = textValue(bytes ? text.slice(1) : text, bytes);
         if ("error" in result) return this.reportError(at, result.error);
-        return { kind: "literal", at, type: bytes ? "bytes" : "string", value: result.value };
+        return { kind: "literal", offset: at, type: bytes ? "bytes" : "string", value: result.value };
       }
       case "null":
-        return { kind: "literal", at, type: "null", value: null };
+        return { kind: "literal", offset: at, type: "null", value: null };
       default:
-        return { kind: "literal", at, type: "bool", value: type === "true" };
+        return { kind: "literal", offset: at, type: "bool", value: type === "true" };
     }
   }
 }

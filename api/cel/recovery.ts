@@ -157,10 +157,10 @@ export class Recovery {
       "mismatched input '$1' expecting IDENTIFIER",
     );
     if (++this.syntaxErrors > MAX_SYNTAX_ERRORS) {
-      this.source.report(token.at, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
+      this.source.report(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
       throw new ParseAborted(text);
     }
-    this.source.report(token.at, `Syntax error: ${reserved}`);
+    this.source.report(token.offset, `Syntax error: ${reserved}`);
   }
 
   /** Returns the tokens that may come next, including those after the rules that may end here. */
@@ -239,7 +239,7 @@ export class Recovery {
     const input =
       this.peek() === "EOF"
         ? "<EOF>"
-        : this.source.sliceWithoutDropped(this.token().at, last.at + Array.from(last.text).length);
+        : this.source.sliceWithoutDropped(this.token().offset, last.offset + Array.from(last.text).length);
     return new Mismatch(last, `no viable alternative at input ${quoted(input)}`);
   }
 
@@ -275,7 +275,11 @@ export class Recovery {
       this.syntaxError(token, `missing ${formatTokenSet(this.expected(acceptedHere))} at ${displayToken(token)}`);
     }
     const before = this.tokens[this.index - 1];
-    return { type, text: `<missing ${display(type)}>`, at: token.type === "EOF" && before ? before.at : token.at };
+    return {
+      type,
+      text: `<missing ${display(type)}>`,
+      offset: token.type === "EOF" && before ? before.offset : token.offset,
+    };
   }
 
   /** Takes the next token, whatever its type. */

@@ -56,13 +56,13 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   const visits = listNodes(root);
   const check = (name: string, isValid: (arg: Expr & { kind: "literal" }) => boolean): void => {
     for (const arg of literalArguments(visits, name))
-      if (!isValid(arg)) source.report(arg.at, `invalid ${name} argument`);
+      if (!isValid(arg)) source.report(arg.offset, `invalid ${name} argument`);
   };
   check("duration", (arg) => isValidConversion("duration", arg));
   check("timestamp", (arg) => isValidConversion("timestamp", arg));
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
   const reportMismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
-    source.report(expr.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+    source.report(expr.offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   // Only the arguments of `format` may mix types.
   const outsideFormatCalls = visits.filter(([, isInFormatCall]) => !isInFormatCall);
   for (const [expr] of outsideFormatCalls) {

@@ -1,4 +1,4 @@
-import { type ApiGroup, compareVersions, groupsOf } from "./groups.js";
+import { type ApiGroup, compareVersions, sortGroups } from "./groups.js";
 import { type Kind, storedKind } from "./kind.js";
 import type { ApiObject } from "./object.js";
 import { DEFAULT_RELEASE, type Release } from "./releases/index.js";
@@ -205,5 +205,5 @@ function buildLists(kinds: readonly Kind[]): Lists {
     if (!kind.storedAs || !stored.has(kind.storedAs.kind)) stored.set(storedKind(kind), kind);
   }
   const multiVersion = new Set(all.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
-  return { all, stored: [...stored.values()], groups: groupsOf(collectGroups(all).versions), multiVersion };
+  return { all, stored: [...stored.values()], groups: sortGroups(collectGroups(all).versions), multiVersion };
 }

@@ -17,15 +17,15 @@ export function compareVersions(a: string, b: string): number {
       ? [match[2] === undefined ? 2 : match[2] === "beta" ? 1 : 0, Number(match[1]), Number(match[3] ?? 0)]
       : undefined;
   };
-  const x = rank(a);
-  const y = rank(b);
-  if (!x || !y) {
-    if (x) return -1;
-    if (y) return 1;
+  const rankA = rank(a);
+  const rankB = rank(b);
+  if (!rankA || !rankB) {
+    if (rankA) return -1;
+    if (rankB) return 1;
     if (a < b) return -1;
     return a > b ? 1 : 0;
   }
-  return y[0] - x[0] || y[1] - x[1] || y[2] - x[2];
+  return rankB[0] - rankA[0] || rankB[1] - rankA[1] || rankB[2] - rankA[2];
 }
 
 /**
@@ -38,8 +38,8 @@ function sortKey(group: string): number {
 }
 
 /** Groups in discovery's order, the legacy group (name "") first, with their versions. */
-export function groupsOf(versions: ReadonlyMap<string, Iterable<string>>): ApiGroup[] {
+export function sortGroups(versions: ReadonlyMap<string, Iterable<string>>): ApiGroup[] {
   return [...versions]
     .sort(([a], [b]) => sortKey(a) - sortKey(b) || (a < b ? -1 : 1))
-    .map(([name, all]) => ({ name, versions: [...all].sort(compareVersions) }));
+    .map(([name, groupVersions]) => ({ name, versions: [...groupVersions].sort(compareVersions) }));
 }

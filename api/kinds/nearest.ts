@@ -5,19 +5,19 @@
  * other.
  */
 function distance(a: string, b: string): number {
-  let before = [] as number[];
-  let last = Array.from({ length: b.length + 1 }, (_, i) => i);
+  let rowBeforeLast = [] as number[];
+  let lastRow = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
-      row[j] = Math.min(last[j] + 1, row[j - 1] + 1, last[j - 1] + (same ? 0 : 1));
+      row[j] = Math.min(lastRow[j] + 1, row[j - 1] + 1, lastRow[j - 1] + (same ? 0 : 1));
       if (!same && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
-        row[j] = Math.min(row[j], before[j - 2] + 1);
+        row[j] = Math.min(row[j], rowBeforeLast[j - 2] + 1);
     }
-    [before, last] = [last, row];
+    [rowBeforeLast, lastRow] = [lastRow, row];
   }
-  return last[b.length];
+  return lastRow[b.length];
 }
 
 /** Longer strings are unlikely to be typed by hand, and are not compared. */
@@ -30,12 +30,12 @@ export function nearest(
   maxDistance = Math.max(1, Math.floor(word.length / 3)),
 ): string | undefined {
   if (word === "" || word.length > MAX_WORD_LENGTH) return undefined;
-  const meant = word.toLowerCase();
+  const lowerCase = word.toLowerCase();
   let best: string | undefined;
   let bestDistance = maxDistance + 1;
   for (const candidate of words) {
     if (Math.abs(candidate.length - word.length) >= bestDistance || candidate.length > MAX_WORD_LENGTH) continue;
-    const edits = distance(meant, candidate.toLowerCase());
+    const edits = distance(lowerCase, candidate.toLowerCase());
     if (edits < bestDistance) [best, bestDistance] = [candidate, edits];
   }
   return best;
@@ -50,6 +50,6 @@ export const correctTypo = (word: string, words: Iterable<string>): string | und
 
 /** Returns a suggestion such as ` Did you mean "pods"?`, or "" if no word is similar. */
 export function didYouMean(word: string, words: Iterable<string>): string {
-  const meant = nearest(word, words);
-  return meant === undefined ? "" : ` Did you mean ${JSON.stringify(meant)}?`;
+  const suggestion = nearest(word, words);
+  return suggestion === undefined ? "" : ` Did you mean ${JSON.stringify(suggestion)}?`;
 }

@@ -22,18 +22,18 @@ export class Histogram {
 
   /** Formats the histogram's samples. `labels` holds the formatted labels, without braces. */
   lines(name: string, labels: string): string[] {
-    const more = labels && `${labels},`;
-    const all = labels && `{${labels}}`;
-    let below = 0;
+    const labelPrefix = labels && `${labels},`;
+    const labelBlock = labels && `{${labels}}`;
+    let cumulative = 0;
     const buckets = this.bounds.map((bound, i) => {
-      below += this.#counts[i];
-      return `${name}_bucket{${more}le="${goFloat(bound)}"} ${goFloat(below)}`;
+      cumulative += this.#counts[i];
+      return `${name}_bucket{${labelPrefix}le="${goFloat(bound)}"} ${goFloat(cumulative)}`;
     });
     return [
       ...buckets,
-      `${name}_bucket{${more}le="+Inf"} ${goFloat(this.#count)}`,
-      `${name}_sum${all} ${goFloat(this.#sum)}`,
-      `${name}_count${all} ${goFloat(this.#count)}`,
+      `${name}_bucket{${labelPrefix}le="+Inf"} ${goFloat(this.#count)}`,
+      `${name}_sum${labelBlock} ${goFloat(this.#sum)}`,
+      `${name}_count${labelBlock} ${goFloat(this.#count)}`,
     ];
   }
 }
@@ -55,19 +55,21 @@ export interface MetricFamily {
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", '"': '\\"', "\n": "\\n" };
-const escaped = (text: string): string => text.replace(/[\\"\n]/g, (sign) => ESCAPES[sign] ?? sign);
+const escapeLabelValue = (text: string): string => text.replace(/[\\"\n]/g, (char) => ESCAPES[char] ?? char);
 
 /** Formats labels in the same order as the Prometheus client library. */
 export const labelText = (labels: MetricLabels): string =>
   Object.entries(labels)
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, text]) => `${key}="${escaped(text)}"`)
+    .map(([key, text]) => `${key}="${escapeLabelValue(text)}"`)
     .join(",");
 
-function linesOf(name: string, { labels = {}, value, time }: MetricSample): string[] {
-  const written = labelText(labels);
-  if (value instanceof Histogram) return value.lines(name, written);
-  return [`${name}${written && `{${written}}`} ${goFloat(value)}${time === undefined ? "" : ` ${time}`}`];
+function formatSample(name: string, { labels = {}, value, time }: MetricSample): string[] {
+  const formattedLabels = labelText(labels);
+  if (value instanceof Histogram) return value.lines(name, formattedLabels);
+  return [
+    `${name}${formattedLabels && `{${formattedLabels}}`} ${goFloat(value)}${time === undefined ? "" : ` ${time}`}`,
+  ];
 }
 
 /** Formats metric families in name order, omitting families without samples. */
@@ -78,7 +80,7 @@ export const formatMetrics = (families: readonly MetricFamily[]): string =>
     .flatMap(({ name, help, type, samples }) => [
       `# HELP ${name} ${help}`,
       `# TYPE ${name} ${type}`,
-      ...samples.flatMap((sample) => linesOf(name, sample)),
+      ...samples.flatMap((sample) => formatSample(name, sample)),
     ])
     .map((line) => `${line}\n`)
     .join("");

@@ -33,42 +33,42 @@ const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 +
 /** Parses by a layout, piece by piece as Go's time.Parse, so that the error names the piece that failed. */
 function parseInstant(text: string, layout: string): Instant {
   let rest = text;
-  const fail = (element: string, at: string): TimeError =>
+  const parseError = (element: string, input: string): TimeError =>
     new TimeError(
-      `parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(at)} as ${quoted(element)}`,
+      `parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(input)} as ${quoted(element)}`,
     );
-  const range = (what: string): TimeError => new TimeError(`parsing time ${quoted(text)}: ${what} out of range`);
-  const digits = (element: string, count: number, atLeast = count): number => {
-    let n = 0;
-    while (n < count && rest[n] >= "0" && rest[n] <= "9") n++;
-    if (n < atLeast) throw fail(element, rest);
-    const value = Number(rest.slice(0, n));
-    rest = rest.slice(n);
+  const rangeError = (field: string): TimeError => new TimeError(`parsing time ${quoted(text)}: ${field} out of range`);
+  const readDigits = (element: string, count: number, atLeast = count): number => {
+    let length = 0;
+    while (length < count && rest[length] >= "0" && rest[length] <= "9") length++;
+    if (length < atLeast) throw parseError(element, rest);
+    const value = Number(rest.slice(0, length));
+    rest = rest.slice(length);
     return value;
   };
-  const literal = (element: string): void => {
-    if (!rest.startsWith(element)) throw fail(element, rest);
+  const expectLiteral = (element: string): void => {
+    if (!rest.startsWith(element)) throw parseError(element, rest);
     rest = rest.slice(1);
   };
 
-  const year = digits("2006", 4);
-  literal("-");
-  const month = digits("01", 2);
-  if (month < 1 || month > 12) throw range("month");
-  literal("-");
-  const day = digits("02", 2);
-  literal("T");
-  const hour = digits("15", 2, 1);
-  if (hour > 23) throw range("hour");
-  literal(":");
-  const minute = digits("04", 2);
-  if (minute > 59) throw range("minute");
-  literal(":");
-  const second = digits("05", 2);
-  if (second > 59) throw range("second");
+  const year = readDigits("2006", 4);
+  expectLiteral("-");
+  const month = readDigits("01", 2);
+  if (month < 1 || month > 12) throw rangeError("month");
+  expectLiteral("-");
+  const day = readDigits("02", 2);
+  expectLiteral("T");
+  const hour = readDigits("15", 2, 1);
+  if (hour > 23) throw rangeError("hour");
+  expectLiteral(":");
+  const minute = readDigits("04", 2);
+  if (minute > 59) throw rangeError("minute");
+  expectLiteral(":");
+  const second = readDigits("05", 2);
+  if (second > 59) throw rangeError("second");
   let nanos = 0;
   if (layout === RFC3339_MICRO) {
-    if (rest.length < 7 || !/^[.,]\d{6}/.test(rest)) throw fail(".000000", rest);
+    if (rest.length < 7 || !/^[.,]\d{6}/.test(rest)) throw parseError(".000000", rest);
     nanos = Number(rest.slice(1, 7)) * 1000;
     rest = rest.slice(7);
   } else {
@@ -83,14 +83,14 @@ function parseInstant(text: string, layout: string): Instant {
   if (rest.startsWith("Z")) rest = rest.slice(1);
   else {
     const zone = /^([-+])(\d\d):(\d\d)/.exec(rest);
-    if (!zone) throw fail("Z07:00", rest);
-    if (Number(zone[2]) > 24) throw range("time zone offset hour");
-    if (Number(zone[3]) > 60) throw range("time zone offset minute");
+    if (!zone) throw parseError("Z07:00", rest);
+    if (Number(zone[2]) > 24) throw rangeError("time zone offset hour");
+    if (Number(zone[3]) > 60) throw rangeError("time zone offset minute");
     offset = (Number(zone[2]) * 60 + Number(zone[3])) * (zone[1] === "-" ? -1 : 1);
     rest = rest.slice(6);
   }
   if (rest) throw new TimeError(`parsing time ${quoted(text)}: extra text: ${quoted(rest)}`);
-  if (day < 1 || day > daysIn(year, month)) throw range("day");
+  if (day < 1 || day > daysIn(year, month)) throw rangeError("day");
   // Date.UTC reads the years 0 to 99 as 1900 to 1999.
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
@@ -99,7 +99,7 @@ function parseInstant(text: string, layout: string): Instant {
 }
 
 const ZERO = new Date("0001-01-01T00:00:00Z").getTime();
-const seconds = (millis: number): string => new Date(millis).toISOString().slice(0, 19);
+const formatToSeconds = (millis: number): string => new Date(millis).toISOString().slice(0, 19);
 
 const CANONICAL = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
@@ -114,14 +114,14 @@ export function canonicalTime(text: string): string | null {
     return text;
   }
   const { millis, nanos } = parseInstant(text, RFC3339);
-  return millis === ZERO && nanos === 0 ? null : `${seconds(millis)}Z`;
+  return millis === ZERO && nanos === 0 ? null : `${formatToSeconds(millis)}Z`;
 }
 
 /** Normalizes a metav1.MicroTime to UTC and microseconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalMicroTime(text: string): string | null {
   const { millis, nanos } = parseInstant(text, RFC3339_MICRO);
   if (millis === ZERO && nanos === 0) return null;
-  return `${seconds(millis)}.${String(Math.trunc(nanos / 1000)).padStart(6, "0")}Z`;
+  return `${formatToSeconds(millis)}.${String(Math.trunc(nanos / 1000)).padStart(6, "0")}Z`;
 }
 
 /**
@@ -134,7 +134,7 @@ export const timeOrNull = (text: string | null | undefined): string | null =>
   text === ZERO_TIME ? null : (text ?? null);
 
 /** Formats epoch milliseconds as a metav1.Time. */
-export const formatTime = (millis: number): string => `${seconds(millis)}Z`;
+export const formatTime = (millis: number): string => `${formatToSeconds(millis)}Z`;
 
 /** Parses a metav1.Time or MicroTime to epoch milliseconds. Returns NaN if it is invalid. */
 export const parseTime = (text: string): number => Date.parse(text);
@@ -152,15 +152,15 @@ const UNIT_NANOS: Readonly<Record<string, number>> = {
 
 /** Source: Go's time.ParseDuration. Returns milliseconds. Throws TimeError. */
 export function parseDuration(text: string): number {
-  const bad = (): TimeError => new TimeError(`time: invalid duration ${quoted(text)}`);
+  const invalidError = (): TimeError => new TimeError(`time: invalid duration ${quoted(text)}`);
   let rest = text.replace(/^[-+]/, "");
   const sign = text.startsWith("-") ? -1 : 1;
   if (rest === "0") return 0;
-  if (rest === "") throw bad();
+  if (rest === "") throw invalidError();
   let nanos = 0;
   while (rest) {
     const number = /^(?:\d+(?:\.\d*)?|\.\d+)/.exec(rest);
-    if (!number) throw bad();
+    if (!number) throw invalidError();
     rest = rest.slice(number[0].length);
     const unit = (/^[^\d.]+/.exec(rest) ?? [""])[0];
     if (!unit) throw new TimeError(`time: missing unit in duration ${quoted(text)}`);
@@ -175,15 +175,15 @@ export function parseDuration(text: string): number {
 /** Source: Go's Duration.String, for milliseconds: `1h0m0s`, `1.5s`, `250ms`, `0s`. */
 export function formatDuration(millis: number): string {
   const sign = millis < 0 ? "-" : "";
-  const n = Math.abs(millis);
-  if (n === 0) return "0s";
-  if (n < 1e-3) return `${sign}${Math.round(n * 1e6)}ns`;
-  if (n < 1) return `${sign}${trim(n * 1e3)}µs`;
-  if (n < 1000) return `${sign}${trim(n)}ms`;
-  const hours = Math.floor(n / 3_600_000);
-  const minutes = Math.floor((n % 3_600_000) / 60_000);
-  const rest = `${trim((n % 60_000) / 1000)}s`;
+  const ms = Math.abs(millis);
+  if (ms === 0) return "0s";
+  if (ms < 1e-3) return `${sign}${Math.round(ms * 1e6)}ns`;
+  if (ms < 1) return `${sign}${trim(ms * 1e3)}µs`;
+  if (ms < 1000) return `${sign}${trim(ms)}ms`;
+  const hours = Math.floor(ms / 3_600_000);
+  const minutes = Math.floor((ms % 3_600_000) / 60_000);
+  const rest = `${trim((ms % 60_000) / 1000)}s`;
   return sign + (hours ? `${hours}h${minutes}m${rest}` : minutes ? `${minutes}m${rest}` : rest);
 }
 
-const trim = (n: number): string => String(Number(n.toFixed(9)));
+const trim = (value: number): string => String(Number(value.toFixed(9)));

@@ -39,51 +39,51 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
   /**
    * Adds a step and returns its index. Each function below returns the index of the first step that it added to run.
    */
-  const add = (step: RegExpInstruction): number => steps.push(step) - 1;
+  const emit = (step: RegExpInstruction): number => steps.push(step) - 1;
 
-  const loop = (sub: RegExpNode, greedy: boolean, next: number): number => {
+  const compileLoop = (sub: RegExpNode, greedy: boolean, next: number): number => {
     const split = { op: "split" as const, first: next, second: next };
-    const at = add(split);
-    const body = write(sub, at);
+    const splitIndex = emit(split);
+    const body = compileNode(sub, splitIndex);
     if (greedy) split.first = body;
     else split.second = body;
-    return at;
+    return splitIndex;
   };
-  const choice = (body: number, greedy: boolean, next: number): number =>
-    add(greedy ? { op: "split", first: body, second: next } : { op: "split", first: next, second: body });
+  const compileOptional = (body: number, greedy: boolean, next: number): number =>
+    emit(greedy ? { op: "split", first: body, second: next } : { op: "split", first: next, second: body });
 
-  const repeat = ({ sub, min, max, greedy }: RegExpNode & { op: "repeat" }, next: number): number => {
-    let at = next;
-    let times = min;
+  const compileRepeat = ({ sub, min, max, greedy }: RegExpNode & { op: "repeat" }, next: number): number => {
+    let entry = next;
+    let requiredCopies = min;
     if (max === Number.POSITIVE_INFINITY) {
       // Compile one required iteration followed by optional ones, so that an empty iteration ends the loop.
-      const split = loop(sub, greedy, next);
+      const split = compileLoop(sub, greedy, next);
       if (min === 0 && !isNullable(sub)) return split;
       const step = steps[split] as { first: number; second: number };
-      at = greedy ? step.first : step.second;
-      if (min === 0) return choice(at, greedy, next);
-      times = min - 1;
-    } else for (let i = min; i < max; i++) at = choice(write(sub, at), greedy, next);
-    for (let i = 0; i < times; i++) at = write(sub, at);
-    return at;
+      entry = greedy ? step.first : step.second;
+      if (min === 0) return compileOptional(entry, greedy, next);
+      requiredCopies = min - 1;
+    } else for (let i = min; i < max; i++) entry = compileOptional(compileNode(sub, entry), greedy, next);
+    for (let i = 0; i < requiredCopies; i++) entry = compileNode(sub, entry);
+    return entry;
   };
 
-  const write = (node: RegExpNode, next: number): number => {
+  const compileNode = (node: RegExpNode, next: number): number => {
     switch (node.op) {
       case "class":
-        return add({ op: "char", ranges: node.ranges, next });
+        return emit({ op: "char", ranges: node.ranges, next });
       case "place":
-        return add({ op: "place", place: node.place, next });
+        return emit({ op: "place", place: node.place, next });
       case "repeat":
-        return repeat(node, next);
+        return compileRepeat(node, next);
       case "concat":
-        return node.subs.reduceRight((after, sub) => write(sub, after), next);
+        return node.subs.reduceRight((after, sub) => compileNode(sub, after), next);
       case "alternate": {
-        const [last, ...others] = node.subs.map((sub) => write(sub, next)).reverse() as [number, ...number[]];
-        return others.reduce((second, first) => add({ op: "split", first, second }), last);
+        const [last, ...others] = node.subs.map((sub) => compileNode(sub, next)).reverse() as [number, ...number[]];
+        return others.reduce((second, first) => emit({ op: "split", first, second }), last);
       }
     }
   };
-  const start = write(root, 0);
+  const start = compileNode(root, 0);
   return { steps, start, anchored: isAnchored(root) };
 }

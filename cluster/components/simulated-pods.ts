@@ -236,7 +236,7 @@ export function createSimulatedPods({
       logFile: logs.file,
       disk: {
         emptyDir: (pod, name) => containers.used(emptyDirFolder(environment, pod, name)),
-        layer: kubelet.inside.written,
+        layer: kubelet.inside.writtenBytes,
         log: logs.size,
       },
       usedBy(volume, node) {

@@ -31,7 +31,7 @@ function fileStream(handle: Handle): Descriptor {
     },
   };
   const file: OpenedFile = { stat: () => handle.stat() };
-  const { retain: hold, release } = refCounted(() => {
+  const { retain, release } = refCounted(() => {
     file.closed?.();
     handle.close();
   });
@@ -42,7 +42,7 @@ function fileStream(handle: Handle): Descriptor {
     retain() {
       // Detach the file from the process that opened it, because a child that inherits the descriptor may outlive it.
       handle.keep();
-      hold();
+      retain();
     },
     release,
   };

@@ -13,7 +13,7 @@ export class Pipe implements ByteSource, ByteSink {
   private readonly chunks: Uint8Array[] = [];
   private size = 0;
   private readonly pendingReads = new Set<(bytes: Uint8Array | undefined) => void>();
-  private readonly pendingWrites = new Set<(isRead: boolean) => void>();
+  private readonly pendingWrites = new Set<(isOpen: boolean) => void>();
   private hasReader = true;
   private hasWriter = true;
 
@@ -34,7 +34,7 @@ export class Pipe implements ByteSource, ByteSink {
     this.size += bytes.length;
   }
 
-  put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
+  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
     const [pendingRead] = this.pendingReads;
     if (!this.hasReader) done(false);
     else if (bytes.length === 0) done(true);
@@ -51,10 +51,10 @@ export class Pipe implements ByteSource, ByteSink {
     return () => this.pendingWrites.delete(done);
   }
 
-  private wakeWriters(isRead: boolean): void {
+  private wakeWriters(isOpen: boolean): void {
     const waiting = [...this.pendingWrites];
     this.pendingWrites.clear();
-    for (const done of waiting) done(isRead);
+    for (const done of waiting) done(isOpen);
   }
 
   /** Reopens both ends, for a named pipe that is opened again. */

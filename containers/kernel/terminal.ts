@@ -41,15 +41,15 @@ function toCrlf(bytes: Uint8Array): Uint8Array {
   for (const byte of bytes) if (byte === NEWLINE) count++;
   if (count === 0) return bytes;
   const result = new Uint8Array(bytes.length + count);
-  let at = 0;
+  let offset = 0;
   for (const byte of bytes) {
-    if (byte === NEWLINE) result[at++] = RETURN;
-    result[at++] = byte;
+    if (byte === NEWLINE) result[offset++] = RETURN;
+    result[offset++] = byte;
   }
   return result;
 }
 
-class TerminalLine implements Terminal, ByteSource, ByteSink {
+class LineDiscipline implements Terminal, ByteSource, ByteSink {
   columns: number;
   rows: number;
   foreground = 0;
@@ -112,7 +112,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
     this.size += bytes.length;
   }
 
-  put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
+  put(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
     return this.options.output.put(toCrlf(bytes), done);
   }
 
@@ -217,7 +217,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
 }
 
 export function createTerminal(options: TerminalOptions): OpenTerminal {
-  const line = new TerminalLine(options);
+  const line = new LineDiscipline(options);
   return {
     descriptor: { source: line, sink: line, terminal: line, ...refCounted(line.close) },
     resize: (size) => line.resize(size),

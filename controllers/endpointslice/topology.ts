@@ -26,8 +26,8 @@ const OVERLOAD = 0.2;
 export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
-const add = (counts: PerZone, zone: string, n: number): void => {
-  counts.set(zone, (counts.get(zone) ?? 0) + n);
+const add = (counts: PerZone, zone: string, amount: number): void => {
+  counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
 const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
 
@@ -121,20 +121,20 @@ function countValidHints(
     if (!hints?.forZones?.length) return undefined;
     for (const { name } of hints.forZones) add(counts, name, 1);
   }
-  const fits = ([zone, count]: [string, number]): boolean =>
+  const isWithinMaximum = ([zone, count]: [string, number]): boolean =>
     count + (allocatedByZone.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
-  return [...counts].every(fits) ? counts : undefined;
+  return [...counts].every(isWithinMaximum) ? counts : undefined;
 }
 
 /** The number of endpoints that each zone gives away or receives. Source: getGivingAndReceivingZones. */
 function planTransfers(
   allocations: ReadonlyMap<string, ZoneAllocation>,
   allocatedByZone: ReadonlyMap<string, number>,
-): { readonly gives: PerZone; readonly gets: PerZone } {
+): { readonly toGive: PerZone; readonly toReceive: PerZone } {
   const surplus = new Map(
     [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
   );
-  const [gives, gets]: [PerZone, PerZone] = [new Map(), new Map()];
+  const [toGive, toReceive]: [PerZone, PerZone] = [new Map(), new Map()];
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
   const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
@@ -148,9 +148,9 @@ function planTransfers(
   for (;;) {
     const from = largest(givers, 1);
     const to = largest(receivers, -1);
-    if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { gives, gets };
-    add(gives, from.zone, 1);
-    add(gets, to.zone, 1);
+    if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
+    add(toGive, from.zone, 1);
+    add(toReceive, to.zone, 1);
     add(surplus, from.zone, -1);
     add(surplus, to.zone, 1);
   }
@@ -184,14 +184,14 @@ export function hintsByTopology(
     if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
     add(perZone, endpoint.zone, 1);
   }
-  const { gives, gets } = planTransfers(allocations, perZone);
+  const { toGive, toReceive } = planTransfers(allocations, perZone);
   const hint = (endpoint: Endpoint): Endpoint => {
     const from = endpoint.zone;
     if (!endpoint.conditions?.ready || !from) return endpoint;
-    const to = gives.get(from) ? [...gets.keys()].find((zone) => gets.get(zone)) : undefined;
+    const to = toGive.get(from) ? [...toReceive.keys()].find((zone) => toReceive.get(zone)) : undefined;
     if (to !== undefined) {
-      for (const counts of [gives, perZone]) add(counts, from, -1);
-      add(gets, to, -1);
+      for (const counts of [toGive, perZone]) add(counts, from, -1);
+      add(toReceive, to, -1);
       add(perZone, to, 1);
     }
     return { ...endpoint, hints: { forZones: [{ name: to ?? from }] } };

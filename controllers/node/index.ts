@@ -6,7 +6,7 @@ import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { runMonitor } from "./monitor.js";
-import { missingEvictionTaint, taintsFor } from "./plan.js";
+import { missingEvictionTaint, planTaints } from "./plan.js";
 
 export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
@@ -39,14 +39,14 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         const wait =
-          missingEvictionTaint(node) && taintsFor(node, now, false) === undefined
+          missingEvictionTaint(node) && planTaints(node, now, false) === undefined
             ? monitor.takeEvictionToken(node)
             : undefined;
         const evict = wait === 0;
-        if (evict || taintsFor(node, now, false)) {
+        if (evict || planTaints(node, now, false)) {
           await client
             .modify("", name, (current) => {
-              const taints = taintsFor(current, now, evict);
+              const taints = planTaints(current, now, evict);
               if (!taints) return undefined;
               const { taints: _, ...spec } = current.spec ?? {};
               return { ...current, spec: taints.length > 0 ? { ...spec, taints } : spec };
@@ -59,7 +59,7 @@ export const nodeLifecycleController: Controller = {
     });
     const monitor = runMonitor(ctx, queue.add);
     const enqueue = (node: Node): void => {
-      if (missingEvictionTaint(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
+      if (missingEvictionTaint(node) || planTaints(node, "", false)) queue.add(node.metadata.name ?? "");
     };
     let wereKnown = ctx.isResumed;
     const stop = nodes.handle({

@@ -16,20 +16,21 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
   NetworkUnavailable: { True: "node.kubernetes.io/network-unavailable" },
   PIDPressure: { True: "node.kubernetes.io/pid-pressure" },
 };
-const OWN_NO_SCHEDULE = new Set([
+const MANAGED_NO_SCHEDULE = new Set([
   UNSCHEDULABLE,
   ...Object.values(BY_CONDITION).flatMap((keyByStatus) => Object.values(keyByStatus)),
 ]);
-const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
+const MANAGED_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
 const isManaged = (taint: Taint): boolean =>
-  (taint.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(taint.key)) || isEvictionTaint(taint);
-const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
+  (taint.effect === "NoSchedule" && MANAGED_NO_SCHEDULE.has(taint.key)) || isEvictionTaint(taint);
+const isSameTaint = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
 const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
 const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 
 /** Whether this is one of the controller's NoExecute taints. */
-export const isEvictionTaint = (taint: Taint): boolean => taint.effect === "NoExecute" && OWN_NO_EXECUTE.has(taint.key);
+export const isEvictionTaint = (taint: Taint): boolean =>
+  taint.effect === "NoExecute" && MANAGED_NO_EXECUTE.has(taint.key);
 
 /** The NoExecute taint that the node's Ready condition requires, if the node lacks it. */
 export function missingEvictionTaint(node: Node): Taint | undefined {
@@ -45,22 +46,25 @@ export function missingEvictionTaint(node: Node): Taint | undefined {
  * taints stay. `evict` allows a new NoExecute taint. `now` is RFC 3339. Sources: doNoScheduleTaintingPass,
  * processTaintBaseEviction.
  */
-export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | undefined {
+export function planTaints(node: Node, now: string, evict: boolean): Taint[] | undefined {
   const taints = taintsOf(node);
-  const wanted: Taint[] = [];
+  const desired: Taint[] = [];
   for (const { type, status } of conditionsOf(node)) {
     const key = BY_CONDITION[type]?.[status];
     if (!key) continue;
-    wanted.push({ key, effect: "NoSchedule", timeAdded: now });
+    desired.push({ key, effect: "NoSchedule", timeAdded: now });
     if (type === "Ready" && (evict || taints.some(isEvictionTaint)))
-      wanted.push({ key, effect: "NoExecute", timeAdded: now });
+      desired.push({ key, effect: "NoExecute", timeAdded: now });
   }
   // A node that has not reported yet keeps the taint from admission.
   const neverReported = !readyCondition(node);
-  if (node.spec?.unschedulable) wanted.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
+  if (node.spec?.unschedulable) desired.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
   const kept = taints.filter(
-    (taint) => !isManaged(taint) || wanted.some((w) => same(w, taint)) || (neverReported && taint.key === NOT_READY),
+    (taint) =>
+      !isManaged(taint) ||
+      desired.some((desiredTaint) => isSameTaint(desiredTaint, taint)) ||
+      (neverReported && taint.key === NOT_READY),
   );
-  const added = wanted.filter((w) => !taints.some((taint) => same(w, taint)));
+  const added = desired.filter((desiredTaint) => !taints.some((taint) => isSameTaint(desiredTaint, taint)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }

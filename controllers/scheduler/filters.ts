@@ -263,7 +263,7 @@ export function filterNode(state: CycleState, node: NodeInfo, context: Schedulin
   const { info } = state;
   if (nominations.isEmpty) return runFilters(state, node, context);
   const nominatedPods = nominations
-    .on(node.name)
+    .podsOn(node.name)
     .filter((other) => other.key !== info.key && other.priority >= info.priority);
   if (nominatedPods.length > 0) {
     for (const other of nominatedPods) cluster.setPod(other, node.name);

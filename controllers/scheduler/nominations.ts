@@ -37,7 +37,7 @@ export class Nominations {
     return this.nodes.get(key);
   }
   /** The pods that are nominated for a node. */
-  on(node: string): readonly PodInfo[] {
+  podsOn(node: string): readonly PodInfo[] {
     const nominated = this.byNode.get(node);
     return nominated ? [...nominated.values()] : NO_PODS;
   }

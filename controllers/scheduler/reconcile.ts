@@ -318,7 +318,7 @@ export class Scheduler implements RunningController {
     this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominated));
     if (frees) this.runInBackground(this.binding.reservations.free(frees));
     if (!nominated || victims.length === 0) return;
-    const displaced = this.cache.nominations.on(nominated).filter((other) => other.priority < info.priority);
+    const displaced = this.cache.nominations.podsOn(nominated).filter((other) => other.priority < info.priority);
     for (const other of displaced) this.runInBackground(this.displace(other));
     this.runInBackground(this.evictions.run(info, nominated, victims));
   }

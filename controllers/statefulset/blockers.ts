@@ -65,22 +65,22 @@ const outdatedPods = ({ update, replicas }: BlockerInput): Pod[] =>
   );
 
 /** Returns the outdated pods that a rolling update has to replace, by ordinal. */
-export const podsToUpdate = (facts: BlockerInput): Pod[] =>
-  isOnDelete(facts.set) ? [] : outdatedPods(facts).filter((pod) => indexOf(facts.set, pod) >= partitionOf(facts.set));
+export const podsToUpdate = (input: BlockerInput): Pod[] =>
+  isOnDelete(input.set) ? [] : outdatedPods(input).filter((pod) => indexOf(input.set, pod) >= partitionOf(input.set));
 
 /** Returns the next pod to update among those with an index less than `below`. */
-export const outdatedBelow = (facts: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
-  podsToUpdate(facts).findLast((pod) => indexOf(facts.set, pod) < below);
+export const outdatedBelow = (input: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
+  podsToUpdate(input).findLast((pod) => indexOf(input.set, pod) < below);
 
 /** The blockers of an OrderedReady set that waits for replica `by`. `next` is the next condemned pod to delete. */
-export function blockersForReplica(facts: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
-  const { replicas } = facts;
+export function blockersForReplica(input: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
+  const { replicas } = input;
   const blockers: Blocker[] = [];
-  const index = indexOf(facts.set, by);
-  if (outdatedBelow(facts, index + 1) === by && !isPodTerminal(by))
+  const index = indexOf(input.set, by);
+  if (outdatedBelow(input, index + 1) === by && !isPodTerminal(by))
     blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);
-  const outdated = outdatedBelow(facts);
+  const outdated = outdatedBelow(input);
   if (missing) blockers.push({ blocks: "create", ordinal: missing.missing, rule: "OrderedReady", by });
   else if (next && !isTerminating(next)) blockers.push({ blocks: "scale-in", pod: next, by });
   else if (outdated && outdated !== by) blockers.push({ blocks: "update", pod: outdated, rule: "OrderedReady", by });
@@ -89,26 +89,26 @@ export function blockersForReplica(facts: BlockerInput, by: Pod, next: Pod | und
 
 /** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
 export function blockersForScaleDown(
-  facts: BlockerInput,
+  input: BlockerInput,
   by: StatefulSetReplica,
   pod: Pod | undefined,
 ): readonly Blocker[] {
   if (pod) return [{ blocks: "scale-in", pod, by }];
-  const outdated = outdatedBelow(facts);
+  const outdated = outdatedBelow(input);
   if (outdated) return [{ blocks: "update", pod: outdated, rule: "OrderedReady", by }];
   return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }
 
 /** The blockers that remain after scaling. `rollout` is the blocker of the rolling update, if any. */
 export function remainingBlockers(
-  facts: BlockerInput,
+  input: BlockerInput,
   rollout: Blocker | undefined,
   condemned: readonly Pod[],
 ): readonly Blocker[] {
-  const { set, replicas } = facts;
+  const { set, replicas } = input;
   const blockers = rollout ? [rollout] : [];
   const explained = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
-  const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
+  const kept = outdatedPods(input).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
   if (kept.length > 0)
     blockers.push({ blocks: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
   const unavailable: Pod[] = [];
@@ -117,7 +117,7 @@ export function remainingBlockers(
       unavailable.length < MAX_NAMED_PODS &&
       !isMissing(replica) &&
       !explained.has(replica) &&
-      facts.isUnavailable(replica)
+      input.isUnavailable(replica)
     )
       unavailable.push(replica);
   }

@@ -8,41 +8,41 @@ const MAX_DEPTH = 8;
 /** How many of the objects that a decision waits for are followed. */
 const MAX_WIDTH = 3;
 
-const idOf = ({ by, about, state, because }: ControllerDecision): string =>
+const decisionKey = ({ by, about, state, because }: ControllerDecision): string =>
   [by, about.kind, about.namespace, about.name, inEnglish(state), inEnglish(because)].join("\0");
 
 /**
  * Whether a decision only refers back to objects already in the chain, as when a pod and its claim wait for each other.
  */
 const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedObject[]): boolean =>
-  waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => isSameObject(object, waited)));
+  waitsFor.length > 0 && waitsFor.every((dependency) => path.some((object) => isSameObject(object, dependency)));
 
 /** Builds the tree of decisions that one decision waits for. Each appears once, even in a cycle. */
 function buildChain(
   root: ControllerDecision,
-  decisions: (object: NamedObject) => readonly ControllerDecision[],
+  getDecisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain {
-  const seen = new Set([idOf(root)]);
+  const seen = new Set([decisionKey(root)]);
   /** Builds the chain for one decision. `path` lists the objects already visited. */
-  const link = (decision: ControllerDecision, path: readonly NamedObject[]): DecisionChain => {
-    const passed = [...path, decision.about];
+  const buildSubtree = (decision: ControllerDecision, path: readonly NamedObject[]): DecisionChain => {
+    const visited = [...path, decision.about];
     const below =
       path.length < MAX_DEPTH
-        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((waited) => expandDependency(waited, passed))
+        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((dependency) => expandDependency(dependency, visited))
         : [];
     return { ...decision, below };
   };
-  const expandDependency = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
-    const candidates = decisions(waited).filter((decision) => !leadsBack(decision, path));
+  const expandDependency = (dependency: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
+    const candidates = getDecisions(dependency).filter((decision) => !leadsBack(decision, path));
     // prefer statements about the object itself to those about other objects
-    const direct = candidates.filter((decision) => isSameObject(decision.of, waited));
+    const direct = candidates.filter((decision) => isSameObject(decision.of, dependency));
     const unseen = (direct.length > 0 ? direct : candidates).filter((decision) => {
-      const id = idOf(decision);
+      const id = decisionKey(decision);
       return !seen.has(id) && seen.add(id);
     });
-    return unseen.map((decision) => link(decision, path));
+    return unseen.map((decision) => buildSubtree(decision, path));
   };
-  return link(root, []);
+  return buildSubtree(root, []);
 }
 
 /**
@@ -51,15 +51,15 @@ function buildChain(
  */
 export function explain(
   object: NamedObject,
-  decisions: (object: NamedObject) => readonly ControllerDecision[],
+  getDecisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain[] {
-  const links = decisions(object).map((decision) => buildChain(decision, decisions));
+  const links = getDecisions(object).map((decision) => buildChain(decision, getDecisions));
   const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
   for (const link of [...links].sort((a, b) => chain(b).length - chain(a).length)) {
-    if (seen.has(idOf(link))) continue;
+    if (seen.has(decisionKey(link))) continue;
     kept.add(link);
-    for (const below of chain(link)) seen.add(idOf(below));
+    for (const below of chain(link)) seen.add(decisionKey(below));
   }
   return links.filter((link) => kept.has(link));
 }

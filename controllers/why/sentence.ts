@@ -22,7 +22,7 @@ export const subject = ({ kind, name }: NamedObject): Phrase =>
     : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
 /** Formats a duration, rounding up: `20 s`, `4 min 10 s`, `2 h 5 min`. */
-function formatSpan(ms: number): Phrase {
+function formatTimeSpan(ms: number): Phrase {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   const minutes = Math.floor(seconds / 60);
   const hours = Math.floor(seconds / 3600);
@@ -31,18 +31,18 @@ function formatSpan(ms: number): Phrase {
   return minutes % 60 ? say`${hours} h ${minutes % 60} min` : say`${hours} h`;
 }
 
-function next({ next }: ControllerDecision, now: number): Phrase | "" {
+function formatNextStep({ next }: ControllerDecision, now: number): Phrase | "" {
   if (!next) return "";
-  return next.at > now ? say`, ${next.what} in ${formatSpan(next.at - now)}` : say`, ${next.what} now`;
+  return next.at > now ? say`, ${next.what} in ${formatTimeSpan(next.at - now)}` : say`, ${next.what} now`;
 }
 
 function formatClause(link: DecisionChain, now: number, isFirst: boolean, translate: PhraseTranslator): Phrase {
   const { about, state, because, rule } = link;
   // messages of the API server may end with a full stop
   const reason = translate(because).replace(/\.$/, "");
-  if (link.part && !isFirst) return say`${subject(about)}'s ${reason}${next(link, now)}`;
-  const its = link.part ? say`its ${reason}` : reason;
-  return say`${subject(about)} ${state}: ${its}${next(link, now)}${rule ? say` (${rule})` : ""}`;
+  if (link.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(link, now)}`;
+  const cause = link.part ? say`its ${reason}` : reason;
+  return say`${subject(about)} ${state}: ${cause}${formatNextStep(link, now)}${rule ? say` (${rule})` : ""}`;
 }
 
 /** A decision and all decisions below it, in the order of the text. */
@@ -67,7 +67,7 @@ export function paragraph(link: DecisionChain, now: number, translate: PhraseTra
       ? [
           since === undefined
             ? say`continues when ${unblocks} (${by})`
-            : say`continues when ${unblocks} (${by}, for ${formatSpan(now - since)})`,
+            : say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`,
         ]
       : [],
   );
@@ -77,6 +77,6 @@ export function paragraph(link: DecisionChain, now: number, translate: PhraseTra
 /** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */
 export function explainStoppedClock(links: readonly DecisionChain[], now: number): Phrase {
   const due = links.flatMap(chain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
-  const by = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;
-  return say`time is paused in this cluster (--clock manual): mockube clock advance ${by}s`;
+  const seconds = due.length > 0 ? Math.ceil((Math.min(...due) - now) / 1000) : 60;
+  return say`time is paused in this cluster (--clock manual): mockube clock advance ${seconds}s`;
 }

@@ -1,5 +1,5 @@
 import { type DnsAddress, parseAddress } from "../wire/address.js";
-import { undotted } from "../wire/records.js";
+import { withoutTrailingDot } from "../wire/records.js";
 
 /** A parsed zone argument. A CIDR can expand to several zones. */
 interface ZoneAddress {
@@ -76,7 +76,7 @@ export function splitHostPort(text: string): ZoneAddress {
 }
 
 /** Normalizes a zone name to lower case without the trailing dot. */
-export const normalizeZone = (name: string): string => undotted(name.toLowerCase());
+export const normalizeZone = (name: string): string => withoutTrailingDot(name.toLowerCase());
 
 /** Parses a zone argument, ignoring its transport and port. Throws CoreDNS's error messages. */
 export const parseZones = (text: string): string[] => splitHostPort(splitTransport(text).rest).hosts.map(normalizeZone);

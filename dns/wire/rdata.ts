@@ -41,7 +41,7 @@ export function readData(reader: DnsReader, type: number, end: number): RecordDa
     while (reader.offset < end) texts.push(reader.text());
     return { type, texts };
   }
-  if (!FIELDS[type]) return { type: OPAQUE, of: type, bytes: readOpaque(reader, type, end) };
+  if (!FIELDS[type]) return { type: OPAQUE, actualType: type, bytes: readOpaque(reader, type, end) };
   const data: Record<string, string | number> = { type };
   for (const [field, kind] of FIELDS[type]) data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
   return data as unknown as RecordData;

@@ -89,11 +89,11 @@ export type RecordData =
       readonly expire: number;
       readonly minimum: number;
     }
-  /** A record of another type (`of`), whose data is not parsed; names in it are uncompressed. */
-  | { readonly type: typeof OPAQUE; readonly of: number; readonly bytes: Uint8Array };
+  /** A record of another type (`actualType`), whose data is not parsed; names in it are uncompressed. */
+  | { readonly type: typeof OPAQUE; readonly actualType: number; readonly bytes: Uint8Array };
 
 /** The type's number in messages. */
-export const typeOf = (data: RecordData): number => (data.type === OPAQUE ? data.of : data.type);
+export const typeOf = (data: RecordData): number => (data.type === OPAQUE ? data.actualType : data.type);
 
 /** One resource record; `ttl` in seconds. */
 export interface ResourceRecord {
@@ -152,21 +152,21 @@ export interface DnsAnswer {
   readonly additionals: readonly ResourceRecord[];
 }
 
-export const emptyAnswer = (rcode: number, more: Partial<DnsAnswer> = {}): DnsAnswer => ({
+export const emptyAnswer = (rcode: number, overrides: Partial<DnsAnswer> = {}): DnsAnswer => ({
   rcode,
   aa: false,
   answers: [],
   authorities: [],
   additionals: [],
-  ...more,
+  ...overrides,
 });
 
 const SPECIAL = /[.\\]/;
 
 /** Joins labels to a written name. */
 export function joinLabels(labels: readonly string[]): string {
-  return labels.some((l) => SPECIAL.test(l))
-    ? labels.map((l) => l.replace(/[.\\]/g, "\\$&")).join(".")
+  return labels.some((label) => SPECIAL.test(label))
+    ? labels.map((label) => label.replace(/[.\\]/g, "\\$&")).join(".")
     : labels.join(".");
 }
 
@@ -175,4 +175,4 @@ export const splitLabels = (name: string): string[] =>
   (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 
 /** Removes a name's trailing dot, unless the dot is escaped. */
-export const undotted = (name: string): string => name.replace(/(?<!\\)\.$/, "");
+export const withoutTrailingDot = (name: string): string => name.replace(/(?<!\\)\.$/, "");

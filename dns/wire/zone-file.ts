@@ -1,5 +1,5 @@
 import { parseAddress } from "./address.js";
-import { CLASS_IN, FIELDS, type RecordData, type ResourceRecord, TYPE, undotted } from "./records.js";
+import { CLASS_IN, FIELDS, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "./records.js";
 import { classNumber, typeNumber } from "./types.js";
 
 /** The TTL of a record without one, in seconds. Source: miekg/dns, NewRR. */
@@ -69,7 +69,7 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
   expectCount(fields.length);
   const values = fields.map(([field, kind], i) => [
     field,
-    kind === "name" ? undotted(words[i]) : parseNumber(words[i], MAX_VALUE[kind], type),
+    kind === "name" ? withoutTrailingDot(words[i]) : parseNumber(words[i], MAX_VALUE[kind], type),
   ]);
   return { type: number, ...Object.fromEntries(values) } as RecordData;
 }
@@ -82,7 +82,7 @@ export function parseRecord(text: string): ResourceRecord {
   const words = tokenize(text);
   if (words.length === 0) throw new Error("no record");
   // relative names are below the root
-  const name = undotted(words[0].text);
+  const name = withoutTrailingDot(words[0].text);
   let ttl = DEFAULT_TTL;
   let recordClass = CLASS_IN;
   let index = 1;

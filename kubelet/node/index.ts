@@ -68,7 +68,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       const allocatable = changedAllocatable(current);
       return allocatable && { ...current, status: { ...current.status, allocatable } };
     };
-    await clients.of(name).modify("", name, change, { subresource: "status" });
+    await clients.getOrCreate(name).modify("", name, change, { subresource: "status" });
   };
 
   /** Takes over the addresses that the node has already. */
@@ -96,7 +96,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
       release: options.release,
     };
     await clients
-      .of(name)
+      .getOrCreate(name)
       .modify(
         "",
         name,

@@ -48,7 +48,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
 
   const renew = async ({ metadata: { name = "", uid = "" } }: Node): Promise<void> => {
     const renewTime = microTimestamp(ctx.clock.now());
-    const client = clients.of(name);
+    const client = clients.getOrCreate(name);
     try {
       await client.modify(LEASE_NAMESPACE, name, (lease) => ({ ...lease, spec: { ...lease.spec, renewTime } }));
     } catch (error) {

@@ -135,7 +135,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   };
 
   const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
-    const runtime = runtimes.of(pod);
+    const runtime = runtimes.getOrCreate(pod);
     const rejection =
       runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp
         ? undefined

@@ -94,7 +94,7 @@ function storageEviction(view: PodView): Interrupt | undefined {
     apply() {
       delete runtime.usageCheckAt;
       for (const program of programs) program.markUsageChecked();
-      const message = view.runtimes.excess(pod, runtime);
+      const message = view.runtimes.checkDiskUsage(pod, runtime);
       if (message === undefined) return { events: [], silent: true };
       return {
         events: [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message })],

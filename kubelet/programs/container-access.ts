@@ -51,8 +51,8 @@ export function createContainerAccess({
       if (container && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
       return container && wake(runtime, container);
     },
-    knows: (uid) => find(uid) !== undefined,
-    written(uid, name) {
+    hasSynced: (uid) => find(uid) !== undefined,
+    writtenBytes(uid, name) {
       const runtime = find(uid);
       return (runtime && allContainers(runtime).find(({ spec }) => spec.name === name)?.program?.used) ?? 0;
     },

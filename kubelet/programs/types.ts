@@ -106,11 +106,11 @@ export interface ContainerAccess {
   /** Starts the deferred programs at an address of a pod or a node. False if no pod or node has the address. */
   wakeAddress(address: string): Promise<boolean>;
   /** Whether the kubelet has synced the pod at least once. */
-  knows(uid: string): boolean;
+  hasSynced(uid: string): boolean;
   /** What was not really run in a container. */
   skipped(uid: string, name: string): readonly Skip[];
   /** How many bytes a container has written outside of its volumes. */
-  written(uid: string, name: string): number;
+  writtenBytes(uid: string, name: string): number;
   /** The running pod that has the address. */
   podAt(address: string): { readonly namespace: string; readonly name: string } | undefined;
 }

@@ -31,7 +31,7 @@ export interface RuntimeManagerOptions {
   readonly history?: ConfigHistory | undefined;
   readonly certificates?: CertificateProjections | undefined;
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
-  recovered(pod: Pod, runtime: PodRuntime): void;
+  onRecovered(pod: Pod, runtime: PodRuntime): void;
   /** Called when a program changes something that requires a sync of the pod. */
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
@@ -41,34 +41,34 @@ export interface RuntimeManager extends RunningController {
   /** Runs programs in the containers; undefined if no programs run. */
   readonly runner: Runner | undefined;
   /** The runtime of a pod, which is created on the first call. */
-  of(pod: Pod): PodRuntime;
+  getOrCreate(pod: Pod): PodRuntime;
   find(uid: string): PodRuntime | undefined;
   /** Why the pod's sandbox cannot be configured; undefined when it can. */
-  sandboxFault(pod: Pod): string | undefined;
+  checkSandbox(pod: Pod): string | undefined;
   /** What is missing for the container's environment; undefined when it is complete. */
-  environmentFault(pod: Pod, container: ContainerRuntime): string | undefined;
+  checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why the container runtime cannot create the container; undefined when it can. */
-  creationFault(pod: Pod, container: ContainerRuntime): string | undefined;
+  checkCreation(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why a mount does not fit the container's image; undefined when it does. */
-  mountFault(pod: Pod, container: ContainerRuntime): string | undefined;
+  checkMounts(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why the pod is evicted for its disk usage; undefined when it can stay. */
-  excess(pod: Pod, runtime: PodRuntime): string | undefined;
+  checkDiskUsage(pod: Pod, runtime: PodRuntime): string | undefined;
   /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
-  address(pod: Pod): string | undefined;
+  allocateAddress(pod: Pod): string | undefined;
   /** Releases everything that a deleted pod holds. */
   forget(pod: Pod): void;
 }
 
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
-  const { network, inside, lookup, onChange, recordEvents } = options;
-  const helper = createRuntimeHelper(ctx, options, inside?.place);
+  const { network, inside: programs, lookup, onChange, recordEvents } = options;
+  const helper = createRuntimeHelper(ctx, options, programs?.place);
   /** Pod runtimes, by pod UID. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
   const runner =
-    inside &&
+    programs &&
     createRunner({
-      ...inside,
+      ...programs,
       helper,
       clock: ctx.clock,
       kubernetesVersion: ctx.release.version,
@@ -94,31 +94,31 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
 
   return {
     runner,
-    of(pod) {
+    getOrCreate(pod) {
       const uid = pod.metadata.uid ?? "";
       const existing = runtimes.get(uid);
       if (existing) return existing;
       const runtime = recoverRuntime(pod, ctx.clock.now());
-      options.recovered(pod, runtime);
+      options.onRecovered(pod, runtime);
       runtimes.set(uid, runtime);
       if (runner) resume(pod, runtime, runner);
       return runtime;
     },
     find,
-    sandboxFault: (pod) => validateHostname(pod, inside?.place.dns.domain ?? "cluster.local"),
-    environmentFault: (pod, container) =>
+    checkSandbox: (pod) => validateHostname(pod, programs?.place.dns.domain ?? "cluster.local"),
+    checkEnvironment: (pod, container) =>
       validateEnvironment(pod, container.spec, lookup(pod.metadata.namespace ?? "")) ??
       helper.validateStart(pod, container),
-    creationFault: (pod, container) =>
-      inside &&
+    checkCreation: (pod, container) =>
+      programs &&
       validateSeccompProfile(
         pod,
         container.spec,
-        (path) => inside.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
+        (path) => programs.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
       ),
-    mountFault: (pod, container) => inside && helper.validateMounts(pod, container, inside.containers),
-    excess: (pod, runtime) => inside && findStorageExcess(pod, runtime, inside),
-    address: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
+    checkMounts: (pod, container) => programs && helper.validateMounts(pod, container, programs.containers),
+    checkDiskUsage: (pod, runtime) => programs && findStorageExcess(pod, runtime, programs),
+    allocateAddress: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>
       hostNetwork ? network.nodeIP(nodeName) : network.allocate(nodeName, uid),
     forget(pod) {
       const { uid = "" } = pod.metadata;

@@ -15,8 +15,8 @@ export const SANDBOX: PodStage = {
   notBefore: ({ runtime }) => runtime.sandboxRetryAt ?? 0,
   isRoutine: ({ runtime }) => runtime.sandboxRetryAt !== undefined,
   apply: ({ pod, runtime, runtimes, now }) => {
-    const fault = runtimes.sandboxFault(pod);
-    const ip = fault === undefined ? runtimes.address(pod) : undefined;
+    const fault = runtimes.checkSandbox(pod);
+    const ip = fault === undefined ? runtimes.allocateAddress(pod) : undefined;
     if (ip === undefined) {
       runtime.sandboxRetryAt = now + BACK_OFF_MS;
       runtime.sandboxFault = fault;

@@ -55,8 +55,8 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
   delete container.pull;
   const prediction = behaviour.predict(pod, container.spec, container.role);
   const configError =
-    view.runtimes.environmentFault(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
-  const fault = configError ?? view.runtimes.creationFault(pod, container);
+    view.runtimes.checkEnvironment(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
+  const fault = configError ?? view.runtimes.checkCreation(pod, container);
   if (fault !== undefined) {
     container.configRetryAt = now + SYNC_MS;
     container.state = {
@@ -69,7 +69,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
   container.prediction = prediction;
   startContainer(runtime, container, timestamp(now));
   const startError =
-    view.runtimes.mountFault(pod, container) ??
+    view.runtimes.checkMounts(pod, container) ??
     (view.runner ? view.runner.start(pod, runtime, container) : prediction.fault);
   if (startError === undefined) {
     view.runner?.afterStart(runtime, container);

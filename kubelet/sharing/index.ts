@@ -123,7 +123,7 @@ export function shareByLeases({
     for (const { name, holder } of seen) {
       const lease = holder === identity && !held.has(name) ? held.find(name) : undefined;
       if (!lease) continue;
-      held.hold(name, lease, 0);
+      held.track(name, lease, 0);
       await own.add(name);
     }
     const members = leases

@@ -53,13 +53,13 @@ export class HeldLeases {
     return cached;
   }
 
-  hold(name: string, lease: NodeLease, inMs = RENEW_MS): void {
-    this.held.set(name, { lease, due: this.options.now() + inMs });
+  track(name: string, lease: NodeLease, renewInMs = RENEW_MS): void {
+    this.held.set(name, { lease, due: this.options.now() + renewInMs });
   }
   /** Sets the time of the next renewal. */
-  postpone(name: string, inMs: number): void {
+  postpone(name: string, renewInMs: number): void {
     const entry = this.held.get(name);
-    if (entry) this.hold(name, entry.lease, inMs);
+    if (entry) this.track(name, entry.lease, renewInMs);
   }
   forget(name: string): void {
     this.held.delete(name);
@@ -76,14 +76,14 @@ export class HeldLeases {
   }
 
   /** Acquires a free Lease, or creates one with `metadata`. Returns false if another process was faster. */
-  async acquire(name: string, metadata: object, inMs?: number): Promise<boolean> {
+  async acquire(name: string, metadata: object, renewInMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
-    const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
+    const acquired = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
       ignoreErrors(isConflict, isAlreadyExists, isNotFound),
     );
-    if (taken) this.hold(name, taken, inMs);
-    return taken !== undefined;
+    if (acquired) this.track(name, acquired, renewInMs);
+    return acquired !== undefined;
   }
 
   /** Renews a Lease. Returns false if another process holds it. */
@@ -91,19 +91,19 @@ export class HeldLeases {
     const { client, identity } = this.options;
     const entry = this.held.get(name);
     if (!entry) return false;
-    const keep = (lease: NodeLease, inMs?: number): void => {
+    const trackIfStillHeld = (lease: NodeLease, renewInMs?: number): void => {
       // the Lease may have been passed on or lost while the request was under way
-      if (this.held.has(name)) this.hold(name, lease, inMs);
+      if (this.held.has(name)) this.track(name, lease, renewInMs);
     };
     try {
-      keep(await this.write(entry.lease, identity));
+      trackIfStillHeld(await this.write(entry.lease, identity));
     } catch (error) {
-      if (isNotFound(error)) keep(await this.create(name, metadata));
+      if (isNotFound(error)) trackIfStillHeld(await this.create(name, metadata));
       else if (!isConflict(error)) throw error;
       else {
         const now = await client.get(LEASE_NAMESPACE, name);
         if (now.spec?.holderIdentity !== identity) return false;
-        keep(now, 0);
+        trackIfStillHeld(now, 0);
       }
     }
     return true;
@@ -113,8 +113,8 @@ export class HeldLeases {
   async handOver(name: string, to: string | undefined): Promise<void> {
     const entry = this.held.get(name);
     this.held.delete(name);
-    const passed = entry && (await this.write(entry.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
-    if (passed) this.handedOver.set(name, passed);
+    const updated = entry && (await this.write(entry.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
+    if (updated) this.handedOver.set(name, updated);
   }
 
   private create(name: string, metadata: object): Promise<NodeLease> {

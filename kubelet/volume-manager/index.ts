@@ -106,7 +106,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   const storageOf = ({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) => ({
     claim: (name: string) => claims.get(namespace, name),
     volume: (name: string) => volumes.get("", name),
-    disk: disks.of(nodeName),
+    disk: disks.getOrCreate(nodeName),
   });
   const findConfigFailures = (pod: Pod): VolumeFailure[] =>
     findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""), options.certificates);

@@ -9,11 +9,11 @@ export const NO_SNIFF = { "x-content-type-options": "nosniff" } as const;
 /** Builds the 403 for a request that an authorizer refused. Source: apiserver responsewriters.ForbiddenStatusError. */
 export function forbiddenStatusError(attributes: AuthorizationAttributes, reason: string): ApiError {
   const message = forbiddenMessage(attributes).replace(/[&<>]/g, (c) => HTML[c]);
-  const about = isNonResourceRequest(attributes)
+  const groupResource = isNonResourceRequest(attributes)
     ? { group: "", resource: "" }
     : { group: attributes.group, resource: attributes.resource };
   const error = forbidden(
-    about,
+    groupResource,
     isNonResourceRequest(attributes) ? "" : attributes.name,
     reason ? `${message}: ${reason}` : message,
   );
@@ -21,8 +21,8 @@ export function forbiddenStatusError(attributes: AuthorizationAttributes, reason
 }
 
 function forbiddenMessage(attributes: AuthorizationAttributes): string {
-  const who = `User ${quote(attributes.user.name)} cannot ${attributes.verb}`;
-  if (isNonResourceRequest(attributes)) return `${who} path ${quote(attributes.path)}`;
-  const what = attributes.subresource ? `${attributes.resource}/${attributes.subresource}` : attributes.resource;
-  return `${who} resource ${quote(what)} in API group ${quote(attributes.group)} ${attributes.namespace ? `in the namespace ${quote(attributes.namespace)}` : "at the cluster scope"}`;
+  const prefix = `User ${quote(attributes.user.name)} cannot ${attributes.verb}`;
+  if (isNonResourceRequest(attributes)) return `${prefix} path ${quote(attributes.path)}`;
+  const resource = attributes.subresource ? `${attributes.resource}/${attributes.subresource}` : attributes.resource;
+  return `${prefix} resource ${quote(resource)} in API group ${quote(attributes.group)} ${attributes.namespace ? `in the namespace ${quote(attributes.namespace)}` : "at the cluster scope"}`;
 }

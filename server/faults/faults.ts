@@ -26,7 +26,7 @@ export interface HitCount {
 interface FaultEntry<Target, Effect> extends HitCount {
   readonly id: string;
   readonly rule: FaultRule<Target, Effect>;
-  seen: number;
+  skipped: number;
   hits: number;
 }
 
@@ -66,10 +66,10 @@ export class Faults<Target, Effect> {
     return this.entries.delete(id);
   }
 
-  /** Returns the first fault that hits the target. With `only`, considers just the fault with that ID. */
-  choose(target: Target, only?: string): FaultHit<Effect> | undefined {
+  /** Returns the first fault that hits the target. With `onlyId`, considers just the fault with that ID. */
+  choose(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
-      if ((only === undefined || only === entry.id) && this.shouldTrigger(entry, target)) {
+      if ((onlyId === undefined || onlyId === entry.id) && this.shouldTrigger(entry, target)) {
         this.adjustHits(entry, 1);
         return { id: entry.id, effect: entry.rule.effect, undo: () => this.adjustHits(entry, -1) };
       }
@@ -77,9 +77,9 @@ export class Faults<Target, Effect> {
     return undefined;
   }
 
-  private adjustHits(entry: FaultEntry<Target, Effect>, by: 1 | -1): void {
+  private adjustHits(entry: FaultEntry<Target, Effect>, delta: 1 | -1): void {
     const wasExhausted = isExhausted(entry);
-    entry.hits += by;
+    entry.hits += delta;
     // a fault that was removed in the meantime no longer counts
     if (wasExhausted !== isExhausted(entry) && this.entries.get(entry.id) === entry)
       this.active += wasExhausted ? 1 : -1;

@@ -11,7 +11,7 @@ import { RemoteStore } from "./store.js";
 
 export interface ReplicaServer {
   readonly store: RemoteStore;
-  answer(request: ReplicaRequest): Promise<ReplicaResponse>;
+  handle(request: ReplicaRequest): Promise<ReplicaResponse>;
 }
 
 export function createReplicaServer(
@@ -44,14 +44,14 @@ export function createReplicaServer(
 
   return {
     store,
-    async answer({ method, url, headers, body, user, trusted, audit }) {
+    async handle({ method, url, headers, body, user, trusted, audit }) {
       await routes.ready();
       const auditMessages: AuditMessage[] = [];
       const preauthenticated = { ...authenticator, request: () => user };
       const options = {
         ...context.options,
         authenticator: preauthenticated,
-        audit: audit && { isEmpty: false, record: () => recorder(auditMessages, audit) },
+        audit: audit && { isEmpty: false, record: () => createAuditRecorder(auditMessages, audit) },
       };
       const response = await inject(
         (rawRequest, rawResponse) => {
@@ -85,7 +85,7 @@ const nonResource = async (): Promise<never> => {
 };
 
 /** Collects the calls of a request to the audit log. */
-function recorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): RequestAudit {
+function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): RequestAudit {
   const includes = (level: AuditLevel): boolean => LEVELS.indexOf(auditLevel) >= LEVELS.indexOf(level);
   const ignore = (): void => {};
   return {

@@ -45,10 +45,10 @@ export class RemoteStore implements Store {
 
   get(key: string): KeyValue | undefined {
     const cached = this.#entries.get(key);
-    const sent = this.channel.callSync("get", key, cached?.revision);
-    if (sent === "known") return cached;
+    const response = this.channel.callSync("get", key, cached?.revision);
+    if (response === "known") return cached;
     this.#entries.delete(key);
-    return sent && cachePut(this.#entries, key, deserializeEntry(sent));
+    return response && cachePut(this.#entries, key, deserializeEntry(response));
   }
 
   list(prefix: string, options?: StoreListOptions): ListResult {
@@ -57,18 +57,18 @@ export class RemoteStore implements Store {
       return { ...page, entries: page.entries.map(deserializeEntry) };
     }
     const cached = this.#lists.get(prefix);
-    const sent = this.channel.callSync("list", prefix, cached?.fingerprint);
+    const response = this.channel.callSync("list", prefix, cached?.fingerprint);
     const { entries } =
-      sent === "known" && cached
+      response === "known" && cached
         ? cached
-        : this.#cacheList(prefix, sent as readonly SerializedEntry[], cached?.entries);
+        : this.#cacheList(prefix, response as readonly SerializedEntry[], cached?.entries);
     return { entries, revision: this.revision, remaining: 0 };
   }
 
   /** Caches a list, reusing unchanged entries so that they need not be parsed again. */
-  #cacheList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
+  #cacheList(prefix: string, response: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
     const previousByKey = new Map(before.map((entry) => [entry.key, entry]));
-    const entries = sent.map((serialized) => {
+    const entries = response.map((serialized) => {
       const entry = previousByKey.get(serialized.key);
       return entry?.revision === serialized.revision ? entry : deserializeEntry(serialized);
     });
@@ -83,11 +83,11 @@ export class RemoteStore implements Store {
     for (;;) {
       const view = new RecordingView(this);
       // the placeholder revision is random, so that user data cannot imitate it
-      const number = 1e14 + Math.floor(Math.random() * 8e14);
-      const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, number);
-      const [verdict] = outcomes;
-      if (!verdict || "error" in verdict) throw verdict?.error;
-      const { outcome } = verdict;
+      const placeholderRevision = 1e14 + Math.floor(Math.random() * 8e14);
+      const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, placeholderRevision);
+      const [result] = outcomes;
+      if (!result || "error" in result) throw result?.error;
+      const { outcome } = result;
       if (!outcome.changed) return { ...outcome, revision: 0 };
       const changes = events.map(toReplicaChange);
       const revision = await this.channel.call("commit", {
@@ -107,8 +107,8 @@ export class RemoteStore implements Store {
 
   watch({ prefix, after, onEvents }: WatchOptions): Watcher {
     const id = ++this.#lastWatchId;
-    const past = this.channel.callSync("watch", id, prefix, after);
-    if (past.length > 0) onEvents(past.map(deserializeEvent));
+    const missedEvents = this.channel.callSync("watch", id, prefix, after);
+    if (missedEvents.length > 0) onEvents(missedEvents.map(deserializeEvent));
     this.#watchers.set(id, onEvents);
     return {
       stop: () => {
@@ -135,9 +135,9 @@ export class RemoteStore implements Store {
 const deserializeEvent = ({ type, entry }: SerializedEvent): StoreEvent =>
   new ChangeEvent(type, deserializeEntry(entry), undefined);
 
-function cachePut<T>(all: Map<string, T>, key: string, value: T): T {
-  if (all.size >= MAX_CACHED) all.clear();
-  all.set(key, value);
+function cachePut<T>(cache: Map<string, T>, key: string, value: T): T {
+  if (cache.size >= MAX_CACHED) cache.clear();
+  cache.set(key, value);
   return value;
 }
 
@@ -168,17 +168,17 @@ class RecordingView implements StoreView {
 function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaChange {
   const text = (entry.content ?? entry.bytes).toString();
   const before = '"resourceVersion":"';
-  const at = text.indexOf(`${before}${revision}"`);
-  if (at < 0) throw new Error(`${key} has no resourceVersion`);
+  const offset = text.indexOf(`${before}${revision}"`);
+  if (offset < 0) throw new Error(`${key} has no resourceVersion`);
   return {
     type,
     key,
     text,
-    place: [at + before.length, String(revision).length],
+    place: [offset + before.length, String(revision).length],
     seldomRead: (entry as StoredEntry).seldomRead,
   };
 }
 
 /** Returns a change's JSON with the real revision in place of the placeholder. */
-export const textAt = ({ text, place: [at, length] }: ReplicaChange, revision: number): string =>
-  text.slice(0, at) + revision + text.slice(at + length);
+export const textAt = ({ text, place: [offset, length] }: ReplicaChange, revision: number): string =>
+  text.slice(0, offset) + revision + text.slice(offset + length);

@@ -15,23 +15,23 @@ export function getPod(services: Services, namespace: string, name: string): Pod
 }
 
 /** Returns a pod's container names in upstream's order. */
-const containersOf = ({ spec }: Pod): string[] =>
+const listContainerNames = ({ spec }: Pod): string[] =>
   [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(
     ({ name }) => name,
   );
 
 /** Resolves the requested container, which defaults to the pod's only container. Source: validateContainer. */
-export function resolveContainer(pod: Pod, named: string): string {
+export function resolveContainer(pod: Pod, requested: string): string {
   const name = pod.metadata?.name;
-  const all = containersOf(pod);
-  if (named) {
-    if (!all.includes(named)) throw badRequest(`container ${named} is not valid for pod ${name}`);
-    return named;
+  const names = listContainerNames(pod);
+  if (requested) {
+    if (!names.includes(requested)) throw badRequest(`container ${requested} is not valid for pod ${name}`);
+    return requested;
   }
   const [only, ...others] = pod.spec?.containers ?? [];
   if (only && others.length === 0) return only.name;
   throw badRequest(
-    `a container name must be specified for pod ${name}${only ? `, choose one of: [${all.join(" ")}]` : ""}`,
+    `a container name must be specified for pod ${name}${only ? `, choose one of: [${names.join(" ")}]` : ""}`,
   );
 }
 

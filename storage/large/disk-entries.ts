@@ -102,12 +102,12 @@ export class DiskEntries implements EntryBytes {
     return this.#loaded === undefined;
   }
 
-  at(index: number): Buffer {
+  bytesAt(index: number): Buffer {
     return this.#row(index).bytes;
   }
 
   sizeAt(index: number): number {
-    return this.at(index).length;
+    return this.bytesAt(index).length;
   }
 
   createRevisionAt(index: number): number {

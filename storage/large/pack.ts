@@ -4,7 +4,7 @@ import type { StoredEntry } from "../entry.js";
 
 /** Provides the bytes of several entries on demand. */
 export interface EntryBytes {
-  at(index: number): Buffer;
+  bytesAt(index: number): Buffer;
   sizeAt(index: number): number;
   /** Whether the bytes are in the database file, from which compaction removes them once the entry is replaced. */
   readonly isOnDisk?: boolean;
@@ -25,13 +25,13 @@ class Pack implements EntryBytes {
     this.#ends = ends;
   }
 
-  at(index: number): Buffer {
-    let all = this.#unpacked?.deref();
-    if (!all) {
-      all = brotliDecompressSync(Buffer.from(this.#compressed, "latin1"));
-      this.#unpacked = new WeakRef(all);
+  bytesAt(index: number): Buffer {
+    let unpacked = this.#unpacked?.deref();
+    if (!unpacked) {
+      unpacked = brotliDecompressSync(Buffer.from(this.#compressed, "latin1"));
+      this.#unpacked = new WeakRef(unpacked);
     }
-    return all.subarray(this.#start(index), this.#ends[index]);
+    return unpacked.subarray(this.#start(index), this.#ends[index]);
   }
 
   sizeAt(index: number): number {

@@ -15,7 +15,7 @@ function clientOf(made: World, accepted: string[] = []) {
     async write({ method, url, type, body, isWhole, user, userAgent }) {
       accepted.push(isWhole ? "all" : "metadata");
       const headers = { "content-type": type, "user-agent": userAgent };
-      const answer = await replica.answer({ method, url, headers, body: Buffer.from(body), user, trusted: true });
+      const answer = await replica.handle({ method, url, headers, body: Buffer.from(body), user, trusted: true });
       expect(answer.code, Buffer.from(answer.body).toString()).toBeLessThan(300);
       return JSON.parse(Buffer.from(answer.body).toString()) as KubeObject;
     },

@@ -45,8 +45,8 @@ describe("DNS record data", () => {
       "SRV 0 100 80 web-0.example.org.",
       { type: TYPE.SRV, priority: 0, weight: 100, port: 80, target: "web-0.example.org" },
     ],
-    ["TYPE65280 \\# 3 c0ffee", { type: OPAQUE, of: 65280, bytes: bytes("c0ffee") }],
-    ["TYPE65280 \\# 0", { type: OPAQUE, of: 65280, bytes: bytes("") }],
+    ["TYPE65280 \\# 3 c0ffee", { type: OPAQUE, actualType: 65280, bytes: bytes("c0ffee") }],
+    ["TYPE65280 \\# 0", { type: OPAQUE, actualType: 65280, bytes: bytes("") }],
   ])("is printed in zone file format as %s", (text, data) => {
     expect(recordText({ name: "example.org", ttl: 5, data })).toBe(`example.org. 5 IN ${text}`);
   });

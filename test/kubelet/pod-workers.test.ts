@@ -50,14 +50,14 @@ function workersWith(neighbours: Partial<PodWorkersOptions> = {}) {
     },
     runtimes: {
       runner: undefined,
-      of,
+      getOrCreate: of,
       find: (uid) => runtimes.get(uid),
-      sandboxFault: () => undefined,
-      environmentFault: () => undefined,
-      creationFault: () => undefined,
-      mountFault: () => undefined,
-      excess: () => undefined,
-      address: () => "10.0.0.1",
+      checkSandbox: () => undefined,
+      checkEnvironment: () => undefined,
+      checkCreation: () => undefined,
+      checkMounts: () => undefined,
+      checkDiskUsage: () => undefined,
+      allocateAddress: () => "10.0.0.1",
     },
     statuses: {
       async sync(_, runtime) {

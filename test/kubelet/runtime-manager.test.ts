@@ -36,12 +36,12 @@ function viewOf(neighbours: Partial<PodView> = {}): { view: PodView; c: Containe
     devices: { faultOf: () => undefined },
     volumes: { areReady: () => true, unprocessed: () => [], unattached: () => [], faults: () => [], setUp: () => [] },
     runtimes: {
-      sandboxFault: () => undefined,
-      environmentFault: () => undefined,
-      creationFault: () => undefined,
-      mountFault: () => undefined,
-      excess: () => undefined,
-      address: () => "10.0.0.1",
+      checkSandbox: () => undefined,
+      checkEnvironment: () => undefined,
+      checkCreation: () => undefined,
+      checkMounts: () => undefined,
+      checkDiskUsage: () => undefined,
+      allocateAddress: () => "10.0.0.1",
     },
     onEviction: () => {},
     ...neighbours,
@@ -72,7 +72,7 @@ describe("the runtime manager", () => {
     ],
     [
       "waits for a ConfigMap",
-      faulty({ environmentFault: () => 'configmap "m" not found' }),
+      faulty({ checkEnvironment: () => 'configmap "m" not found' }),
       {
         state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' },
         configRetryAt: NOW + 10_000,
@@ -81,7 +81,7 @@ describe("the runtime manager", () => {
     ],
     [
       "retries after CreateContainerError",
-      faulty({ creationFault: () => "no such file" }),
+      faulty({ checkCreation: () => "no such file" }),
       {
         state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" },
         configRetryAt: NOW + 10_000,
@@ -90,7 +90,7 @@ describe("the runtime manager", () => {
     ],
     [
       "reports a mount failure as StartError",
-      faulty({ mountFault: () => "not a directory" }),
+      faulty({ checkMounts: () => "not a directory" }),
       { state: { kind: "terminated", exitCode: 128, reason: "StartError", message: "not a directory" } },
       ["Created", "Failed"],
     ],
@@ -131,7 +131,7 @@ describe("the runtime manager", () => {
       network: createNetwork(),
       behaviourOn: () => createImageBehaviour("any"),
       lookup: () => () => undefined,
-      recovered: ({ metadata }) => recovered.push(metadata.uid ?? ""),
+      onRecovered: ({ metadata }) => recovered.push(metadata.uid ?? ""),
       onChange: () => {},
       recordEvents: () => {},
     });
@@ -152,12 +152,12 @@ describe("the runtime manager", () => {
       status: { phase: "Running", podIP: "10.244.0.9", startTime: startedAt, containerStatuses },
     };
     expect(manager.find("u")).toBeUndefined();
-    expect(manager.of(runs)).toMatchObject({
+    expect(manager.getOrCreate(runs)).toMatchObject({
       mounted: true,
       ip: "10.244.0.9",
       containers: [{ restarts: 4, ready: true, state: { kind: "running", startedAt } }],
     });
-    expect([manager.of(pod) === manager.find("u"), recovered]).toEqual([true, ["u"]]);
+    expect([manager.getOrCreate(pod) === manager.find("u"), recovered]).toEqual([true, ["u"]]);
     manager.forget(pod);
     expect(manager.find("u")).toBeUndefined();
     manager.stop();

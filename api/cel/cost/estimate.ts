@@ -175,16 +175,16 @@ class Estimator {
       comprehension.range.elements.length === 0 &&
       comprehension.condition.kind === "literal" &&
       comprehension.condition.value === false &&
-      comprehension.accu !== "__result__"
+      comprehension.accumulator !== "__result__"
     );
   }
 
   private bindCost(comprehension: Comprehension): CostRange {
     const cost = add(this.cost(comprehension.range), this.cost(comprehension.init));
-    const result = this.withLocals([[comprehension.accu, this.describeLocal(comprehension.init)]], () =>
+    const result = this.withLocals([[comprehension.accumulator, this.describeLocal(comprehension.init)]], () =>
       this.cost(comprehension.result),
     );
-    this.withLocals([[comprehension.accu, this.describeLocal(comprehension.init)]], () =>
+    this.withLocals([[comprehension.accumulator, this.describeLocal(comprehension.init)]], () =>
       this.copySizes(comprehension, comprehension.result),
     );
     return add(cost, result);
@@ -193,7 +193,7 @@ class Estimator {
   private loopCost(comprehension: Comprehension): CostRange {
     const range = this.cost(comprehension.range);
     const init = this.cost(comprehension.init);
-    const accu: [string, Local] = [comprehension.accu, this.describeLocal(comprehension.init)];
+    const accu: [string, Local] = [comprehension.accumulator, this.describeLocal(comprehension.init)];
     const iteration = this.withLocals([accu, ...this.variables(comprehension)], () =>
       add(this.cost(comprehension.condition), this.cost(comprehension.step)),
     );
@@ -219,9 +219,9 @@ class Estimator {
     });
     const value = loopVariable(isList ? "@items" : "@values", entry?.value);
     if (comprehension.iter2 === undefined)
-      return [[comprehension.iter, isList ? value : loopVariable("@keys", entry?.key)]];
+      return [[comprehension.iterVar, isList ? value : loopVariable("@keys", entry?.key)]];
     return [
-      [comprehension.iter, loopVariable(isList ? "@indices" : "@keys", entry?.key)],
+      [comprehension.iterVar, loopVariable(isList ? "@indices" : "@keys", entry?.key)],
       [comprehension.iter2, value],
     ];
   }

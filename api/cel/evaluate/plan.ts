@@ -247,8 +247,8 @@ export class Planner {
     const accu = this.slotCount++;
     const iter = this.slotCount++;
     const iter2 = comprehension.iter2 === undefined ? undefined : this.slotCount++;
-    const withAccu = new Map([...scope, [comprehension.accu, { slot: accu, init: init.run }]]);
-    const inner = new Map([...withAccu, [comprehension.iter, { slot: iter }]]);
+    const withAccu = new Map([...scope, [comprehension.accumulator, { slot: accu, init: init.run }]]);
+    const inner = new Map([...withAccu, [comprehension.iterVar, { slot: iter }]]);
     if (comprehension.iter2 !== undefined && iter2 !== undefined) inner.set(comprehension.iter2, { slot: iter2 });
     const condition = this.plan(comprehension.condition, inner).run;
     const step = this.append(comprehension, accu, inner) ?? this.plan(comprehension.step, inner).run;
@@ -281,7 +281,7 @@ export class Planner {
    * whose names start with `@`.
    */
   private append(comprehension: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
-    if (!comprehension.accu.startsWith("@")) return undefined;
+    if (!comprehension.accumulator.startsWith("@")) return undefined;
     const [sum, filter] =
       comprehension.step.kind === "call" && comprehension.step.name === "_?_:_"
         ? [comprehension.step.args[1], comprehension.step.args[0]]
@@ -290,7 +290,7 @@ export class Planner {
     const [accumulator, added] = sum.args;
     if (
       accumulator?.kind !== "ident" ||
-      accumulator.name !== comprehension.accu ||
+      accumulator.name !== comprehension.accumulator ||
       added?.kind !== "list" ||
       added.elements.length !== 1
     )

@@ -1,7 +1,7 @@
 /** Fixed and scientific notation as golang.org/x/text prints them for American English, which `format` uses. */
 
 /** Returns the exact value in units of 10^-places, rounded half to even. */
-function rounded(value: number, places: number): bigint {
+function scaleAndRound(value: number, places: number): bigint {
   // Decompose the IEEE 754 double into mantissa * 2^power.
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
@@ -15,12 +15,14 @@ function rounded(value: number, places: number): bigint {
   else denominator *= 10n ** BigInt(-places);
   if (power >= 0) numerator <<= BigInt(power);
   else denominator <<= BigInt(-power);
-  const whole = numerator / denominator;
-  const rest = (numerator % denominator) * 2n;
-  return rest > denominator || (rest === denominator && whole % 2n === 1n) ? whole + 1n : whole;
+  const integer = numerator / denominator;
+  const doubledRemainder = (numerator % denominator) * 2n;
+  return doubledRemainder > denominator || (doubledRemainder === denominator && integer % 2n === 1n)
+    ? integer + 1n
+    : integer;
 }
 
-const special = (value: number): string | undefined => {
+const formatNonFinite = (value: number): string | undefined => {
   if (Number.isNaN(value)) return "NaN";
   if (Number.isFinite(value)) return undefined;
   return value > 0 ? "∞" : "-∞";
@@ -28,43 +30,44 @@ const special = (value: number): string | undefined => {
 const signOf = (value: number): string => (value < 0 ? "-" : "");
 
 /** Splits digits into the integer part and the last `places` digits. */
-function withPoint(digits: string, places: number): [whole: string, fraction: string] {
-  const all = digits.padStart(places + 1, "0");
-  return [all.slice(0, all.length - places), all.slice(all.length - places)];
+function splitAtPoint(digits: string, places: number): [whole: string, fraction: string] {
+  const padded = digits.padStart(places + 1, "0");
+  return [padded.slice(0, padded.length - places), padded.slice(padded.length - places)];
 }
 
-const joined = (whole: string, fraction: string): string => (fraction === "" ? whole : `${whole}.${fraction}`);
+const joinAtPoint = (integer: string, fraction: string): string =>
+  fraction === "" ? integer : `${integer}.${fraction}`;
 
 /** The maximum number of decimal places that a double can have. */
 const MAX_PLACES = 1074;
 
 /** Formats a number like `%.2f`, with thousands separators if `grouped` is set. */
-export function fixed(value: number, places: number, grouped: boolean): string {
-  const nonFinite = special(value);
+export function formatFixed(value: number, places: number, grouped: boolean): string {
+  const nonFinite = formatNonFinite(value);
   if (nonFinite !== undefined) return nonFinite;
   // golang.org/x/text stores the precision in one byte. A multiple of 256 wraps to zero, which prints all digits.
   const isUnlimited = places > 0 && (places & 255) === 0;
   const precision = isUnlimited ? MAX_PLACES : places & 255;
-  const [whole, digits] = withPoint(String(rounded(Math.abs(value), precision)), precision);
+  const [integer, digits] = splitAtPoint(String(scaleAndRound(Math.abs(value), precision)), precision);
   const fraction = isUnlimited ? digits.replace(/0+$/, "") : digits;
-  return signOf(value) + joined(grouped ? whole.replace(/\B(?=(?:\d{3})+$)/g, ",") : whole, fraction);
+  return signOf(value) + joinAtPoint(grouped ? integer.replace(/\B(?=(?:\d{3})+$)/g, ",") : integer, fraction);
 }
 
 const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 const PLACES = 6;
 
 /** Formats a number like `%e`, always with six decimal places. */
-export function scientific(value: number): string {
-  const nonFinite = special(value);
+export function formatScientific(value: number): string {
+  const nonFinite = formatNonFinite(value);
   if (nonFinite !== undefined) return nonFinite;
   let power = value === 0 ? 0 : Math.floor(Math.log10(Math.abs(value)));
   // The logarithm may be off by one, and rounding may add a digit.
-  let digits = String(rounded(Math.abs(value), PLACES - power));
+  let digits = String(scaleAndRound(Math.abs(value), PLACES - power));
   while (value !== 0 && digits.length !== PLACES + 1) {
     power += digits.length > PLACES + 1 ? 1 : -1;
-    digits = String(rounded(Math.abs(value), PLACES - power));
+    digits = String(scaleAndRound(Math.abs(value), PLACES - power));
   }
   const exponent = String(Math.abs(power)).padStart(2, "0");
   const superscript = exponent.replace(/\d/g, (digit) => SUPERSCRIPTS[Number(digit)]);
-  return `${signOf(value)}${joined(...withPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${superscript}`;
+  return `${signOf(value)}${joinAtPoint(...splitAtPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${superscript}`;
 }

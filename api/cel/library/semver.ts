@@ -18,14 +18,14 @@ export class Semver extends SpecialValue {
   }
 }
 
-/** Parses a 64-bit number without leading zeros. `what` is the prefix of error messages. */
-function parseNumber(text: string, what: string): bigint {
-  if (!/^\d*$/.test(text)) fail(`Invalid character(s) found in ${what.toLowerCase()} number ${quote(text)}`);
-  if (/^0\d/.test(text)) fail(`${what} number must not contain leading zeroes ${quote(text)}`);
-  return unsigned(text);
+/** Parses a 64-bit number without leading zeros. `partName` is the prefix of error messages. */
+function parseNumber(text: string, partName: string): bigint {
+  if (!/^\d*$/.test(text)) fail(`Invalid character(s) found in ${partName.toLowerCase()} number ${quote(text)}`);
+  if (/^0\d/.test(text)) fail(`${partName} number must not contain leading zeroes ${quote(text)}`);
+  return parseUint64(text);
 }
 
-function unsigned(text: string): bigint {
+function parseUint64(text: string): bigint {
   if (text === "") fail(`strconv.ParseUint: parsing "": invalid syntax`);
   return text.length > 20 || BigInt(text) >= 2n ** 64n
     ? fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`)
@@ -37,12 +37,12 @@ function parseIdentifier(text: string): Identifier {
   if (/^\d+$/.test(text))
     return /^0\d/.test(text)
       ? fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`)
-      : unsigned(text);
+      : parseUint64(text);
   return /^[0-9A-Za-z-]+$/.test(text) ? text : fail(`Invalid character(s) found in prerelease ${quote(text)}`);
 }
 
-const cut = (text: string, at: string): [string, string | undefined] => {
-  const i = text.indexOf(at);
+const cut = (text: string, separator: string): [string, string | undefined] => {
+  const i = text.indexOf(separator);
   return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];
 };
 
@@ -66,10 +66,12 @@ export function parseSemver(text: string): Semver {
 function normalized(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
-  const plain = parts.map((part) => (part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part));
-  if (plain.length < 3 && /[+-]/.test(plain[plain.length - 1]))
+  const withoutLeadingZeros = parts.map((part) =>
+    part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part,
+  );
+  if (withoutLeadingZeros.length < 3 && /[+-]/.test(withoutLeadingZeros[withoutLeadingZeros.length - 1]))
     fail("short version cannot contain PreRelease/Build meta data");
-  return [...plain, "0", "0"].slice(0, 3).join(".");
+  return [...withoutLeadingZeros, "0", "0"].slice(0, 3).join(".");
 }
 
 const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalized(text) : text);

@@ -13,19 +13,19 @@ const WITH_RSA = ["digital signature", "key encipherment"];
  */
 function validateUsages(usages: readonly string[], purpose: string): string | undefined {
   const actual = new Set(usages);
-  const all = [purpose, ...WITH_RSA].sort();
-  const without = all.filter((usage) => usage !== "key encipherment");
-  const fits = [all, without].some(
+  const rsaUsages = [purpose, ...WITH_RSA].sort();
+  const otherKeyUsages = rsaUsages.filter((usage) => usage !== "key encipherment");
+  const matches = [rsaUsages, otherKeyUsages].some(
     (wanted) => wanted.length === actual.size && wanted.every((usage) => actual.has(usage)),
   );
-  return fits ? undefined : `usages did not match [${all.join(" ")}]`;
+  return matches ? undefined : `usages did not match [${rsaUsages.join(" ")}]`;
 }
 
 const hasNodesOrganization = ({ subject: { organization } }: CertificateRequest): boolean =>
   organization.length === 1 && organization[0] === NODES;
 const WRONG_ORGANIZATION = "subject organization is not system:nodes";
 const WRONG_COMMON_NAME = "subject common name does not begin with system:node:";
-const sanNotAllowed = (what: string): string => `${what} subjectAltNames are not allowed`;
+const sanNotAllowed = (sanType: string): string => `${sanType} subjectAltNames are not allowed`;
 
 /** Returns an error message if a CSR is invalid for a kubelet client certificate. */
 export function validateKubeletClientCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {

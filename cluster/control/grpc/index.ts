@@ -40,8 +40,8 @@ async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson>
 
 const createMethodHandler =
   (plane: ControlPlane, method: ControlMethod): JsonMethod =>
-  async (fields, { headers, address, deadline, gone }) => {
-    const { route, body = "", answer = (given) => given } = method;
+  async (fields, { headers, address, deadline, gone: cancelSignal }) => {
+    const { route, body = "", answer: toResponse = (result) => result } = method;
     const query = toQueryParameters(method, fields);
     if (route.startsWith("POST wait") && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
@@ -49,7 +49,9 @@ const createMethodHandler =
     const result = await runAuthorized(plane, request, () =>
       plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))),
     );
-    return result instanceof Readable ? streamRequestMessages(addAbortSignal(gone, result)) : answer(result);
+    return result instanceof Readable
+      ? streamRequestMessages(addAbortSignal(cancelSignal, result))
+      : toResponse(result);
   };
 
 /** Creates the gRPC server of the control API. `serving` reports whether the cluster is ready. */

@@ -10,8 +10,8 @@ const blockSize = (options: CommandOptions): number => (options.has("m") ? 1024 
 
 /** Returns the used percentage. GNU rounds up, and busybox rounds to the nearest integer. */
 function usedPercent({ size, used }: MountInfo, round: (value: number) => number): number {
-  const all = Math.max(size, used);
-  return all === 0 ? 0 : round((100 * used) / all);
+  const total = Math.max(size, used);
+  return total === 0 ? 0 : round((100 * used) / total);
 }
 
 function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOptions): string {
@@ -62,8 +62,8 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
     if (i === 6) return text;
     return i < 2 ? text.padEnd(widths[i]) : text.padStart(widths[i]);
   };
-  const shown = (_: string, i: number): boolean => i !== 1 || options.has("T");
-  return table.map((row) => `${row.map(cell).filter(shown).join(" ")}\n`).join("");
+  const isColumnVisible = (_: string, i: number): boolean => i !== 1 || options.has("T");
+  return table.map((row) => `${row.map(cell).filter(isColumnVisible).join(" ")}\n`).join("");
 }
 
 async function selectMounts(process: Process, options: CommandOptions): Promise<readonly (MountInfo | undefined)[]> {

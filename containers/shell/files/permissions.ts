@@ -18,9 +18,9 @@ async function forEachPath(
   const visit = async (path: string): Promise<void> => {
     await action(path);
     if (!options.has("R") || files.lstat(path).kind !== "directory") return;
-    const below = files.names(path).map((name) => join(path, name));
-    const inner = below.filter((child) => files.lstat(child).kind !== "link");
-    code = Math.max(code, await forEachOperand(process, inner, visit));
+    const children = files.names(path).map((name) => join(path, name));
+    const nonLinks = children.filter((child) => files.lstat(child).kind !== "link");
+    code = Math.max(code, await forEachOperand(process, nonLinks, visit));
   };
   return Math.max(await forEachOperand(process, paths, visit), code);
 }
@@ -30,8 +30,8 @@ const missingOperandError = (process: Process, word: string | undefined): UsageE
 
 export const chmod: Program = async (process) => {
   // `-x` is a mode here, not an option
-  const at = process.args.findIndex((word, i) => i > 0 && /^-[rwxXst]+(,.*)?$/.test(word));
-  const args = at < 0 ? process.args : process.args.toSpliced(at, 0, "--");
+  const modeIndex = process.args.findIndex((word, i) => i > 0 && /^-[rwxXst]+(,.*)?$/.test(word));
+  const args = modeIndex < 0 ? process.args : process.args.toSpliced(modeIndex, 0, "--");
   const options = readOptions(args, "R,recursive v,verbose c,changes f,quiet,silent --reference:");
   const { files } = process;
   const referencePath = options.value("reference");
@@ -44,14 +44,14 @@ export const chmod: Program = async (process) => {
     const mode =
       applyModeSpec(text, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
-    const name = (bits: number): string =>
+    const describeMode = (bits: number): string =>
       `${bits.toString(8).padStart(4, "0")} (${formatMode({ kind: stat.kind, mode: bits }).slice(1)})`;
     const withGnu = isGnu(files);
     if (options.has("v") && withGnu && mode === stat.mode)
-      await process.stdout.write(`mode of '${path}' retained as ${name(mode)}\n`);
+      await process.stdout.write(`mode of '${path}' retained as ${describeMode(mode)}\n`);
     else if (options.has("v") || (options.has("c") && mode !== stat.mode))
       await process.stdout.write(
-        `mode of '${path}' changed ${withGnu ? `from ${name(stat.mode)} ` : ""}to ${name(mode)}\n`,
+        `mode of '${path}' changed ${withGnu ? `from ${describeMode(stat.mode)} ` : ""}to ${describeMode(mode)}\n`,
       );
   });
 };
@@ -82,13 +82,13 @@ async function changeOwner(
     const newGid = typeof gid === "number" ? gid : stat.gid;
     files.setOwner(path, newUid, newGid);
     if (!options.has("v") && !(options.has("c") && (newUid !== stat.uid || newGid !== stat.gid))) return;
-    const names = (userId: number, groupId: number): string =>
+    const describeOwner = (userId: number, groupId: number): string =>
       [owner && (lookUpName(users, userId) ?? userId), group && (lookUpName(groups, groupId) ?? groupId)]
         .filter((name) => name !== undefined && name !== "")
         .join(":");
     await process.stdout.write(
       isGnu(files)
-        ? `changed ownership of '${path}' from ${names(stat.uid, stat.gid)} to ${names(newUid, newGid)}\n`
+        ? `changed ownership of '${path}' from ${describeOwner(stat.uid, stat.gid)} to ${describeOwner(newUid, newGid)}\n`
         : `changed ownership of '${path}' to ${newUid}:${newGid}\n`,
     );
   });

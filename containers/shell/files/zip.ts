@@ -22,22 +22,22 @@ export async function* streamThroughZlib(
   // on an error, zlib closes the stream without calling back
   let wake = (): void => {};
   engine.on("close", () => wake());
-  const step = async (act: (done: () => void) => void): Promise<void> => {
+  const runAndWait = async (operation: (done: () => void) => void): Promise<void> => {
     await process.until(
       new Promise<void>((resolve) => {
         wake = resolve;
-        act(resolve);
+        operation(resolve);
       }),
     );
     if (failure) throw failure;
   };
   try {
     for await (const bytes of chunks)
-      for (let at = 0; at < bytes.length; at += INPUT_CHUNK_BYTES) {
-        await step((done) => engine.write(bytes.subarray(at, at + INPUT_CHUNK_BYTES), () => done()));
+      for (let offset = 0; offset < bytes.length; offset += INPUT_CHUNK_BYTES) {
+        await runAndWait((done) => engine.write(bytes.subarray(offset, offset + INPUT_CHUNK_BYTES), () => done()));
         yield* outputChunks.splice(0);
       }
-    await step(() => engine.end());
+    await runAndWait(() => engine.end());
     yield* outputChunks.splice(0);
   } finally {
     engine.destroy();

@@ -3,7 +3,7 @@
  * to the same byte.
  */
 
-const OFFSET = 0xdc00;
+const SURROGATE_BASE = 0xdc00;
 const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const loose = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -16,10 +16,10 @@ function sequenceLength(leadByte: number): number {
 }
 
 /** Returns the byte length of the UTF-8 sequence at an offset, or 0 if the sequence is invalid. */
-function lengthAt(bytes: Uint8Array, at: number): number {
-  const length = sequenceLength(bytes[at]);
+function lengthAt(bytes: Uint8Array, offset: number): number {
+  const length = sequenceLength(bytes[offset]);
   if (length < 2) return length;
-  return loose.decode(bytes.subarray(at, at + length)).includes("\ufffd") ? 0 : length;
+  return loose.decode(bytes.subarray(offset, offset + length)).includes("\ufffd") ? 0 : length;
 }
 
 export function decode(bytes: Uint8Array): string {
@@ -28,13 +28,13 @@ export function decode(bytes: Uint8Array): string {
   } catch {
     let text = "";
     let from = 0;
-    for (let at = 0; at < bytes.length; ) {
-      const length = lengthAt(bytes, at);
+    for (let offset = 0; offset < bytes.length; ) {
+      const length = lengthAt(bytes, offset);
       if (length === 0) {
-        text += loose.decode(bytes.subarray(from, at)) + String.fromCharCode(OFFSET + bytes[at]);
-        from = at + 1;
+        text += loose.decode(bytes.subarray(from, offset)) + String.fromCharCode(SURROGATE_BASE + bytes[offset]);
+        from = offset + 1;
       }
-      at += length || 1;
+      offset += length || 1;
     }
     return text + loose.decode(bytes.subarray(from));
   }
@@ -44,11 +44,12 @@ export function encode(text: string): Uint8Array {
   if (text.isWellFormed()) return Buffer.from(text);
   const parts = text.split(/([\udc80-\udcff])(?<![\ud800-\udbff]\1)/);
   return Buffer.concat(
-    parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - OFFSET) : Buffer.from(part))),
+    parts.map((part, i) => (i % 2 === 1 ? Buffer.of(part.charCodeAt(0) - SURROGATE_BASE) : Buffer.from(part))),
   );
 }
 
 /** Represents one byte as a character, escaping non-ASCII bytes as lone surrogates. */
-export const byteText = (byte: number): string => String.fromCharCode(byte < 0x80 ? byte : OFFSET + (byte & 0xff));
+export const byteText = (byte: number): string =>
+  String.fromCharCode(byte < 0x80 ? byte : SURROGATE_BASE + (byte & 0xff));
 /** Replaces adjacent escaped bytes that form valid UTF-8 with the character that they encode. */
 export const mergeEscapedBytes = (text: string): string => (text.isWellFormed() ? text : decode(encode(text)));

@@ -40,64 +40,64 @@ function parseBracketExpression(
   text: string,
   from: number,
 ): { readonly unit: PatternCharacter; readonly end: number } | undefined {
-  let at = from + 1;
-  const isNegated = text[at] === "!" || text[at] === "^";
-  if (isNegated) at++;
+  let index = from + 1;
+  const isNegated = text[index] === "!" || text[index] === "^";
+  if (isNegated) index++;
   const tests: ((char: string) => boolean)[] = [];
-  for (let isFirst = true; isFirst || text[at] !== "]"; isFirst = false) {
-    if (at >= text.length) return undefined;
-    const [all, name] = /^\[:([a-z]+):\]/.exec(text.slice(at, at + 12)) ?? [];
+  for (let isFirst = true; isFirst || text[index] !== "]"; isFirst = false) {
+    if (index >= text.length) return undefined;
+    const [match, name] = /^\[:([a-z]+):\]/.exec(text.slice(index, index + 12)) ?? [];
     if (name !== undefined) {
       const classPattern = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
       tests.push((char) => classPattern.test(char));
-      at += all?.length ?? 0;
+      index += match?.length ?? 0;
       continue;
     }
-    const next = (): string => {
-      if (text[at] === "\\" && at + 1 < text.length) at++;
-      const char = String.fromCodePoint(text.codePointAt(at) ?? 0);
-      at += char.length;
+    const readChar = (): string => {
+      if (text[index] === "\\" && index + 1 < text.length) index++;
+      const char = String.fromCodePoint(text.codePointAt(index) ?? 0);
+      index += char.length;
       return char;
     };
-    const first = next();
-    if (text[at] === "-" && text[at + 1] !== "]" && at + 1 < text.length) {
-      at++;
+    const first = readChar();
+    if (text[index] === "-" && text[index + 1] !== "]" && index + 1 < text.length) {
+      index++;
       const low = first.codePointAt(0) ?? 0;
-      const high = next().codePointAt(0) ?? 0;
+      const high = readChar().codePointAt(0) ?? 0;
       tests.push((char) => {
         const code = char.codePointAt(0) ?? 0;
         return code >= low && code <= high;
       });
     } else tests.push((char) => char === first);
   }
-  return { unit: (char) => tests.some((test) => test(char)) !== isNegated, end: at + 1 };
+  return { unit: (char) => tests.some((test) => test(char)) !== isNegated, end: index + 1 };
 }
 
 /** Parses a pattern element that matches one character. */
 export function parsePatternCharacter(
   text: string,
-  at: number,
+  index: number,
 ): { readonly unit: PatternCharacter; readonly end: number } {
-  const char = text[at];
-  if (char === "?") return { unit: undefined, end: at + 1 };
-  const set = char === "[" ? parseBracketExpression(text, at) : undefined;
+  const char = text[index];
+  if (char === "?") return { unit: undefined, end: index + 1 };
+  const set = char === "[" ? parseBracketExpression(text, index) : undefined;
   if (set) return set;
-  const from = char === "\\" && at + 1 < text.length ? at + 1 : at;
+  const from = char === "\\" && index + 1 < text.length ? index + 1 : index;
   const code = String.fromCodePoint(text.codePointAt(from) ?? 0);
   return { unit: code, end: from + code.length };
 }
 
 export const compileGlob = memoize((text): GlobPattern => {
   const segments: PatternCharacter[][] = [[]];
-  for (let at = 0; at < text.length; ) {
-    if (text[at] === "*") {
+  for (let index = 0; index < text.length; ) {
+    if (text[index] === "*") {
       segments.push([]);
-      at++;
+      index++;
       continue;
     }
-    const { unit, end } = parsePatternCharacter(text, at);
+    const { unit, end } = parsePatternCharacter(text, index);
     segments[segments.length - 1].push(unit);
-    at = end;
+    index = end;
   }
   return {
     segments: segments.map((units) =>
@@ -107,9 +107,9 @@ export const compileGlob = memoize((text): GlobPattern => {
 });
 
 /** Matches a segment at a position. Returns the end of the match, or -1. */
-function matchSegment(segment: Segment, text: string, at: number): number {
-  if (segment.text !== undefined) return text.startsWith(segment.text, at) ? at + segment.text.length : -1;
-  let end = at;
+function matchSegment(segment: Segment, text: string, index: number): number {
+  if (segment.text !== undefined) return text.startsWith(segment.text, index) ? index + segment.text.length : -1;
+  let end = index;
   for (const unit of segment.units) {
     if (end >= text.length) return -1;
     const char = String.fromCodePoint(text.codePointAt(end) as number);
@@ -125,15 +125,15 @@ function search(
   text: string,
   from: number,
   isLast: boolean,
-): { readonly at: number; readonly end: number } | undefined {
+): { readonly index: number; readonly end: number } | undefined {
   if (segment.text !== undefined) {
-    const at = isLast ? text.lastIndexOf(segment.text) : text.indexOf(segment.text, from);
-    return at < from ? undefined : { at, end: at + segment.text.length };
+    const index = isLast ? text.lastIndexOf(segment.text) : text.indexOf(segment.text, from);
+    return index < from ? undefined : { index, end: index + segment.text.length };
   }
   for (let i = from; i <= text.length; i++) {
-    const at = isLast ? text.length + from - i : i;
-    const end = matchSegment(segment, text, at);
-    if (end >= 0) return { at, end };
+    const index = isLast ? text.length + from - i : i;
+    const end = matchSegment(segment, text, index);
+    if (end >= 0) return { index, end };
   }
   return undefined;
 }
@@ -141,9 +141,9 @@ function search(
 /** The end of a match that starts at `from`. Returns -1 if there is none, and -2 if no later start can match either. */
 export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: number, isLongest: boolean): number {
   if (ends) {
-    const all = [...ends(text, from)];
-    if (all.length === 0) return -1;
-    return isLongest ? Math.max(...all) : Math.min(...all);
+    const matchEnds = [...ends(text, from)];
+    if (matchEnds.length === 0) return -1;
+    return isLongest ? Math.max(...matchEnds) : Math.min(...matchEnds);
   }
   let end = matchSegment(segments[0], text, from);
   if (end < 0) return -1;
@@ -167,18 +167,18 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
       ? text.endsWith(final.text)
         ? text.length - final.text.length
         : -1
-      : endingStart(final, text);
+      : matchAtEnd(final, text);
   if (start < 0) return -1;
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);
     const found = search(segments[i], head, 0, !(isLongest && i === 0));
     if (!found) return -1;
-    start = found.at;
+    start = found.index;
   }
   return start;
 }
 
-function endingStart(segment: Segment, text: string): number {
+function matchAtEnd(segment: Segment, text: string): number {
   let start = text.length;
   for (const _ of segment.units) {
     if (start <= 0) return -1;
@@ -199,12 +199,12 @@ export function matches(pattern: GlobPattern, text: string): boolean {
 
 /** Whether a string has unescaped glob metacharacters. */
 export function isPattern(text: string): boolean {
-  for (let at = 0; at < text.length; at++) {
-    const char = text[at];
-    if (char === "\\") at++;
+  for (let index = 0; index < text.length; index++) {
+    const char = text[index];
+    if (char === "\\") index++;
     else if (char === "*" || char === "?") return true;
     // `[` alone is the name of a command
-    else if (char === "[" && text.lastIndexOf("]") > at + 1) return true;
+    else if (char === "[" && text.lastIndexOf("]") > index + 1) return true;
   }
   return false;
 }

@@ -41,9 +41,9 @@ export const date = printingProgram((process) => {
   const iso = options.value("I");
   if (iso !== undefined && !Object.hasOwn(ISO, iso)) throw new UsageError(`invalid argument '${iso}' to '-I'`);
   const rfc = options.value("rfc-3339");
-  let wanted = format.slice(1);
-  if (rfc !== undefined) wanted = (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".");
-  else if (iso !== undefined) wanted = ISO[iso];
-  else if (options.has("R")) wanted = "%a, %d %b %Y %H:%M:%S %z";
-  return `${strftime(wanted, ms, zone)}\n`;
+  let outputFormat = format.slice(1);
+  if (rfc !== undefined) outputFormat = (ISO[rfc] ?? ISO.seconds).replace("T", " ").replace(",", ".");
+  else if (iso !== undefined) outputFormat = ISO[iso];
+  else if (options.has("R")) outputFormat = "%a, %d %b %Y %H:%M:%S %z";
+  return `${strftime(outputFormat, ms, zone)}\n`;
 });

@@ -75,7 +75,7 @@ export const free = printingProgram((process) => {
   return `       ${head}\nMem:   ${row(MEMORY, USED, MEMORY - 2 * USED, 0, USED, MEMORY - USED)}\nSwap:  ${row(0, 0, 0)}\n`;
 });
 
-function table(process: Process): string {
+function formatTopScreen(process: Process): string {
   const users = readUsers(process.files);
   const kib = (bytes: number): number => Math.floor(bytes / 1024);
   const rows = process.machine.processes().map((info) => {
@@ -94,11 +94,11 @@ function table(process: Process): string {
 
 export const top: Program = async (process) => {
   const options = readOptions(process.args, "bn:d:mHk");
-  const times = Number(options.value("n") ?? Number.POSITIVE_INFINITY);
+  const iterations = Number(options.value("n") ?? Number.POSITIVE_INFINITY);
   const isTerminal = process.descriptors.get(1)?.terminal !== undefined && !options.has("b");
   for (let i = 1; ; i++) {
-    await process.stdout.write((isTerminal ? "\x1b[H\x1b[J" : "") + table(process));
-    if (i >= times) return 0;
+    await process.stdout.write((isTerminal ? "\x1b[H\x1b[J" : "") + formatTopScreen(process));
+    if (i >= iterations) return 0;
     await process.sleep(Number(options.value("d") ?? 5) * 1000);
   }
 };

@@ -10,7 +10,7 @@ const twoDigits = (n: number): string => String(n).padStart(2, "0");
 const NO_TIME = "0:00";
 
 /** Formats a duration as busybox does: `3:04`, `5h07` or `2d03`. */
-function elapsed(ms: number): string {
+function formatElapsed(ms: number): string {
   const seconds = Math.floor(ms / 1000);
   if (seconds < 3600) return `${Math.floor(seconds / 60)}:${twoDigits(seconds % 60)}`;
   const hours = Math.floor(seconds / 3600);
@@ -30,7 +30,7 @@ interface PsColumn {
   text(info: ProcessInfo): string | number;
 }
 
-function columnsOf(process: Process): Readonly<Record<string, PsColumn>> {
+function defineColumns(process: Process): Readonly<Record<string, PsColumn>> {
   const users = readUsers(process.files);
   const user = ({ uid }: ProcessInfo): string | number => lookUpName(users, uid) ?? uid;
   const args = { title: "COMMAND", width: 80, text: commandOf };
@@ -47,7 +47,7 @@ function columnsOf(process: Process): Readonly<Record<string, PsColumn>> {
     pgid: { title: "PGID", width: -5, text: ({ group }) => group },
     sid: { title: "SID", width: -5, text: ({ group }) => group },
     uid: { title: "UID", width: -5, text: ({ uid }) => uid },
-    etime: { title: "ELAPSED", width: -7, text: ({ startedAt }) => elapsed(process.now() - startedAt) },
+    etime: { title: "ELAPSED", width: -7, text: ({ startedAt }) => formatElapsed(process.now() - startedAt) },
     time: { title: "TIME", width: -5, text: () => NO_TIME },
     tty: { title: "TT", width: 6, text: () => "?" },
     stat: { title: "STAT", width: 4, text: ({ pid }) => (pid === process.pid ? "R" : "S") },
@@ -81,25 +81,25 @@ export const ps = printingProgram((process) => {
     return formatProcpsTable(process, word.includes("a"));
   }
   const options = readOptions(process.args, "o:TaAdefuxwlp:");
-  const columns = columnsOf(process);
+  const columns = defineColumns(process);
   const isLong = options.has("l");
   const names = options.has("o")
     ? options.values("o").flatMap((text) => text.split(","))
     : isLong
       ? ["stat", "user", "pid", "ppid", "vsz", "rss", "tty", "time", "args"]
       : ["pid", "user", "time", "args"];
-  const chosen: PsColumn[] = [];
+  const selected: PsColumn[] = [];
   for (const text of names) {
     const [name, title] = text.trim().split("=");
     if (!Object.hasOwn(columns, name)) throw new CommandError(unsimulatedOrUnknown(`the column ${name}`));
-    chosen.push({ ...columns[name], ...(title === undefined ? {} : { title }) });
+    selected.push({ ...columns[name], ...(title === undefined ? {} : { title }) });
   }
-  const wanted = options.value("p")?.split(",").map(Number);
-  const rows = process.machine.processes().filter(({ pid }) => wanted?.includes(pid) ?? true);
-  const last = chosen.length - 1;
-  const head = chosen.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
+  const pids = options.value("p")?.split(",").map(Number);
+  const rows = process.machine.processes().filter(({ pid }) => pids?.includes(pid) ?? true);
+  const last = selected.length - 1;
+  const head = selected.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
   const lines = rows.map((info) =>
-    chosen.map((column, i) => pad(column.text(info), i === last && column.width > 0 ? 0 : column.width)).join(" "),
+    selected.map((column, i) => pad(column.text(info), i === last && column.width > 0 ? 0 : column.width)).join(" "),
   );
   return [...(head.trim() === "" ? [] : [head]), ...lines].map((line) => `${line}\n`).join("");
 });

@@ -29,25 +29,25 @@ export class PoolCounters {
   }
 
   /** Takes the counters that the device needs; false when there are too few. */
-  take(device: Device): boolean {
+  tryConsume(device: Device): boolean {
     this.adjust(device, subQuantity);
     for (const left of this.remaining.values())
       if (signQuantity(left) < 0) {
-        this.giveBack(device);
+        this.release(device);
         return false;
       }
     return true;
   }
-  giveBack(device: Device): void {
+  release(device: Device): void {
     this.adjust(device, addQuantity);
   }
 
-  private adjust(device: Device, by: (left: Quantity, amount: string) => Quantity): void {
+  private adjust(device: Device, operation: (left: Quantity, amount: string) => Quantity): void {
     for (const { counterSet, counters = {} } of device.consumesCounters ?? [])
       for (const [name, { value }] of Object.entries(counters)) {
         const key = `${counterSet}/${name}`;
         const left = this.remaining.get(key);
-        if (left) this.remaining.set(key, by(left, value));
+        if (left) this.remaining.set(key, operation(left, value));
       }
   }
 }

@@ -220,8 +220,8 @@ export class DeviceSearch {
     const isCounted = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
     if (!isCounted && device.consumesCounters?.length) {
       const counters = this.countersOf(pool);
-      if (!counters.take(device)) return undefined;
-      undo.push(() => counters.giveBack(device));
+      if (!counters.tryConsume(device)) return undefined;
+      undo.push(() => counters.release(device));
     }
     for (const constraint of constraints) {
       if (constraint.add(option, candidate)) {

@@ -18,10 +18,10 @@ export const remainingTtl = ({ ttl, storedAt: stored }: DnsCacheItem, now: numbe
   ttl - Math.floor((now - stored) / 1000);
 
 /**
- * Counts a query, and starts again at one if the last was more than `within` ms ago. Source: CoreDNS plugin/cache/freq.
+ * Counts a query, and starts again at one if the last was more than `windowMs` ms ago. Source: CoreDNS plugin/cache/freq.
  */
-export function recordHit(item: DnsCacheItem, within: number, now: number): void {
-  item.hits = item.lastHitAt < now - within ? 1 : item.hits + 1;
+export function recordHit(item: DnsCacheItem, windowMs: number, now: number): void {
+  item.hits = item.lastHitAt < now - windowMs ? 1 : item.hits + 1;
   item.lastHitAt = now;
 }
 

@@ -9,7 +9,7 @@ import type { Upstream, UpstreamProtocol } from "./upstream.js";
 
 /** The upstream servers and other dependencies of one `forward` directive. */
 export interface ForwardContext {
-  readonly all: readonly {
+  readonly upstreams: readonly {
     readonly upstream: Upstream;
     readonly health: UpstreamHealth;
     /** Counts an answer and its duration. */
@@ -33,13 +33,13 @@ const ATTEMPTS_PER_SERVER = 2;
 
 const failure = (rcode: number, error?: string): DnsAnswer => emptyAnswer(rcode, { error, by: "forward" });
 
-function permuted(servers: readonly ForwardServer[], random: () => number): ForwardServer[] {
-  const all = [...servers];
-  for (let i = all.length - 1; i > 0; i--) {
+function shuffle(servers: readonly ForwardServer[], random: () => number): ForwardServer[] {
+  const shuffled = [...servers];
+  for (let i = shuffled.length - 1; i > 0; i--) {
     const j = Math.floor(random() * (i + 1));
-    [all[i], all[j]] = [all[j], all[i]];
+    [shuffled[i], shuffled[j]] = [shuffled[j], shuffled[i]];
   }
-  return all;
+  return shuffled;
 }
 
 /** The order in which servers are asked. Source: CoreDNS plugin/forward/policy.go. */
@@ -49,7 +49,7 @@ export function createServerOrder(
   random: () => number,
 ): () => readonly ForwardServer[] {
   if (name === "sequential" || servers.length === 1) return () => servers;
-  if (name === "random") return () => permuted(servers, random);
+  if (name === "random") return () => shuffle(servers, random);
   let turn = 0;
   return () => {
     turn = (turn + 1) % servers.length;
@@ -110,8 +110,8 @@ function createForwarder(
   servers: ForwardContext,
   nextForwarder: DnsPlugin["serve"] | undefined,
 ): DnsPlugin["serve"] {
-  const { all, random, now } = servers;
-  const orderServers = createServerOrder(options.policy, all, random);
+  const { upstreams, random, now } = servers;
+  const orderServers = createServerOrder(options.policy, upstreams, random);
   const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
   const shouldForward = (name: string): boolean =>
     isInZone(name, options.from) && (name === options.from || !options.except.some((zone) => isInZone(name, zone)));
@@ -145,11 +145,11 @@ function createForwarder(
       if (index >= order.length) [index, down] = [0, 0];
       let server = order[index++];
       if (isDown(server)) {
-        if (++down < all.length) continue;
+        if (++down < upstreams.length) continue;
         servers.countAllDown();
         if (options.failfast) break;
         // If all servers seem down, the health checks are probably wrong, so try a random server.
-        server = all[Math.floor(random() * all.length)];
+        server = upstreams[Math.floor(random() * upstreams.length)];
       }
       let reply: DnsReply;
       try {
@@ -162,7 +162,7 @@ function createForwarder(
       }
       if (!matches(reply, request)) return failure(RCODE.FORMERR);
       const answer = toAnswer(reply);
-      if (options.failover.includes(answer.rcode) && ++failovers < all.length) continue;
+      if (options.failover.includes(answer.rcode) && ++failovers < upstreams.length) continue;
       const tryNext =
         options.next.includes(answer.rcode) ||
         (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
@@ -198,7 +198,7 @@ export function forward(
     serve: first ?? pass,
     async stop() {
       for (const { servers } of parts) {
-        for (const { upstream, health } of servers.all) {
+        for (const { upstream, health } of servers.upstreams) {
           health.stop();
           upstream.stop();
         }

@@ -54,7 +54,7 @@ function createForwardContext(options: ForwardOptions, context: SetupContext): F
     {},
   );
   return {
-    all: options.to.map((endpoint) => {
+    upstreams: options.to.map((endpoint) => {
       const counters = createCounters(context, formatHostPort(endpoint));
       const upstream = createUpstream(endpoint, options, counters);
       return { upstream, health: createHealth(upstream, options, random, counters.failed), observe: counters.observe };

@@ -15,7 +15,7 @@ interface DnsLogEntry {
   readonly request: DnsRequest;
   readonly answer: DnsAnswer;
   /** The query's duration in milliseconds. */
-  readonly took: number;
+  readonly durationMs: number;
 }
 
 const EMPTY = "-";
@@ -24,9 +24,9 @@ const MIN_SIZE = 512;
 const NO_SIZE_LIMIT = 1 << 24;
 
 function formatFlags({ request, answer }: DnsLogEntry): string {
-  const plain = opcodeOf(request) === 0;
+  const isStandardQuery = opcodeOf(request) === 0;
   const { aa, tc, ra, ad } = answer;
-  const [rd, cd] = [FLAG.rd, FLAG.cd].map((bit) => plain && (request.flags & bit) !== 0);
+  const [rd, cd] = [FLAG.rd, FLAG.cd].map((bit) => isStandardQuery && (request.flags & bit) !== 0);
   const flags = Object.entries({ qr: true, aa, tc, rd, ra, ad, cd });
   return flags.flatMap(([name, isSet]) => (isSet ? [name] : [])).join(",");
 }
@@ -68,7 +68,7 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
     String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
   "{rsize}": (entry) => String(responseSize(entry)),
-  "{duration}": ({ took }) => formatSeconds(took),
+  "{duration}": ({ durationMs }) => formatSeconds(durationMs),
   "{>rflags}": formatFlags,
 };
 

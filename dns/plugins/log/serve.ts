@@ -36,7 +36,7 @@ export const log = (rules: readonly DnsLogRule[], print: Print, now: () => numbe
     return mapAnswer(next(request), (answer) => {
       const { classes, format } = rule;
       if (classes.includes("all") || classes.includes(classifyAnswer(answer, request.question.type)))
-        print("info", formatLogLine(format, { request, answer, took: now() - started }));
+        print("info", formatLogLine(format, { request, answer, durationMs: now() - started }));
       // Bypass the response cache, so that every query is logged.
       return preventCaching(answer);
     });

@@ -1,4 +1,4 @@
-import { type DnsAnswer, type RecordData, type ResourceRecord, TYPE, undotted } from "../../wire/records.js";
+import { type DnsAnswer, type RecordData, type ResourceRecord, TYPE, withoutTrailingDot } from "../../wire/records.js";
 import type { Replace } from "./match.js";
 
 /** The question as rules see it: the name in lower case, with its trailing dot. */
@@ -27,7 +27,7 @@ export interface RewriteRule {
 /** The replaced name without the trailing dot; the same name if there is no match. */
 function rewriteName(name: string, replace: Replace): string {
   const text = replace(`${name}.`);
-  return text === undefined ? name : undotted(text);
+  return text === undefined ? name : withoutTrailingDot(text);
 }
 
 /** Source: CoreDNS plugin/rewrite/reverter.go getRecordValueForRewrite. */

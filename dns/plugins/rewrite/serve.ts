@@ -1,6 +1,6 @@
 import { isDomainName } from "../../corefile/zones.js";
 import { type DnsPlugin, type DnsRequest, mapAnswer } from "../../plugin.js";
-import { emptyAnswer, RCODE, splitLabels, undotted } from "../../wire/records.js";
+import { emptyAnswer, RCODE, splitLabels, withoutTrailingDot } from "../../wire/records.js";
 import { type ResponseRule, type RewriteRule, rewriteAnswer } from "./rules.js";
 
 /** Rewrites the query, then applies the response rules to the answer. Source: CoreDNS plugin/rewrite. */
@@ -21,7 +21,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
       if (rule.stop) break;
     }
     if (!renamed && current.type === request.question.type && undo.length === 0) return next(request);
-    const name = undotted(current.name);
+    const name = withoutTrailingDot(current.name);
     // an unchanged name keeps its upper and lower case
     const question = {
       ...request.question,

@@ -5,7 +5,7 @@ const INITIAL_SIZE = 16 * 1024;
 const MAX_RETAINED_SIZE = 256 * 1024;
 /** Above this length, a native call is faster than a loop over the characters. */
 const MAX_SHORT_STRING = 40;
-const WORD = 0x1_0000_0000;
+const UINT32_RANGE = 0x1_0000_0000;
 
 /**
  * Writes messages into one buffer, which is reused. The methods are those of the library's BinaryWriter, but nested
@@ -49,13 +49,13 @@ export class ProtobufSink {
   #varint(value: number): void {
     this.#reserve(8);
     let rest = value;
-    for (; rest >= WORD; rest = Math.floor(rest / 128)) this.#data[this.#pos++] = (rest % 128) | 0x80;
+    for (; rest >= UINT32_RANGE; rest = Math.floor(rest / 128)) this.#data[this.#pos++] = (rest % 128) | 0x80;
     for (rest >>>= 0; rest > 0x7f; rest >>>= 7) this.#data[this.#pos++] = (rest & 0x7f) | 0x80;
     this.#data[this.#pos++] = rest;
   }
 
-  tag(no: number, type: WireType): this {
-    this.#varint(no * 8 + type);
+  tag(fieldNumber: number, type: WireType): this {
+    this.#varint(fieldNumber * 8 + type);
     return this;
   }
 
@@ -89,16 +89,16 @@ export class ProtobufSink {
     if (length <= MAX_SHORT_STRING) {
       this.#reserve(1 + length);
       const data = this.#data;
-      let at = this.#pos;
-      data[at++] = length;
+      let offset = this.#pos;
+      data[offset++] = length;
       let i = 0;
       for (; i < length; i++) {
         const unit = text.charCodeAt(i);
         if (unit > 0x7f) break;
-        data[at++] = unit;
+        data[offset++] = unit;
       }
       if (i === length) {
-        this.#pos = at;
+        this.#pos = offset;
         return this;
       }
     }

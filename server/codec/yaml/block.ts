@@ -48,14 +48,14 @@ export class BlockScalar {
     for (;;) {
       let c = text.charCodeAt(cursor.offset);
       if (cursor.column !== this.indent || c === END) {
-        const last = leadingBreak.take();
+        const last = leadingBreak.flush();
         if (this.chomping !== "-") value += last;
-        if (this.chomping === "+") value += trailingBreaks.take();
+        if (this.chomping === "+") value += trailingBreaks.flush();
         return new YamlToken("text", this.line, value);
       }
       const blank = isBlank(c);
-      const before = leadingBreak.take();
-      const between = trailingBreaks.take();
+      const before = leadingBreak.flush();
+      const between = trailingBreaks.flush();
       // lines are joined by a space, except for lines with more indentation
       if (!this.literal && !this.afterBlank && !blank && before === "\n") value += between || " ";
       else value += before + between;

@@ -10,15 +10,15 @@ export class Breaks {
   /** Consumes one line break. */
   read(cursor: YamlCursor): void {
     const { text } = cursor;
-    const c = text.charCodeAt(cursor.offset);
+    const code = text.charCodeAt(cursor.offset);
     cursor.skipLineBreak();
-    if (c === 0x2028 || c === 0x2029) {
-      this.text += "\n".repeat(this.newlines) + String.fromCharCode(c);
+    if (code === 0x2028 || code === 0x2029) {
+      this.text += "\n".repeat(this.newlines) + String.fromCharCode(code);
       this.newlines = 0;
     } else this.newlines++;
   }
 
-  take(): string {
+  flush(): string {
     const text = this.text + "\n".repeat(this.newlines);
     this.text = "";
     this.newlines = 0;
@@ -37,23 +37,23 @@ export function readGap(
   indent?: number,
 ): { readonly gap: string; readonly broken: boolean } {
   const { text, offset: start } = cursor;
-  const first = new Breaks();
-  const more = new Breaks();
+  const firstBreak = new Breaks();
+  const laterBreaks = new Breaks();
   let broken = escaped;
   for (;;) {
-    const c = text.charCodeAt(cursor.offset);
-    if (c === SPACE) cursor.offset++;
-    else if (c === TAB) {
+    const code = text.charCodeAt(cursor.offset);
+    if (code === SPACE) cursor.offset++;
+    else if (code === TAB) {
       if (indent !== undefined && broken && cursor.column < indent)
         cursor.fail("found a tab character that violates indentation");
       cursor.offset++;
-    } else if (isBreak(c)) {
-      (broken ? more : first).read(cursor);
+    } else if (isBreak(code)) {
+      (broken ? laterBreaks : firstBreak).read(cursor);
       broken = true;
     } else break;
   }
   if (!broken) return { gap: text.slice(start, cursor.offset), broken };
-  const head = first.take();
-  const rest = more.take();
+  const head = firstBreak.flush();
+  const rest = laterBreaks.flush();
   return { gap: head === "\n" ? rest || " " : head + rest, broken };
 }

@@ -24,7 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   L: "\u2028",
   P: "\u2029",
 };
-const HEX: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 };
+const HEX_ESCAPE_LENGTHS: Readonly<Record<string, number>> = { x: 2, u: 4, U: 8 };
 
 export class QuotedScalar {
   private readonly line: number;
@@ -61,38 +61,38 @@ export class QuotedScalar {
     const { cursor, quote } = this;
     const { text } = cursor;
     let from = cursor.offset;
-    const take = (to: number): void => {
+    const appendUpTo = (to: number): void => {
       if (to > from) this.value += text.slice(from, to);
       cursor.offset = to;
     };
-    for (let at = from; ; at++) {
-      const c = text.charCodeAt(at);
-      if (c === quote) {
-        if (c !== APOSTROPHE || text.charCodeAt(at + 1) !== APOSTROPHE) {
-          take(at);
+    for (let index = from; ; index++) {
+      const charCode = text.charCodeAt(index);
+      if (charCode === quote) {
+        if (charCode !== APOSTROPHE || text.charCodeAt(index + 1) !== APOSTROPHE) {
+          appendUpTo(index);
           return "quote";
         }
-        take(++at);
-        from = at + 1;
-      } else if (c === BACKSLASH && quote !== APOSTROPHE) {
-        take(at);
+        appendUpTo(++index);
+        from = index + 1;
+      } else if (charCode === BACKSLASH && quote !== APOSTROPHE) {
+        appendUpTo(index);
         cursor.offset++;
-        if (isBreak(text.charCodeAt(at + 1))) {
+        if (isBreak(text.charCodeAt(index + 1))) {
           cursor.skipLineBreak();
           return "escaped";
         }
         this.value += this.escape();
         from = cursor.offset;
-        at = from - 1;
-      } else if (isBlank(c) || isBreak(c) || c === END) {
-        let next = at;
+        index = from - 1;
+      } else if (isBlank(charCode) || isBreak(charCode) || charCode === END) {
+        let next = index;
         while (isBlank(text.charCodeAt(next))) next++;
         const following = text.charCodeAt(next);
         if (isBreak(following) || following === END) {
-          take(at);
+          appendUpTo(index);
           return "line";
         }
-        at = next - 1;
+        index = next - 1;
       }
     }
   }
@@ -102,11 +102,11 @@ export class QuotedScalar {
     const { cursor } = this;
     const { text } = cursor;
     const letter = text[cursor.offset];
-    const digits = HEX[letter];
+    const digits = HEX_ESCAPE_LENGTHS[letter];
     if (digits === undefined) {
-      const known = ESCAPES[letter] ?? cursor.fail("found unknown escape character");
+      const char = ESCAPES[letter] ?? cursor.fail("found unknown escape character");
       cursor.offset++;
-      return known;
+      return char;
     }
     const code = text.slice(cursor.offset + 1, cursor.offset + 1 + digits);
     if (!/^[\da-f]+$/i.test(code) || code.length < digits) cursor.fail("did not find expected hexdecimal number");

@@ -55,22 +55,24 @@ const keyOf = (param: Param): string => `${param.in} ${param.name}`;
  */
 export function buildPaths(
   routes: readonly OpenApiOperation[],
-  operation: (route: OpenApiOperation, own: readonly Param[]) => OpenApiDocument,
+  operation: (route: OpenApiOperation, ownParams: readonly Param[]) => OpenApiDocument,
   parameter: (param: Param) => OpenApiDocument,
 ): OpenApiDocument {
   const paths = new Map<string, OpenApiOperation[]>();
   for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
   const items = [...paths]
     .sort(([a], [b]) => byText(a, b))
-    .map(([path, of]): [string, OpenApiDocument] => {
-      const found = new Map<string, { param: Param; count: number }>();
-      for (const param of of.flatMap((operation) => operation.params))
-        found.set(keyOf(param), { param, count: (found.get(keyOf(param))?.count ?? 0) + 1 });
-      const common = [...found.values()].filter((f) => f.count === of.length).map((f) => f.param);
+    .map(([path, pathRoutes]): [string, OpenApiDocument] => {
+      const usages = new Map<string, { param: Param; count: number }>();
+      for (const param of pathRoutes.flatMap((operation) => operation.params))
+        usages.set(keyOf(param), { param, count: (usages.get(keyOf(param))?.count ?? 0) + 1 });
+      const common = [...usages.values()]
+        .filter((usage) => usage.count === pathRoutes.length)
+        .map((usage) => usage.param);
       const isCommon = new Set(common.map(keyOf));
       const item: OpenApiDocument = {};
       for (const method of METHODS) {
-        const route = of.find((operation) => operation.method === method);
+        const route = pathRoutes.find((operation) => operation.method === method);
         if (route)
           item[method] = operation(
             route,
@@ -90,10 +92,10 @@ export function buildPaths(
 function identifier(text: string, capitalise: boolean): string {
   let result = "";
   let upper = capitalise;
-  for (const [i, c] of [...text].entries()) {
-    if (!/[\p{L}_]/u.test(c) && !(i > 0 && /[0-9]/.test(c))) upper = true;
+  for (const [i, char] of [...text].entries()) {
+    if (!/[\p{L}_]/u.test(char) && !(i > 0 && /[0-9]/.test(char))) upper = true;
     else {
-      result += upper ? c.toUpperCase() : c;
+      result += upper ? char.toUpperCase() : char;
       upper = false;
     }
   }
@@ -105,16 +107,16 @@ function identifier(text: string, capitalise: boolean): string {
  * pkg/endpoints/openapi GetOperationIDAndTags.
  */
 export function operationId(route: OpenApiOperation): { readonly id: string; readonly tag: string } {
-  let parts = route.path.split("/").filter((p) => p !== "");
+  let parts = route.path.split("/").filter((segment) => segment !== "");
   if (parts[0] === "api") parts = ["apis", "core", ...parts.slice(1)];
   const [head = "", group, version] = parts;
   const noun = identifier(route.noun, true);
   if (head !== "apis" || group === undefined) return { id: route.verb + noun, tag: identifier(head, false) };
-  const short = group.replace(/\.k8s\.io$/, "");
-  const tag = identifier(short, false);
-  if (version === undefined) return { id: route.verb + identifier(short, true) + noun, tag };
+  const shortGroup = group.replace(/\.k8s\.io$/, "");
+  const tag = identifier(shortGroup, false);
+  if (version === undefined) return { id: route.verb + identifier(shortGroup, true) + noun, tag };
   return {
-    id: route.verb + identifier(short, true) + identifier(version, true) + noun,
+    id: route.verb + identifier(shortGroup, true) + identifier(version, true) + noun,
     tag: `${tag}_${identifier(version, false)}`,
   };
 }

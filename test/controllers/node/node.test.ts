@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Taint } from "../../../api/kinds/schema/api/core.v1.js";
 import { nodeLifecycleController } from "../../../controllers/node/index.js";
-import { taintsFor } from "../../../controllers/node/plan.js";
+import { planTaints } from "../../../controllers/node/plan.js";
 import { createKubelet } from "../../../kubelet/index.js";
 import { World } from "../../kubelet/world.js";
 
@@ -36,7 +36,7 @@ describe("node lifecycle taints", () => {
       [],
     ],
   ])("%s", (_, n, taints) => {
-    expect(taintsFor(n, NOW, true)).toEqual(taints);
+    expect(planTaints(n, NOW, true)).toEqual(taints);
   });
 
   it("removes the not-ready taint once the kubelet reports, and emits RegisteredNode", async () => {

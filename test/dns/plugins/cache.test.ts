@@ -216,7 +216,10 @@ describe("DNS cache plugin", () => {
     bytes.writeUInt32BE(2000, 8);
     bytes.writeUInt32BE(1000, 12);
     const signed = found(60, {
-      answers: [...found(60).answers, { name: "a.example.org", ttl: 60, data: { type: OPAQUE, of: 46, bytes } }],
+      answers: [
+        ...found(60).answers,
+        { name: "a.example.org", ttl: 60, data: { type: OPAQUE, actualType: 46, bytes } },
+      ],
     });
     const kind = (now: number, wanted: boolean): string =>
       classifyResponse(signed, "a.example.org", question("a.example.org A"), now, wanted);

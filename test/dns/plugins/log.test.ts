@@ -54,7 +54,7 @@ describe("DNS log plugin", () => {
       formatLogLine("{remote}:{port} {type} {>do} {>bufsize} {rcode} {duration}", {
         request: other,
         answer: answerOf({ rcode: 16 }),
-        took: 1500,
+        durationMs: 1500,
       }),
     ).toBe("[::1]:1 TYPE4711 true 4096 BADSIG 1.5s");
   });

@@ -30,7 +30,7 @@ async function asking(
   [method, url, body, headers]: Request,
   more: Partial<ReplicaRequest> = {},
 ) {
-  const answer = await replica.answer({
+  const answer = await replica.handle({
     method,
     url,
     headers: headersOf(headers),

@@ -153,6 +153,6 @@ describe("lazy loading from SQLite after a restart", () => {
 
   it("throws CompactedError for an entry whose row was removed", () => {
     const entries = new DiskEntries({ read: () => undefined });
-    expect(() => entries.at(entries.add(5))).toThrow(CompactedError);
+    expect(() => entries.bytesAt(entries.add(5))).toThrow(CompactedError);
   });
 });

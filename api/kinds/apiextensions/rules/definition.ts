@@ -4,7 +4,7 @@
  * cel_validation.go.
  */
 import { estimateCost } from "../../../cel/cost/estimate.js";
-import { fixed } from "../../../cel/library/numbers.js";
+import { formatFixed } from "../../../cel/library/numbers.js";
 import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
 import { printRule } from "../definition/error-values.js";
 import type { Structural } from "../structural.js";
@@ -53,7 +53,7 @@ const HINT =
 
 function costExceededMessage(what: string, cost: number, limit: number): string {
   const factor = cost / limit;
-  const factorText = factor > 100 ? "more than 100x" : `${fixed(factor, factor < 1.5 ? 6 : 1, false)}x`;
+  const factorText = factor > 100 ? "more than 100x" : `${formatFixed(factor, factor < 1.5 ? 6 : 1, false)}x`;
   return `${what} exceeds budget by factor of ${factorText} ${HINT}`;
 }
 

@@ -29,34 +29,44 @@ function validateResource(
   const { [name]: request } = lists.defaultRequest;
   const { [name]: ratio } = lists.maxLimitRequestRatio;
   const errors: FieldError[] = [];
-  const show = (q: string): string => canonicalQuantity(q);
-  const above = (a: string | undefined, b: string | undefined): boolean =>
+  const show = (quantity: string): string => canonicalQuantity(quantity);
+  const exceeds = (a: string | undefined, b: string | undefined): boolean =>
     a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
-  const add = (list: string, value: string, detail: string): void => {
+  const addError = (list: string, value: string, detail: string): void => {
     errors.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
   };
-  if (above(min, max)) add("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
-  if (above(min, request))
-    add("defaultRequest", request, `min value ${show(min)} is greater than default request value ${show(request)}`);
-  if (above(request, max))
-    add("defaultRequest", request, `default request value ${show(request)} is greater than max value ${show(max)}`);
-  if (above(request, limit))
-    add(
+  if (exceeds(min, max)) addError("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
+  if (exceeds(min, request))
+    addError(
+      "defaultRequest",
+      request,
+      `min value ${show(min)} is greater than default request value ${show(request)}`,
+    );
+  if (exceeds(request, max))
+    addError(
+      "defaultRequest",
+      request,
+      `default request value ${show(request)} is greater than max value ${show(max)}`,
+    );
+  if (exceeds(request, limit))
+    addError(
       "defaultRequest",
       request,
       `default request value ${show(request)} is greater than default limit value ${show(limit)}`,
     );
   // As upstream, the error reports the violated bound as the invalid value, rather than the default.
-  if (above(min, limit)) add("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
-  if (above(limit, max)) add("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
+  if (exceeds(min, limit))
+    addError("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
+  if (exceeds(limit, max))
+    addError("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
   if (ratio !== undefined && compareQuantity(ratio, "1") < 0)
-    add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
+    addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
-    const fitsMilli = [ratio, min, max].every((q) => quantityValue(q) < MAX_MILLI);
+    const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
     const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
     const bound = toNumber(max) / toNumber(min);
     if ((fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
-      add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
+      addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
   }
   if (
     !isOvercommitAllowed(name) &&
@@ -64,7 +74,7 @@ function validateResource(
     request !== undefined &&
     compareQuantity(limit, request) !== 0
   )
-    add(
+    addError(
       "defaultRequest",
       request,
       `default value ${show(limit)} must equal to defaultRequest value ${show(request)} in ${name}`,
@@ -74,31 +84,34 @@ function validateResource(
 
 function validateItem(item: LimitRangeItem, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const rule = item.type === "Pod" || item.type === "Container" ? validateContainerResourceName : validateResourceName;
+  const validateName =
+    item.type === "Pod" || item.type === "Container" ? validateContainerResourceName : validateResourceName;
   const names = new Set<string>();
-  const take = (field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio"): WritableResourceList => {
+  const validateList = (
+    field: "min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio",
+  ): WritableResourceList => {
     const list = Object.create(null) as WritableResourceList;
     for (const [name, quantity] of sortedAmounts(item[field])) {
-      errors.push(...rule(name, `${path}.${field}[${name}]`));
+      errors.push(...validateName(name, `${path}.${field}[${name}]`));
       names.add(name);
       list[name] = quantity;
     }
     return list;
   };
-  const refuse = (field: "default" | "defaultRequest"): WritableResourceList => {
+  const forbidForPods = (field: "default" | "defaultRequest"): WritableResourceList => {
     if (Object.keys(item[field] ?? {}).length > 0)
       errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
     return {};
   };
-  const max = take("max");
-  const min = take("min");
-  const limits = item.type === "Pod" ? refuse("default") : take("default");
-  const requests = item.type === "Pod" ? refuse("defaultRequest") : take("defaultRequest");
+  const max = validateList("max");
+  const min = validateList("min");
+  const limits = item.type === "Pod" ? forbidForPods("default") : validateList("default");
+  const requests = item.type === "Pod" ? forbidForPods("defaultRequest") : validateList("defaultRequest");
   if (item.type === "PersistentVolumeClaim" && min.storage === undefined && max.storage === undefined)
     errors.push(
       required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
     );
-  const ratios = take("maxLimitRequestRatio");
+  const ratios = validateList("maxLimitRequestRatio");
   const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
   return [...errors, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
 }

@@ -10,9 +10,9 @@ interface PathAndSource {
   readonly source: string;
 }
 
-const show = ({ path, source }: PathAndSource): string => (source ? `${quote(path)} (${source})` : quote(path));
+const formatPath = ({ path, source }: PathAndSource): string => (source ? `${quote(path)} (${source})` : quote(path));
 
-function trimmed(path = ""): string {
+function trimTrailingSlashes(path = ""): string {
   let end = path.length;
   while (path[end - 1] === "/") end--;
   return path.slice(0, end);
@@ -27,14 +27,14 @@ type OverlapPair = readonly [later: number, earlier: number];
  * Finds pairs of equal or nested paths, up to a limit. Sorting puts each path directly before its descendants, so a
  * stack can track the current ancestors.
  */
-function overlapping(paths: readonly string[]): OverlapPair[] {
+function findOverlaps(paths: readonly string[]): OverlapPair[] {
   const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
   sorted.sort((a, b) => {
     if (a.path < b.path) return -1;
     return a.path > b.path ? 1 : a.place - b.place;
   });
   /** Returns the number of pairs among the first `limit` paths. */
-  const count = (limit: number, visit?: (a: number, b: number) => void): number => {
+  const countPairs = (limit: number, visit?: (a: number, b: number) => void): number => {
     const ancestors: typeof sorted = [];
     let pairs = 0;
     for (const item of sorted) {
@@ -49,25 +49,25 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
   // With too many pairs, binary-search for the shortest prefix of the list that exceeds the limit.
   let low = 0;
   let limit = paths.length;
-  if (count(limit) > MAX_WARNINGS)
+  if (countPairs(limit) > MAX_WARNINGS)
     while (limit - low > 1) {
       const middle = (low + limit) >> 1;
-      if (count(middle) > MAX_WARNINGS) limit = middle;
+      if (countPairs(middle) > MAX_WARNINGS) limit = middle;
       else low = middle;
     }
   const pairs: OverlapPair[] = [];
-  count(limit, (a, b) => pairs.push(a > b ? [a, b] : [b, a]));
+  countPairs(limit, (a, b) => pairs.push(a > b ? [a, b] : [b, a]));
   return pairs.sort(([a, b], [c, d]) => a - c || b - d).slice(0, MAX_WARNINGS);
 }
 
 /** Describes each pair of overlapping paths as "a with b". */
-const overlaps = (paths: readonly PathAndSource[]): string[] =>
-  overlapping(paths.map(({ path }) => path)).map(
-    ([later, earlier]) => `${show(paths[later])} with ${show(paths[earlier])}`,
+const describeOverlaps = (paths: readonly PathAndSource[]): string[] =>
+  findOverlaps(paths.map(({ path }) => path)).map(
+    ([later, earlier]) => `${formatPath(paths[later])} with ${formatPath(paths[earlier])}`,
   );
 
 const itemPaths = (items: readonly { path?: string }[] | undefined, source: string): PathAndSource[] =>
-  (items ?? []).map((item) => ({ path: trimmed(item.path), source }));
+  (items ?? []).map((item) => ({ path: trimTrailingSlashes(item.path), source }));
 
 function projectionPaths(source: VolumeProjection): PathAndSource[] {
   if (source.configMap?.items)
@@ -90,24 +90,30 @@ const isEmpty = (source: VolumeProjection): boolean =>
 
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
   return (volumes ?? []).flatMap((volume) => {
-    const warn = (what: string, bodies: readonly string[]): string[] =>
-      bodies.map((body) => `volume ${quote(volume.name ?? "")} (${what}): overlapping paths: ${body}`);
+    const warn = (volumeType: string, bodies: readonly string[]): string[] =>
+      bodies.map((body) => `volume ${quote(volume.name ?? "")} (${volumeType}): overlapping paths: ${body}`);
     const result: string[] = [];
     if (volume.configMap?.items)
       result.push(
-        ...warn(`ConfigMap ${quote(volume.configMap.name ?? "")}`, overlaps(itemPaths(volume.configMap.items, ""))),
+        ...warn(
+          `ConfigMap ${quote(volume.configMap.name ?? "")}`,
+          describeOverlaps(itemPaths(volume.configMap.items, "")),
+        ),
       );
     if (volume.secret?.items)
       result.push(
-        ...warn(`Secret ${quote(volume.secret.secretName ?? "")}`, overlaps(itemPaths(volume.secret.items, ""))),
+        ...warn(
+          `Secret ${quote(volume.secret.secretName ?? "")}`,
+          describeOverlaps(itemPaths(volume.secret.items, "")),
+        ),
       );
     if (volume.downwardAPI?.items)
-      result.push(...warn("DownwardAPI", overlaps(itemPaths(volume.downwardAPI.items, ""))));
+      result.push(...warn("DownwardAPI", describeOverlaps(itemPaths(volume.downwardAPI.items, ""))));
     if (volume.projected) {
       const sources = volume.projected.sources ?? [];
       for (const source of sources)
         if (isEmpty(source)) result.push(`volume ${quote(volume.name ?? "")} (Projected) has no sources provided`);
-      result.push(...warn("Projected", overlaps(sources.flatMap(projectionPaths))));
+      result.push(...warn("Projected", describeOverlaps(sources.flatMap(projectionPaths))));
     }
     return result;
   });

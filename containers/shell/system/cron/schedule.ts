@@ -46,14 +46,14 @@ function parseField(
 ): ReadonlySet<number> | undefined {
   const values = new Set<number>();
   for (const part of text.split(",")) {
-    const [, all, from = "", to, step = "1"] =
+    const [, wildcard, from = "", to, step = "1"] =
       /^(?:(\*)|([a-z]+|\d+)(?:-([a-z]+|\d+))?)(?:\/(\d+))?$/i.exec(part) ?? [];
-    const numberOf = (word: string): number =>
+    const toIndex = (word: string): number =>
       /^\d+$/.test(word) ? Number(word) - first : names.indexOf(word.slice(0, 3).toLowerCase());
-    const [start, end] = all ? [0, count - 1] : [numberOf(from), numberOf(to ?? from)];
-    if ((!all && from === "") || start < 0 || end < 0) return undefined;
+    const [start, end] = wildcard ? [0, count - 1] : [toIndex(from), toIndex(to ?? from)];
+    if ((!wildcard && from === "") || start < 0 || end < 0) return undefined;
     // a range can wrap around, as in `fri-mon`; 7 is also Sunday
-    const length = all ? count : ((end - start + count) % count) + 1;
+    const length = wildcard ? count : ((end - start + count) % count) + 1;
     for (let i = 0; i < length; i += Number(step) || length) values.add(((start + i) % count) + first);
   }
   return values;
@@ -82,9 +82,9 @@ export function readCrontab(text: string): Crontab {
     const jobEnv = { ...(shell === undefined ? {} : { shell }), ...(path === undefined ? {} : { path }) };
     const [, special, rest = ""] = /^@(\w+)\s+(.*)$/.exec(line) ?? [];
     if (special === "reboot") jobs.push({ times: undefined, command: rest, ...jobEnv });
-    const full = special === undefined ? line : Object.hasOwn(NAMED, special) ? `${NAMED[special]} ${rest}` : "";
+    const expanded = special === undefined ? line : Object.hasOwn(NAMED, special) ? `${NAMED[special]} ${rest}` : "";
     const [, minute, hour, day, month, weekday, command] =
-      /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(full) ?? [];
+      /^(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(\S+)\s+(.+)$/.exec(expanded) ?? [];
     if (command === undefined) continue;
     const read = (
       field: string,
@@ -109,12 +109,12 @@ export function readCrontab(text: string): Crontab {
 /** Whether a job is due in the minute that begins at this time. */
 export function isDue({ times }: CrontabJob, ms: number): boolean {
   if (!times) return false;
-  const at = new Date(ms);
-  const isDay = times.days.has(at.getUTCDate()) || times.weekdays.has(at.getUTCDay());
+  const date = new Date(ms);
+  const isDay = times.days.has(date.getUTCDate()) || times.weekdays.has(date.getUTCDay());
   return (
     isDay &&
-    times.minutes.has(at.getUTCMinutes()) &&
-    times.hours.has(at.getUTCHours()) &&
-    times.months.has(at.getUTCMonth() + 1)
+    times.minutes.has(date.getUTCMinutes()) &&
+    times.hours.has(date.getUTCHours()) &&
+    times.months.has(date.getUTCMonth() + 1)
   );
 }

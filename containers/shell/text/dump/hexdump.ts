@@ -23,15 +23,15 @@ function canonical(bytes: Uint8Array, offset: number): string {
 }
 
 interface HexdumpFormatUnit {
-  readonly times: number;
+  readonly repeatCount: number;
   readonly size: number;
   readonly format: string;
 }
 
 /** Parses `-e '16/1 "%02x" "\n"'`: the number of repetitions, the number of bytes, and the format. */
 function readFormat(text: string): readonly HexdumpFormatUnit[] {
-  return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, times, size, format]) => ({
-    times: Number(times ?? 1) || 1,
+  return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, repeatCount, size, format]) => ({
+    times: Number(repeatCount ?? 1) || 1,
     size: format.includes("%") ? Number(size ?? 1) : 0,
     format: decodeSedEscapes(format),
   }));
@@ -39,21 +39,21 @@ function readFormat(text: string): readonly HexdumpFormatUnit[] {
 
 function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
   let text = "";
-  let at = 0;
-  const show = (format: string, unit: Uint8Array): string => {
-    const shown = /%[-\d.]*_?[cps]/.exec(format)?.[0];
-    if (shown) return format.replace(shown, () => toPrintable(unit));
+  let offset = 0;
+  const formatUnit = (format: string, unit: Uint8Array): string => {
+    const charConversion = /%[-\d.]*_?[cps]/.exec(format)?.[0];
+    if (charConversion) return format.replace(charConversion, () => toPrintable(unit));
     const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
     return formatNumber(format, value);
   };
-  for (const { times, size, format } of pieces)
-    for (let i = 0; i < times; i++) {
+  for (const { repeatCount, size, format } of pieces)
+    for (let i = 0; i < repeatCount; i++) {
       // the last repetition has no spaces at its end
-      const unitFormat = times > 1 && i === times - 1 ? format.replace(/ +$/, "") : format;
-      const isMissing = size > 0 && at >= bytes.length;
-      const part = show(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(at, at + size));
+      const unitFormat = repeatCount > 1 && i === repeatCount - 1 ? format.replace(/ +$/, "") : format;
+      const isMissing = size > 0 && offset >= bytes.length;
+      const part = formatUnit(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(offset, offset + size));
       text += isMissing ? " ".repeat(part.length) : part;
-      at += size;
+      offset += size;
     }
   return text;
 }
@@ -67,7 +67,7 @@ export const hexdump: Program = async (process) => {
   const isVerbose = options.has("v");
   if (options.has("e")) {
     const pieces = options.values("e").flatMap(readFormat);
-    const width = pieces.reduce((sum, { times, size }) => sum + times * size, 0) || 1;
+    const width = pieces.reduce((sum, { repeatCount, size }) => sum + repeatCount * size, 0) || 1;
     return dump(process, options.rest, {
       ...limits,
       width,

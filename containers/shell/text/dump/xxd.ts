@@ -23,27 +23,28 @@ export const xxd: Program = async (process) => {
   if (options.has("r")) return reverseDump(process, options.rest, isPlain);
   const isInclude = options.has("i");
   const width = parseCount(options.value("c") ?? (isPlain ? "30" : isInclude ? "12" : "16")) || 16;
-  const size = parseCount(options.value("g") ?? "2") || width;
+  const groupBytes = parseCount(options.value("g") ?? "2") || width;
   const max = options.value("l") ?? options.value("n");
-  const hex = (bytes: Uint8Array): string => {
+  const toHex = (bytes: Uint8Array): string => {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("hex");
     return options.has("u") ? text.toUpperCase() : text;
   };
   const start = Number(options.value("o") ?? 0);
-  const room = 2 * width + Math.ceil(width / size);
-  const full = (bytes: Uint8Array, offset: number): string => {
-    const digits = hex(bytes);
+  const hexColumnWidth = 2 * width + Math.ceil(width / groupBytes);
+  const formatDefaultLine = (bytes: Uint8Array, offset: number): string => {
+    const digits = toHex(bytes);
     let groups = "";
-    for (let at = 0; at < digits.length; at += 2 * size) groups += ` ${digits.slice(at, at + 2 * size)}`;
-    return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(room)}  ${toPrintable(bytes)}`;
+    for (let index = 0; index < digits.length; index += 2 * groupBytes)
+      groups += ` ${digits.slice(index, index + 2 * groupBytes)}`;
+    return `${(offset + start).toString(16).padStart(8, "0")}:${groups.padEnd(hexColumnWidth)}  ${toPrintable(bytes)}`;
   };
-  const included = (bytes: Uint8Array): string =>
+  const formatIncludeLine = (bytes: Uint8Array): string =>
     `  ${Array.from(bytes, (byte) => `0x${byte.toString(16).padStart(2, "0")}`).join(", ")},`;
   return dump(process, options.rest.slice(0, 1), {
     width,
     skip: Number(options.value("s") ?? 0),
     max: max === undefined ? Number.POSITIVE_INFINITY : Number(max),
     isVerbose: true,
-    line: isPlain ? hex : isInclude ? included : full,
+    line: isPlain ? toHex : isInclude ? formatIncludeLine : formatDefaultLine,
   });
 };

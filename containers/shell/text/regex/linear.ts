@@ -12,7 +12,7 @@ type RegexInstruction =
 /** The start or end of a group, linked to the earlier ones. */
 interface CaptureMark {
   readonly slot: number;
-  readonly at: number;
+  readonly position: number;
   readonly before: CaptureMark | undefined;
 }
 interface RegexThread {
@@ -42,16 +42,16 @@ export class PikeVm {
     let best: { readonly start: number; readonly end: number; readonly captures: CaptureMark | undefined } | undefined;
     let threads: RegexThread[] = [];
     let work = 0;
-    for (let at = from; at <= text.length; at++) {
-      if (!best) threads.push({ step: 0, start: at, captures: undefined });
+    for (let position = from; position <= text.length; position++) {
+      if (!best) threads.push({ step: 0, start: position, captures: undefined });
       if (threads.length === 0) break;
-      const code = at < text.length ? text.charCodeAt(at) : -1;
+      const code = position < text.length ? text.charCodeAt(position) : -1;
       const next: RegexThread[] = [];
       const stack = threads.reverse();
       for (let thread = stack.pop(); thread; thread = stack.pop()) {
         const { step, start, captures } = thread;
-        if (lastVisitedAt[step] === at || (best && start > best.start)) continue;
-        lastVisitedAt[step] = at;
+        if (lastVisitedAt[step] === position || (best && start > best.start)) continue;
+        lastVisitedAt[step] = position;
         if (++work > MAX_WORK) throw new RegexError("Regular expression too big");
         const instruction = this.instructions[step];
         if (instruction.kind === "set") {
@@ -59,17 +59,17 @@ export class PikeVm {
         } else if (instruction.kind === "fork") {
           stack.push({ step: instruction.second, start, captures }, { step: instruction.first, start, captures });
         } else if (instruction.kind === "save")
-          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, at, before: captures } });
+          stack.push({ step: step + 1, start, captures: { slot: instruction.slot, position, before: captures } });
         else if (instruction.kind === "place") {
-          if (isAt(instruction.place, text, at)) stack.push({ step: step + 1, start, captures });
-        } else if (!best || start < best.start || at > best.end) best = { start, end: at, captures };
+          if (matchesAnchor(instruction.place, text, position)) stack.push({ step: step + 1, start, captures });
+        } else if (!best || start < best.start || position > best.end) best = { start, end: position, captures };
       }
       threads = next;
     }
     if (!best) return undefined;
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
     for (let capture = best.captures; capture; capture = capture.before)
-      if (result[capture.slot] < 0) result[capture.slot] = capture.at;
+      if (result[capture.slot] < 0) result[capture.slot] = capture.position;
     [result[0], result[1]] = [best.start, best.end];
     return result;
   }
@@ -86,11 +86,11 @@ export class PikeVm {
       this.emit({ kind: "save", slot: 2 * node.group });
       this.compile(node.node);
       this.emit({ kind: "save", slot: 2 * node.group + 1 });
-    } else if (node.kind === "either") this.branches(node.nodes);
-    else if (node.kind === "repeat") this.repeat(node);
+    } else if (node.kind === "either") this.compileAlternatives(node.nodes);
+    else if (node.kind === "repeat") this.compileRepeat(node);
   }
 
-  private branches(nodes: readonly RegexNode[]): void {
+  private compileAlternatives(nodes: readonly RegexNode[]): void {
     const ends = nodes.slice(1).map((_, i) => {
       const fork = this.fork();
       this.compile(nodes[i]);
@@ -102,7 +102,7 @@ export class PikeVm {
     for (const end of ends) end.first = end.second = this.instructions.length;
   }
 
-  private repeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
+  private compileRepeat({ node, min, max }: Extract<RegexNode, { kind: "repeat" }>): void {
     for (let i = 0; i < min; i++) this.compile(node);
     if (Number.isFinite(max)) {
       const forks = Array.from({ length: max - min }, () => {
@@ -114,10 +114,10 @@ export class PikeVm {
       return;
     }
     const fork = this.fork();
-    const at = this.instructions.length - 1;
+    const position = this.instructions.length - 1;
     this.compile(node);
-    const back = this.fork();
-    back.first = back.second = at;
+    const jumpBack = this.fork();
+    jumpBack.first = jumpBack.second = position;
     fork.second = this.instructions.length;
   }
 
@@ -128,13 +128,13 @@ export class PikeVm {
   }
 }
 
-function isAt(place: RegexAnchor, text: string, at: number): boolean {
-  if (place === "start") return at === 0;
-  if (place === "end") return at === text.length;
-  if (place === "line start") return at === 0 || text[at - 1] === "\n";
-  if (place === "line end") return at === text.length || text[at] === "\n";
-  const before = at > 0 && isWord(text.charCodeAt(at - 1));
-  const after = at < text.length && isWord(text.charCodeAt(at));
+function matchesAnchor(place: RegexAnchor, text: string, position: number): boolean {
+  if (place === "start") return position === 0;
+  if (place === "end") return position === text.length;
+  if (place === "line start") return position === 0 || text[position - 1] === "\n";
+  if (place === "line end") return position === text.length || text[position] === "\n";
+  const before = position > 0 && isWord(text.charCodeAt(position - 1));
+  const after = position < text.length && isWord(text.charCodeAt(position));
   if (place === "no word before") return !before;
   if (place === "no word after") return !after;
   if (place === "word start") return !before && after;

@@ -15,7 +15,7 @@ function remove(vi: ViSession, to: TextPosition): void {
   vi.cursor = from;
 }
 
-function type(vi: ViSession, text: string): void {
+function typeText(vi: ViSession, text: string): void {
   vi.cursor = vi.buffer.replace(vi.cursor, vi.cursor, text);
 }
 
@@ -24,18 +24,23 @@ export const indentOf = ({ settings, lines }: ViSession, line: number): string =
   settings.autoindent ? (/^[ \t]*/.exec(lines[line])?.[0] ?? "") : "";
 
 const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
-  enter: (vi) => type(vi, `\n${indentOf(vi, vi.cursor.line)}`),
+  enter: (vi) => typeText(vi, `\n${indentOf(vi, vi.cursor.line)}`),
   tab(vi) {
     const tab = tabOf(vi.settings);
     const column = toScreenColumn(vi.line, vi.cursor.column, vi.settings.tabstop);
-    type(vi, vi.settings.expandtab ? " ".repeat(tab - (column % tab)) : "\t");
+    typeText(vi, vi.settings.expandtab ? " ".repeat(tab - (column % tab)) : "\t");
   },
   backspace(vi) {
     const [blanks] = /^ +$/.exec(vi.line.slice(0, vi.cursor.column)) ?? [""];
     const { softtabstop, expandtab } = vi.settings;
     // backspace removes a whole soft tab
-    const by = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
-    remove(vi, by > 0 ? { line: vi.cursor.line, column: vi.cursor.column - by } : backward(vi.buffer, vi.cursor));
+    const softTabWidth = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
+    remove(
+      vi,
+      softTabWidth > 0
+        ? { line: vi.cursor.line, column: vi.cursor.column - softTabWidth }
+        : backward(vi.buffer, vi.cursor),
+    );
   },
   delete: (vi) => remove(vi, forward(vi.buffer, vi.cursor)),
   "^T": (vi) => indent(vi, 1),
@@ -64,11 +69,11 @@ const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
   "page down": (vi) => vi.moves.to(vi.height - 2),
 };
 
-function indent(vi: ViSession, by: number): void {
+function indent(vi: ViSession, direction: number): void {
   const { line, column } = vi.cursor;
-  const left = vi.line.length - column;
-  shift(vi, linesOf(vi, line, line), by);
-  vi.cursor = { line, column: vi.lines[line].length - left };
+  const charsAfterCursor = vi.line.length - column;
+  shift(vi, linesOf(vi, line, line), direction);
+  vi.cursor = { line, column: vi.lines[line].length - charsAfterCursor };
 }
 
 /** Runs insert mode. The typed text is inserted `count` times, with `lead` before each repetition. */
@@ -81,7 +86,7 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
     if (name === "escape" || name === "^C") break;
     const added = text ?? (isText(name) ? name : undefined);
     if (added !== undefined) {
-      type(vi, added);
+      typeText(vi, added);
       typed += added;
     } else if (Object.hasOwn(EDITS, name)) {
       EDITS[name](vi);
@@ -102,9 +107,9 @@ export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> 
       start = vi.cursor;
     }
   }
-  const more = lead + typed;
-  if ((count - 1) * more.length > MAX_TEXT_LENGTH) throw new TextTooLong();
-  if (count > 1 && typed !== "") type(vi, more.repeat(count - 1));
+  const repetition = lead + typed;
+  if ((count - 1) * repetition.length > MAX_TEXT_LENGTH) throw new TextTooLong();
+  if (count > 1 && typed !== "") typeText(vi, repetition.repeat(count - 1));
   vi.mode = "";
   const { line, column } = vi.cursor;
   // removes an auto-indent if nothing was typed after it
@@ -127,7 +132,7 @@ export function* overwrite(vi: ViSession): ViSteps<void> {
       if (old === undefined) continue;
       vi.cursor = { line, column: previousCharIndex(vi.line, column) };
       vi.buffer.replace(vi.cursor, { line, column }, old);
-    } else if (name === "enter") type(vi, "\n");
+    } else if (name === "enter") typeText(vi, "\n");
     else if (isText(name) || text !== undefined) {
       const added = text ?? name;
       const end = { line, column: nextCharIndex(vi.line, column) };
