@@ -34,7 +34,7 @@ export interface PodWorkersOptions
   behaviourOn(node: string): Behaviour;
   recordEvents(pod: Pod, events: readonly PodEvent[]): void;
   readonly volumes: PodView["volumes"] & Pick<VolumeManager, "changed">;
-  readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "of" | "find">;
+  readonly runtimes: PodView["runtimes"] & Pick<RuntimeManager, "runner" | "getOrCreate" | "find">;
   readonly statuses: StatusManager;
   readonly allocations: Pick<Allocations, "admit" | "release">;
   readonly resizing: Pick<Resizing, "isDue" | "sync" | "next">;

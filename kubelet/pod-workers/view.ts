@@ -23,7 +23,7 @@ export interface PodView {
   readonly devices: { faultOf(pod: Pod): string | undefined };
   readonly runtimes: Pick<
     RuntimeManager,
-    "sandboxFault" | "environmentFault" | "creationFault" | "mountFault" | "excess" | "address"
+    "checkSandbox" | "checkEnvironment" | "checkCreation" | "checkMounts" | "checkDiskUsage" | "allocateAddress"
   >;
   /** Runs programs in the containers; undefined if no programs run. */
   readonly runner?: Runner;

@@ -25,7 +25,7 @@ describe("DNS log plugin", () => {
       edns: { size: 1232, ttl: 0 },
       peer: { address: "127.0.0.1", port: 42836 },
     });
-    const exchanged = { request: asked, answer: found, took: 0.1 };
+    const exchanged = { request: asked, answer: found, durationMs: 0.1 };
     const common = '127.0.0.1:42836 - 15389 "A IN a.example.org. udp 42 false 1232" NOERROR qr,aa,rd 60 0.0001s';
     const printed: string[] = [];
     const times = [1, 1.1];

@@ -31,7 +31,7 @@ interface HexdumpFormatUnit {
 /** Parses `-e '16/1 "%02x" "\n"'`: the number of repetitions, the number of bytes, and the format. */
 function readFormat(text: string): readonly HexdumpFormatUnit[] {
   return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, repeatCount, size, format]) => ({
-    times: Number(repeatCount ?? 1) || 1,
+    repeatCount: Number(repeatCount ?? 1) || 1,
     size: format.includes("%") ? Number(size ?? 1) : 0,
     format: decodeSedEscapes(format),
   }));
