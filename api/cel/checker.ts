@@ -92,12 +92,12 @@ export class Checker {
     return this.unifier.assign(a, b);
   }
 
-  private reportMismatch(at: number, expected: CelType, actual: CelType): void {
-    this.source.report(at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+  private reportMismatch(offset: number, expected: CelType, actual: CelType): void {
+    this.source.report(offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
   }
 
-  private reportUndeclared(at: number, name: string): CelType {
-    this.source.report(at, `undeclared reference to '${name}' (in container '')`);
+  private reportUndeclared(offset: number, name: string): CelType {
+    this.source.report(offset, `undeclared reference to '${name}' (in container '')`);
     return ERROR;
   }
 
@@ -159,11 +159,11 @@ export class Checker {
     }
   }
 
-  private fieldType(at: number, struct: string, field: string): CelType {
+  private fieldType(offset: number, struct: string, field: string): CelType {
     const type = this.env.types(struct);
     const found = type?.field(field);
-    if (!type) this.source.report(at, `unexpected failed resolution of '${struct}'`);
-    else if (!found) this.source.report(at, `undefined field '${field}'`);
+    if (!type) this.source.report(offset, `unexpected failed resolution of '${struct}'`);
+    else if (!found) this.source.report(offset, `undefined field '${field}'`);
     return found ?? ERROR;
   }
 
@@ -208,7 +208,7 @@ export class Checker {
     overloads: readonly Overload[],
     target: Expr | undefined,
   ): CelType {
-    const { offset: at, args } = expr;
+    const { offset, args } = expr;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.rawType(node));
     // Logical operators are checked directly, without overload resolution.
@@ -238,7 +238,7 @@ export class Checker {
     const applied = target
       ? `${first}.(${rest.join(", ")})`
       : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
-    this.source.report(at, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${applied}'`);
+    this.source.report(offset, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${applied}'`);
     return ERROR;
   }
 

@@ -8,14 +8,14 @@ import type { Expr, LiteralType } from "./ast.js";
 
 /** A call as it is written. */
 interface MacroCall {
-  readonly at: number;
+  readonly offset: number;
   readonly name: string;
   readonly target: Expr | undefined;
   readonly args: readonly Expr[];
 }
 
 /** The result of a macro; undefined when the call does not match it. */
-type MacroExpansion = Expr | { readonly at: number; readonly error: string } | undefined;
+type MacroExpansion = Expr | { readonly offset: number; readonly error: string } | undefined;
 
 /** Macros keyed by `name/argumentCount/isMethod`. */
 export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
@@ -36,15 +36,20 @@ interface MacroLoop {
 
 /** Builds nodes that share one source position. Reuses the call's own nodes, which upstream copies. */
 class Builder {
-  constructor(readonly at: number) {}
-  ident = (name: string): Expr => ({ kind: "ident", offset: this.at, name });
+  constructor(readonly offset: number) {}
+  ident = (name: string): Expr => ({ kind: "ident", offset: this.offset, name });
   accu = (): Expr => this.ident(ACCU);
-  literal = (type: LiteralType, value: boolean | bigint): Expr => ({ kind: "literal", offset: this.at, type, value });
-  list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.at, elements, optional: new Set() });
-  call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", offset: this.at, name, args });
+  literal = (type: LiteralType, value: boolean | bigint): Expr => ({
+    kind: "literal",
+    offset: this.offset,
+    type,
+    value,
+  });
+  list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.offset, elements, optional: new Set() });
+  call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", offset: this.offset, name, args });
   method = (name: string, target: Expr, ...args: Expr[]): Expr => ({
     kind: "call",
-    offset: this.at,
+    offset: this.offset,
     name,
     target,
     args,
@@ -53,7 +58,7 @@ class Builder {
     const [iter = "", iter2] = vars;
     return {
       kind: "comprehension",
-      offset: this.at,
+      offset: this.offset,
       range,
       iterVar: iter,
       ...(iter2 === undefined ? {} : { iter2 }),
@@ -138,26 +143,26 @@ function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; reado
 
 const isError = (
   x: string | string[] | { readonly error: string },
-): x is { readonly at: number; readonly error: string } => typeof x !== "string" && !Array.isArray(x);
+): x is { readonly offset: number; readonly error: string } => typeof x !== "string" && !Array.isArray(x);
 
 function oneQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
-  return ({ at, target, args }) => {
+  return ({ offset, target, args }) => {
     const name = variable(args[0], "argument must be a simple name");
-    return isError(name) ? name : quantify(new Builder(at), kind, target as Expr, [name], args[1]);
+    return isError(name) ? name : quantify(new Builder(offset), kind, target as Expr, [name], args[1]);
   };
 }
 
 function twoQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
-  return ({ at, target, args }) => {
+  return ({ offset, target, args }) => {
     const names = twoVariables(args[0], args[1]);
-    return isError(names) ? names : quantify(new Builder(at), kind, target as Expr, names, args[2]);
+    return isError(names) ? names : quantify(new Builder(offset), kind, target as Expr, names, args[2]);
   };
 }
 
-function map({ at, target, args }: MacroCall): MacroExpansion {
+function map({ offset, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
-  const builder = new Builder(at);
+  const builder = new Builder(offset);
   const filter = args.length === 3 ? args[1] : undefined;
   return collect(
     builder,
@@ -167,10 +172,10 @@ function map({ at, target, args }: MacroCall): MacroExpansion {
   );
 }
 
-function filter({ at, target, args }: MacroCall): MacroExpansion {
+function filter({ offset, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
-  const builder = new Builder(at);
+  const builder = new Builder(offset);
   return collect(
     builder,
     { range: target as Expr, vars: [name], init: builder.list() },
@@ -181,10 +186,10 @@ function filter({ at, target, args }: MacroCall): MacroExpansion {
 
 /** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
 function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
-  return ({ at, target, args }) => {
+  return ({ offset, target, args }) => {
     const names = twoVariables(args[0], args[1]);
     if (isError(names)) return names;
-    const builder = new Builder(at);
+    const builder = new Builder(offset);
     const value = args[args.length - 1];
     const only = args.length === 4 ? args[2] : undefined;
     if (into === "list")
@@ -200,29 +205,29 @@ function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroEx
         : builder.call("cel.@mapInsert", builder.accu(), value);
     return collect(
       builder,
-      { range: target as Expr, vars: names, init: { kind: "map", offset: at, entries: [] } },
+      { range: target as Expr, vars: names, init: { kind: "map", offset: offset, entries: [] } },
       add,
       only,
     );
   };
 }
 
-function has({ at, args }: MacroCall): MacroExpansion {
+function has({ offset, args }: MacroCall): MacroExpansion {
   const [arg] = args as [Expr];
   return arg.kind === "select"
-    ? { ...arg, offset: at, testOnly: true }
+    ? { ...arg, offset: offset, testOnly: true }
     : { offset: arg.offset, error: "invalid argument to has() macro" };
 }
 
 function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
-  return ({ at, target, args }) => {
+  return ({ offset, target, args }) => {
     const [name, result] = args as [Expr, Expr];
     if (name.kind !== "ident")
       return {
         offset: name.offset,
         error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier`,
       };
-    const builder = new Builder(at);
+    const builder = new Builder(offset);
     const present = builder.method("hasValue", target as Expr);
     const bound = builder.bind(name.name, builder.method("value", target as Expr), result);
     return builder.call(
@@ -234,27 +239,27 @@ function optionalMap(flat: boolean): (call: MacroCall) => MacroExpansion {
   };
 }
 
-function sortBy({ at, target, args }: MacroCall): MacroExpansion {
+function sortBy({ offset, target, args }: MacroCall): MacroExpansion {
   const expr = target as Expr;
   if (!["list", "select", "ident", "comprehension", "call"].includes(expr.kind))
     return {
       offset: expr.offset,
       error: "sortBy can only be applied to a list, identifier, comprehension, call or select expression",
     };
-  const builder = new Builder(at);
+  const builder = new Builder(offset);
   const input = "@__sortBy_input__";
-  const keys = map({ at, name: "map", target: builder.ident(input), args });
+  const keys = map({ offset, name: "map", target: builder.ident(input), args });
   return keys === undefined || "error" in keys
     ? keys
     : builder.bind(input, expr, builder.method("@sortByAssociatedKeys", builder.ident(input), keys));
 }
 
-function bind({ at, target, args }: MacroCall): MacroExpansion {
+function bind({ offset, target, args }: MacroCall): MacroExpansion {
   if (target?.kind !== "ident" || target.name !== "cel") return undefined;
   const [name, value, result] = args as [Expr, Expr, Expr];
   if (name.kind !== "ident")
     return { offset: name.offset, error: "cel.bind() variable names must be simple identifiers" };
-  return new Builder(at).bind(name.name, value, result);
+  return new Builder(offset).bind(name.name, value, result);
 }
 
 /** The macros of Kubernetes' environment, from the language and its libraries. */

@@ -45,7 +45,7 @@ class CelParser extends PrimaryParser {
         () => undefined,
       );
     });
-    if (completed) for (const [at, message] of this.errors) this.source.report(at, message);
+    if (completed) for (const [offset, message] of this.errors) this.source.report(offset, message);
     return result;
   }
 
@@ -222,11 +222,11 @@ class CelParser extends PrimaryParser {
     const op = this.match(105, ".", OPT_FIELD);
     this.sync(107, OPT_FIELD);
     const optional = this.peek() === "?" && this.match(106, "?", FIELD);
-    const at = this.token().offset;
+    const offset = this.token().offset;
     const field = this.field(109, AFTER_MEMBER);
-    if (field === undefined) this.reportError(at, "unsupported ident kind");
+    if (field === undefined) this.reportError(offset, "unsupported ident kind");
     if (!optional) return { kind: "select", offset: op.offset, operand, field: field ?? "", testOnly: false };
-    const name: Expr = { kind: "literal", offset: at, type: "string", value: field ?? "" };
+    const name: Expr = { kind: "literal", offset: offset, type: "string", value: field ?? "" };
     return { kind: "call", offset: op.offset, name: "_?._", args: [operand, name] };
   }
 

@@ -56,9 +56,9 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   protected call(at: number, name: string, args: readonly Expr[], target?: Expr): Expr {
-    const expanded = expandMacro(this.macros, { at, name, target, args });
+    const expanded = expandMacro(this.macros, { offset: at, name, target, args });
     if (expanded === undefined) return { kind: "call", offset: at, name, ...(target ? { target } : {}), args };
-    return "error" in expanded ? this.reportError(expanded.at, expanded.error) : expanded;
+    return "error" in expanded ? this.reportError(expanded.offset, expanded.error) : expanded;
   }
 
   protected abstract expr(state: number, follow: TokenSet): Expr;
