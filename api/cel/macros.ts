@@ -122,18 +122,18 @@ function collect(
 }
 
 /** Returns the single loop variable, or the error. */
-function variable(expr: Expr, message: string): string | { readonly at: number; readonly error: string } {
-  if (expr.kind !== "ident") return { at: expr.offset, error: message };
+function variable(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
+  if (expr.kind !== "ident") return { offset: expr.offset, error: message };
   return RESERVED_ACCUS.has(expr.name)
-    ? { at: expr.offset, error: "iteration variable overwrites accumulator variable" }
+    ? { offset: expr.offset, error: "iteration variable overwrites accumulator variable" }
     : expr.name;
 }
 
-function twoVariables(a: Expr, b: Expr): string[] | { readonly at: number; readonly error: string } {
+function twoVariables(a: Expr, b: Expr): string[] | { readonly offset: number; readonly error: string } {
   for (const expr of [a, b])
-    if (expr.kind !== "ident") return { at: expr.offset, error: "argument must be a simple name" };
+    if (expr.kind !== "ident") return { offset: expr.offset, error: "argument must be a simple name" };
   const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
-  if (first === second) return { at: b.offset, error: `duplicate variable name: ${first}` };
+  if (first === second) return { offset: b.offset, error: `duplicate variable name: ${first}` };
   for (const expr of [a, b]) {
     const name = variable(expr, "");
     if (typeof name !== "string") return name;
