@@ -115,10 +115,10 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const { machine, zones } =
     fileTemplate ?? (pool === undefined ? { machine: {}, zones: ZONES } : templateFromNewest(poolNodes));
   const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
-  const taken = new Set(existing.map(({ metadata }) => metadata.name));
+  const usedNames = new Set(existing.map(({ metadata }) => metadata.name));
   let next = 0;
   for (let i = 0; i < count; i++) {
-    while (taken.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
+    while (usedNames.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
     const node = buildNode(`${pool ?? "node"}-${next++}`, emptiestZone(zones, poolNodes), nodeSpec);
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);

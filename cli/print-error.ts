@@ -8,8 +8,8 @@ import { linesOf, printStderr, warn } from "./print.js";
 export const printError = (error: unknown): void => printStderr(...errorLines(error));
 
 export function errorLines(error: unknown): string[] {
-  const [first = "", ...more] = error instanceof LinesError ? error.lines : [describeError(error)];
-  return [`mockube: ${first}`, ...more];
+  const [first = "", ...laterLines] = error instanceof LinesError ? error.lines : [describeError(error)];
+  return [`mockube: ${first}`, ...laterLines];
 }
 
 /** Prints an error of the command line parser. A suggestion gets a line of its own. */

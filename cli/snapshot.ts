@@ -19,7 +19,7 @@ Examples:
 
 export function snapshotCommand(): Command {
   const command = new Command("snapshot").description("save and restore a cluster's objects and pod files");
-  const all = [
+  const commands = [
     new Command("save")
       .description("save the current state; the snapshot survives a restart unless the cluster uses --memory")
       .argument("<name>", "snapshot name: lowercase letters, digits and dashes")
@@ -39,7 +39,7 @@ export function snapshotCommand(): Command {
         for (const name of names) await changeSnapshot(self, flags, REMOVE, name);
       }),
   ];
-  for (const subcommand of all) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
+  for (const subcommand of commands) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 

@@ -9,17 +9,17 @@ class InformerIndex {
   change(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
     const oldKeys = before ? this.keys(before) : [];
     const newKeys = after ? this.keys(after) : [];
-    for (const k of oldKeys) {
-      if (contains(newKeys, k)) continue;
-      const bucket = this.byKey.get(k);
+    for (const indexKey of oldKeys) {
+      if (contains(newKeys, indexKey)) continue;
+      const bucket = this.byKey.get(indexKey);
       bucket?.delete(key);
-      if (bucket?.size === 0) this.byKey.delete(k);
+      if (bucket?.size === 0) this.byKey.delete(indexKey);
     }
-    for (const k of newKeys) {
-      let bucket = this.byKey.get(k);
+    for (const indexKey of newKeys) {
+      let bucket = this.byKey.get(indexKey);
       if (!bucket) {
         bucket = new Map();
-        this.byKey.set(k, bucket);
+        this.byKey.set(indexKey, bucket);
       }
       bucket.set(key, after as ApiObject);
     }

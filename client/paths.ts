@@ -3,9 +3,9 @@ import { nameIsPathSegment } from "../api/machinery/names.js";
 import { badRequest } from "../server/errors.js";
 import type { ResourceRef } from "./client.js";
 
-function validatePathSegment(what: string, text: string): string {
+function validatePathSegment(description: string, text: string): string {
   const errors = nameIsPathSegment(text, false);
-  if (errors.length > 0) throw badRequest(`invalid ${what} ${quote(text)}: [${errors.join(" ")}]`);
+  if (errors.length > 0) throw badRequest(`invalid ${description} ${quote(text)}: [${errors.join(" ")}]`);
   return text;
 }
 

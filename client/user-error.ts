@@ -12,8 +12,8 @@ export class UserError extends LinesError {
 
 /** Puts context, such as a file name, before the first line of an error. */
 export function prefixError(context: string, error: Error): UserError {
-  const [first, ...more] = error instanceof LinesError ? error.lines : [error.message];
-  return new UserError([`${context}: ${first}`, ...more]);
+  const [first, ...laterLines] = error instanceof LinesError ? error.lines : [error.message];
+  return new UserError([`${context}: ${first}`, ...laterLines]);
 }
 
 interface NodeErrorFields {

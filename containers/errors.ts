@@ -54,7 +54,7 @@ export class SystemError extends Error {
 export class MountError extends SystemError {
   constructor(
     code: Errno,
-    readonly place: string,
+    readonly description: string,
   ) {
     super(code);
   }

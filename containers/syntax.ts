@@ -11,7 +11,7 @@ let last: { readonly text: string; readonly isBash: boolean; readonly script: Co
 
 function parse(text: string, isBash: boolean): CommandList | undefined {
   try {
-    return new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).all();
+    return new ShellParser(text, { dialect: isBash ? "bash" : "ash" }).parseAll();
   } catch {
     return undefined;
   }

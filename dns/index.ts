@@ -124,7 +124,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
     const servers = [server, ...extraServers.values()];
     const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
-      for (const instance of servers) await instance.use(blocks, file);
+      for (const instance of servers) await instance.applyBlocks(blocks, file);
     };
     cleanups.push(await useCorefile(options, applyBlocks));
 

@@ -132,8 +132,8 @@ export function createMetrics(): Metrics {
       family,
     ]),
   );
-  const getOrCreate = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, make: () => F): F => {
-    const family = (families.get(name) as F | undefined) ?? make();
+  const getOrCreate = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, create: () => F): F => {
+    const family = (families.get(name) as F | undefined) ?? create();
     families.set(name, family);
     return family;
   };

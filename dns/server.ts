@@ -6,7 +6,7 @@ import type { DnsPlugin, SetupContext } from "./plugin.js";
 type PluginContext = Omit<SetupContext, "block" | "resolve">;
 
 /**
- * The server that a Corefile describes. `use` replaces its configuration atomically. Queries in flight finish with the
+ * The server that a Corefile describes. `applyBlocks` replaces its configuration atomically. Queries in flight finish with the
  * old one.
  */
 export class CorefileServer {
@@ -27,7 +27,7 @@ export class CorefileServer {
   }
 
   /** Applies a configuration. Throws if it is invalid or a plugin cannot open its port. `file` names it in errors. */
-  async use(blocks: readonly ServerBlock[], file?: string): Promise<void> {
+  async applyBlocks(blocks: readonly ServerBlock[], file?: string): Promise<void> {
     const built = await buildBlocks(
       blocks,
       { ...this.parts, resolve: (request) => next.resolve(request) },

@@ -21,14 +21,14 @@ interface ZoneFeed {
  * client that has awaited a write gets answers from the new state.
  */
 export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
-  const stops: (() => void)[] = [];
+  const cleanups: (() => void)[] = [];
   const feed = <T extends ApiObject>(
     resource: TypedResource<T>,
     put: (object: T) => void,
     remove: (object: T) => void,
   ): void => {
     const add = put.bind(zone);
-    stops.push(informers.informer(resource).handle({ add, update: add, delete: remove.bind(zone) }));
+    cleanups.push(informers.informer(resource).handle({ add, update: add, delete: remove.bind(zone) }));
   };
   let pods = false;
   let isStopped = false;
@@ -47,7 +47,7 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
     },
     stop() {
       isStopped = true;
-      for (const stop of stops) stop();
+      for (const stop of cleanups) stop();
     },
   };
 }

@@ -28,8 +28,10 @@ const BY_ADDRESS = "addresses/address";
  * reaches the kubelet (node/status.ts).
  */
 export function internalAddress(node: Pick<Node, "status"> | undefined): string | undefined {
-  const all = (node?.status?.addresses ?? []).flatMap(({ type, address }) => (type === "InternalIP" ? [address] : []));
-  return all.findLast((address) => !address.includes(":")) ?? all[0];
+  const addresses = (node?.status?.addresses ?? []).flatMap(({ type, address }) =>
+    type === "InternalIP" ? [address] : [],
+  );
+  return addresses.findLast((address) => !address.includes(":")) ?? addresses[0];
 }
 
 /**

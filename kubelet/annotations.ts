@@ -67,11 +67,11 @@ export function parseExit(text = ""): ContainerEnding | undefined {
  * missing repositories from private ones.
  */
 function missingImageError(image: string): string {
-  const full = canonicalImage(image);
-  const [repository = ""] = full.split(/[:@][^/]*$/);
-  return full.startsWith("docker.io/") && MISSING.test(repository)
-    ? describeMissingRepository(full)
-    : describeMissingTag(full);
+  const canonical = canonicalImage(image);
+  const [repository = ""] = canonical.split(/[:@][^/]*$/);
+  return canonical.startsWith("docker.io/") && MISSING.test(repository)
+    ? describeMissingRepository(canonical)
+    : describeMissingTag(canonical);
 }
 
 /**

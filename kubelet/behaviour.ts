@@ -43,21 +43,21 @@ export interface Behaviour {
    * Predicts the container's exit. If this returns undefined, an init container exits after a default delay and any
    * other container runs until it is stopped.
    */
-  run(pod: Pod, c: ContainerRuntime): ContainerEnding | undefined;
+  run(pod: Pod, containerRuntime: ContainerRuntime): ContainerEnding | undefined;
   /**
    * Returns the seconds until a container without a readiness probe becomes ready, or Infinity for never. If this
    * method is absent, the container is ready immediately.
    */
   readyAfter?(pod: Pod, container: ContainerSpec): number;
   /** When the probe fails. Undefined if it always passes. */
-  failing(pod: Pod, c: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
+  failing(pod: Pod, containerRuntime: ContainerRuntime, probe: ProbeType): ProbeFailureWindow | undefined;
   /** Seconds from the pod's start until the node evicts it for lack of memory. */
   evictedAfter?(pod: Pod): number | undefined;
   /**
    * Exit code of a container that gets SIGTERM; undefined when it ignores the signal and is killed after its grace
    * period.
    */
-  stopCode(pod: Pod, c: ContainerRuntime): number | undefined;
+  stopCode(pod: Pod, containerRuntime: ContainerRuntime): number | undefined;
 }
 
 /**

@@ -108,10 +108,10 @@ const QUIET_ARGUMENT =
 
 /** Whether the command writes nothing and changes nothing, so that it need not run. */
 export function isQuiet(words: readonly string[]): boolean {
-  const all = words.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
+  const tokens = words.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
   return (
     QUIET.test(words[0] ?? "") &&
-    all.every((word) => QUIET.test(word) || QUIET_ARGUMENT.test(word)) &&
+    tokens.every((word) => QUIET.test(word) || QUIET_ARGUMENT.test(word)) &&
     !predict(words).unknown
   );
 }

@@ -10,8 +10,8 @@ export interface PodEvent {
 }
 
 /** The path of the container in an Event's involvedObject. Source: pkg/kubelet/container/ref.go. */
-const fieldPath = (pick: Pick<ContainerRuntime, "role" | "spec">): string =>
-  `spec.${FIELD[pick.role]}{${pick.spec.name}}`;
+const fieldPath = (container: Pick<ContainerRuntime, "role" | "spec">): string =>
+  `spec.${FIELD[container.role]}{${container.spec.name}}`;
 const FIELD = {
   main: "containers",
   init: "initContainers",
@@ -65,13 +65,13 @@ export function pulledEvents(container: ContainerRuntime, needed: NeededImage, p
   }
   const size = imageSize(image);
   // A simulated download at 80 MB/s. With the layers present, only the manifest is fetched.
-  const took = goDuration(present ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
+  const duration = goDuration(present ? 100 + (size % 400) : 200 + Math.round(size / 80_000));
   return [
     { type: "Normal", reason: "Pulling", message: `Pulling image "${image}"`, ...target },
     {
       type: "Normal",
       reason: "Pulled",
-      message: `Successfully pulled image "${image}" in ${took} (${took} including waiting). Image size: ${size} bytes.`,
+      message: `Successfully pulled image "${image}" in ${duration} (${duration} including waiting). Image size: ${size} bytes.`,
       ...target,
     },
   ];

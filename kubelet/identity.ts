@@ -28,8 +28,8 @@ let lastResolved: ResolvedImage | undefined;
 
 export function resolveImage(name: string): ResolvedImage {
   if (lastResolved?.name !== name) {
-    const full = canonicalImage(name);
-    lastResolved = { name, full, id: withDigest(full) };
+    const canonical = canonicalImage(name);
+    lastResolved = { name, full: canonical, id: withDigest(canonical) };
   }
   return lastResolved;
 }

@@ -288,7 +288,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   const wakeReserved = ({ metadata, status }: ResourceClaim): void => {
     for (const { name } of status?.reservedFor ?? []) workers.update(`${metadata.namespace}/${name}`);
   };
-  const stops = [
+  const cleanups = [
     ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
       const subject = kind === "Node" ? caches.nodes.get("", name) : undefined;
       if (subject) return whyNode(subject);
@@ -315,7 +315,7 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   return {
     runner: runtimes.runner,
     stop() {
-      for (const stop of stops) stop();
+      for (const stop of cleanups) stop();
       for (const part of [runtimes, workers, volumes, parts.certificates]) part?.stop();
     },
   };

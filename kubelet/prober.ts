@@ -140,10 +140,10 @@ function simulatedRound(
     failures: 0,
   };
   const probeState = container.probes[type];
-  const at = first + probeState.round * period;
-  const fails = at >= start + failureWindow.from * 1000 && at < start + failureWindow.until * 1000;
+  const dueAt = first + probeState.round * period;
+  const fails = dueAt >= start + failureWindow.from * 1000 && dueAt < start + failureWindow.until * 1000;
   return {
-    at,
+    at: dueAt,
     // A probe error only records an Event.
     ...(failureWindow.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {

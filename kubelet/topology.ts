@@ -46,15 +46,15 @@ function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: Traffi
  * of them.
  */
 export function selectEndpoints(
-  all: readonly ServiceEndpoint[],
+  endpoints: readonly ServiceEndpoint[],
   origin: TrafficOrigin,
 ): readonly ServiceEndpoint[] | "elsewhere" {
   const preferReady = (endpoints: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] => {
     const ready = endpoints.filter(isReady);
     return ready.length > 0 ? ready : endpoints.filter(isServingTerminating);
   };
-  const usable = preferReady(all);
+  const usable = preferReady(endpoints);
   if (!origin.isLocal) return usable.length > 0 && usable.every(isReady) ? filterByHints(usable, origin) : usable;
-  const local = preferReady(all.filter(({ nodeName }) => nodeName === origin.node));
+  const local = preferReady(endpoints.filter(({ nodeName }) => nodeName === origin.node));
   return local.length === 0 && usable.length > 0 ? "elsewhere" : local;
 }

@@ -14,12 +14,12 @@ export function verifyRunAsNonRoot(
   const { runAsNonRoot, runAsUser } = { ...pod.spec?.securityContext, ...container.securityContext };
   if (!runAsNonRoot) return undefined;
   const { name, namespace, uid } = pod.metadata;
-  const who = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`;
+  const context = `(pod: "${name}_${namespace}(${uid})", container: ${container.name})`;
   if (runAsUser !== undefined)
-    return runAsUser === 0 ? `container's runAsUser breaks non-root policy ${who}` : undefined;
+    return runAsUser === 0 ? `container's runAsUser breaks non-root policy ${context}` : undefined;
   if (typeof user === "string")
-    return `container has runAsNonRoot and image has non-numeric user (${user}), cannot verify user is non-root ${who}`;
-  return user === 0 ? `container has runAsNonRoot and image will run as root ${who}` : undefined;
+    return `container has runAsNonRoot and image has non-numeric user (${user}), cannot verify user is non-root ${context}`;
+  return user === 0 ? `container has runAsNonRoot and image will run as root ${context}` : undefined;
 }
 
 /** The user in the container's status; undefined if the image's user has no known number. */

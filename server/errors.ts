@@ -177,9 +177,9 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   if (subject.kind) details.kind = subject.kind;
   if (errors.length)
     details.causes = errors.map((error) => ({ reason: error.type, message: error.message, field: error.field }));
-  const what = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
+  const description = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
   const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
-  return statusError(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);
+  return statusError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
 }
 /** The error for a kube-apiserver feature that mockube does not implement. */
 export const notImplemented = (what: string): ApiError =>

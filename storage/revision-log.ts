@@ -36,12 +36,12 @@ export interface RevisionLog {
   /** Appends the events atomically, so that they survive a process exit. Throws on failure. */
   append(events: readonly StoreEvent[]): void;
   /**
-   * Returns up to `limit` entries as of revision `at` in key order, starting at `from`, and the count of remaining
+   * Returns up to `limit` entries as of revision `atRevision` in key order, starting at `from`, and the count of remaining
    * entries.
    */
   listAt(
     prefix: string,
-    at: number,
+    atRevision: number,
     from: string | undefined,
     limit: number | undefined,
     live: LiveView,

@@ -103,17 +103,17 @@ export class Watchers {
     this.#countLength(prefix, -1);
   }
 
-  #countLength(prefix: string, by: number): void {
+  #countLength(prefix: string, delta: number): void {
     const { length } = prefix;
     const end = prefix.charCodeAt(length - 1);
     const lengths = this.#lengths;
     let index = 0;
     while (index < lengths.length && lengths[index].length < length) index++;
     const bucket = lengths[index];
-    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: by, ends: [end] });
-    else if (bucket.groups + by === 0) lengths.splice(index, 1);
+    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: delta, ends: [end] });
+    else if (bucket.groups + delta === 0) lengths.splice(index, 1);
     else {
-      bucket.groups += by;
+      bucket.groups += delta;
       if (!bucket.ends.includes(end)) bucket.ends.push(end);
     }
   }

@@ -15,7 +15,8 @@ export interface Overload {
 
 const ORDERED = ["int", "uint", "double", "bool", "duration", "timestamp", "string", "bytes"];
 const NUMBERS = ["int", "uint", "double"];
-const each = (types: readonly string[], signature: (t: string) => string): string => types.map(signature).join(" | ");
+const forEachType = (types: readonly string[], signature: (t: string) => string): string =>
+  types.map(signature).join(" | ");
 
 const COMPARISON = [
   "(bool, bool) -> bool",
@@ -63,7 +64,7 @@ const LANGUAGE: Readonly<Record<string, string>> = {
   timestamp: "(timestamp) -> timestamp | (int) -> timestamp | (string) -> timestamp",
   type: "(A) -> type(A)",
   uint: "(uint) -> uint | (double) -> uint | (int) -> uint | (string) -> uint",
-  size: each(["bytes", "list(A)", "map(A, B)", "string"], (t) => `(${t}) -> int | .(${t}) -> int`),
+  size: forEachType(["bytes", "list(A)", "map(A, B)", "string"], (t) => `(${t}) -> int | .(${t}) -> int`),
   contains: ".(string, string) -> bool",
   endsWith: ".(string, string) -> bool",
   startsWith: ".(string, string) -> bool",
@@ -112,21 +113,21 @@ const TEXT: Readonly<Record<string, string>> = {
 };
 
 const COLLECTIONS: Readonly<Record<string, string>> = {
-  "@sortByAssociatedKeys": each(ORDERED, (t) => `.(list(T), list(${t})) -> list(T)`),
+  "@sortByAssociatedKeys": forEachType(ORDERED, (t) => `.(list(T), list(${t})) -> list(T)`),
   "cel.@mapInsert": "(map(K, V), K, V) -> map(K, V) | (map(K, V), map(K, V)) -> map(K, V)",
   distinct: ".(list(T)) -> list(T)",
   flatten: ".(list(list(T))) -> list(T) | .(list(dyn), int) -> list(dyn)",
-  isSorted: each(ORDERED, (t) => `.(list(${t})) -> bool`),
+  isSorted: forEachType(ORDERED, (t) => `.(list(${t})) -> bool`),
   "lists.range": "(int) -> list(int)",
-  max: each(ORDERED, (t) => `.(list(${t})) -> ${t}`),
-  min: each(ORDERED, (t) => `.(list(${t})) -> ${t}`),
+  max: forEachType(ORDERED, (t) => `.(list(${t})) -> ${t}`),
+  min: forEachType(ORDERED, (t) => `.(list(${t})) -> ${t}`),
   reverse: ".(list(T)) -> list(T)",
   "sets.contains": "(list(T), list(T)) -> bool",
   "sets.equivalent": "(list(T), list(T)) -> bool",
   "sets.intersects": "(list(T), list(T)) -> bool",
   slice: ".(list(T), int, int) -> list(T)",
-  sort: each(ORDERED, (t) => `.(list(${t})) -> list(${t})`),
-  sum: each([...NUMBERS, "duration"], (t) => `.(list(${t})) -> ${t}`),
+  sort: forEachType(ORDERED, (t) => `.(list(${t})) -> list(${t})`),
+  sum: forEachType([...NUMBERS, "duration"], (t) => `.(list(${t})) -> ${t}`),
 };
 
 const QUANTITY = "kubernetes.Quantity";
@@ -148,11 +149,11 @@ const VALUES: Readonly<Record<string, string>> = {
   isInteger: `.(${QUANTITY}) -> bool`,
   asInteger: `.(${QUANTITY}) -> int`,
   asApproximateFloat: `.(${QUANTITY}) -> double`,
-  add: each([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
-  sub: each([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
-  isLessThan: each([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
-  isGreaterThan: each([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
-  compareTo: each([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> int`),
+  add: forEachType([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
+  sub: forEachType([QUANTITY, "int"], (t) => `.(${QUANTITY}, ${t}) -> ${QUANTITY}`),
+  isLessThan: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
+  isGreaterThan: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> bool`),
+  compareTo: forEachType([QUANTITY, SEMVER], (t) => `.(${t}, ${t}) -> int`),
   isSemver: "(string) -> bool | (string, bool) -> bool",
   semver: `(string) -> ${SEMVER} | (string, bool) -> ${SEMVER}`,
   major: `.(${SEMVER}) -> int`,
@@ -184,8 +185,8 @@ const VALUES: Readonly<Record<string, string>> = {
   ),
   cidr: "(string) -> net.CIDR",
   isCIDR: "(string) -> bool",
-  containsCIDR: each(["string", "net.CIDR"], (t) => `.(net.CIDR, ${t}) -> bool`),
-  containsIP: each(["string", "net.IP"], (t) => `.(net.CIDR, ${t}) -> bool`),
+  containsCIDR: forEachType(["string", "net.CIDR"], (t) => `.(net.CIDR, ${t}) -> bool`),
+  containsIP: forEachType(["string", "net.IP"], (t) => `.(net.CIDR, ${t}) -> bool`),
   masked: ".(net.CIDR) -> net.CIDR",
   prefixLength: ".(net.CIDR) -> int",
 };
@@ -202,7 +203,10 @@ const ACCESS: Readonly<Record<string, string>> = {
       `.(${AUTHORIZATION}.ResourceCheck, string) -> ${AUTHORIZATION}.ResourceCheck`,
     ]),
   ),
-  check: each(["PathCheck", "ResourceCheck"], (t) => `.(${AUTHORIZATION}.${t}, string) -> ${AUTHORIZATION}.Decision`),
+  check: forEachType(
+    ["PathCheck", "ResourceCheck"],
+    (t) => `.(${AUTHORIZATION}.${t}, string) -> ${AUTHORIZATION}.Decision`,
+  ),
   errored: `.(${AUTHORIZATION}.Decision) -> bool`,
   error: `.(${AUTHORIZATION}.Decision) -> string`,
   allowed: `.(${AUTHORIZATION}.Decision) -> bool`,

@@ -54,7 +54,7 @@ export class CelEnvironment {
   private readonly syntax: CelSyntax;
 
   constructor(options: EnvironmentOptions) {
-    const known = new Map(
+    const declaredTypes = new Map(
       Object.entries(options.types ?? {}).map(([name, fields]) => [
         name,
         new Map(Object.entries(fields).map(([field, type]) => [field, parseType(type)])),
@@ -63,7 +63,7 @@ export class CelEnvironment {
     this.declarations = {
       variables: new Map(Object.entries(options.variables).map(([name, type]) => [name, parseType(type)])),
       types: (name) => {
-        const fields = known.get(name);
+        const fields = declaredTypes.get(name);
         return fields
           ? { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) }
           : options.dynamicTypes?.(name);
@@ -77,9 +77,9 @@ export class CelEnvironment {
   compile(expression: string): Compiled {
     try {
       return this.compileText(expression);
-    } catch (e) {
+    } catch (error) {
       // Chains of thousands of operators overflow the JavaScript stack, unlike Go's growable stack.
-      if (!(e instanceof RangeError)) throw e;
+      if (!(error instanceof RangeError)) throw error;
       return { error: "ERROR: <input>:-1:0: expression is too deep" };
     }
   }
@@ -87,10 +87,10 @@ export class CelEnvironment {
   private compileText(expression: string): Compiled {
     const source = new CelSource(expression);
     const { macros, trees } = this.syntax;
-    const known = trees.get(expression);
-    const tree = known ?? parse(source, macros);
+    const cached = trees.get(expression);
+    const tree = cached ?? parse(source, macros);
     if (source.failed) return { error: source.toString() };
-    if (!known) trees.set(expression, tree);
+    if (!cached) trees.set(expression, tree);
     const checker = new Checker(this.declarations, source);
     const type = checker.run(tree);
     if (!source.failed) validateLiterals(tree, checker, source);

@@ -6,12 +6,12 @@ const isScalar = (code: number): boolean => code <= 0x10ffff && !(code >= 0xd800
 
 /** Decodes an escape sequence, given without its backslash. Returns the value or an error. */
 function unescapeOne(sequence: string, bytes: boolean): string | { readonly error: string } {
-  const [c] = sequence;
-  if (c === undefined) return { error: "unable to textValue string, found '\\' as last character" };
-  if (SIMPLE[c] !== undefined) return SIMPLE[c];
-  if ("\\'\"`?".includes(c)) return c;
-  if ((c === "u" || c === "U") && bytes) return { error: "unable to textValue string" };
-  const code = /[xXuU]/.test(c) ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
+  const [char] = sequence;
+  if (char === undefined) return { error: "unable to textValue string, found '\\' as last character" };
+  if (SIMPLE[char] !== undefined) return SIMPLE[char];
+  if ("\\'\"`?".includes(char)) return char;
+  if ((char === "u" || char === "U") && bytes) return { error: "unable to textValue string" };
+  const code = /[xXuU]/.test(char) ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
   if (!bytes && !isScalar(code)) return { error: "invalid unicode code point" };
   // Bytes are kept as a string of characters below 256.
   return String.fromCodePoint(code);

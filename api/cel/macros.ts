@@ -104,10 +104,10 @@ function quantify(
       result: builder.call("_==_", builder.accu(), literalOne()),
     });
   }
-  const all = kind === "all";
-  const condition = builder.call("@not_strictly_false", all ? builder.accu() : builder.call("!_", builder.accu()));
-  const step = builder.call(all ? "_&&_" : "_||_", builder.accu(), predicate);
-  return builder.loop({ range, vars, init: builder.literal("bool", all), condition, step, result: builder.accu() });
+  const isAll = kind === "all";
+  const condition = builder.call("@not_strictly_false", isAll ? builder.accu() : builder.call("!_", builder.accu()));
+  const step = builder.call(isAll ? "_&&_" : "_||_", builder.accu(), predicate);
+  return builder.loop({ range, vars, init: builder.literal("bool", isAll), condition, step, result: builder.accu() });
 }
 
 /** Builds a loop that collects elements. Elements that `filter` rejects leave the accumulator unchanged. */
@@ -185,29 +185,29 @@ function filter({ offset, target, args }: MacroCall): MacroExpansion {
 }
 
 /** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
-function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
+function transform(resultKind: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const names = twoVariables(args[0], args[1]);
     if (isError(names)) return names;
     const builder = new Builder(offset);
     const value = args[args.length - 1];
-    const only = args.length === 4 ? args[2] : undefined;
-    if (into === "list")
+    const filter = args.length === 4 ? args[2] : undefined;
+    if (resultKind === "list")
       return collect(
         builder,
         { range: target as Expr, vars: names, init: builder.list() },
         builder.call("_+_", builder.accu(), builder.list(value)),
-        only,
+        filter,
       );
     const add =
-      into === "map"
+      resultKind === "map"
         ? builder.call("cel.@mapInsert", builder.accu(), builder.ident(names[0]), value)
         : builder.call("cel.@mapInsert", builder.accu(), value);
     return collect(
       builder,
       { range: target as Expr, vars: names, init: { kind: "map", offset: offset, entries: [] } },
       add,
-      only,
+      filter,
     );
   };
 }

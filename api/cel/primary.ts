@@ -50,14 +50,14 @@ export abstract class PrimaryParser extends Recovery {
 
   protected errorNode = (): Expr => ({ kind: "error", offset: this.token().offset });
 
-  protected reportError(at: number, message: string): Expr {
-    this.errors.push([at, message]);
-    return { kind: "error", offset: at };
+  protected reportError(offset: number, message: string): Expr {
+    this.errors.push([offset, message]);
+    return { kind: "error", offset: offset };
   }
 
-  protected call(at: number, name: string, args: readonly Expr[], target?: Expr): Expr {
-    const expanded = expandMacro(this.macros, { offset: at, name, target, args });
-    if (expanded === undefined) return { kind: "call", offset: at, name, ...(target ? { target } : {}), args };
+  protected call(offset: number, name: string, args: readonly Expr[], target?: Expr): Expr {
+    const expanded = expandMacro(this.macros, { offset: offset, name, target, args });
+    if (expanded === undefined) return { kind: "call", offset: offset, name, ...(target ? { target } : {}), args };
     return "error" in expanded ? this.reportError(expanded.offset, expanded.error) : expanded;
   }
 
@@ -134,7 +134,7 @@ export abstract class PrimaryParser extends Recovery {
       if (type === "{") return this.map(begin);
       if (LITERAL.has(type)) return this.literal(183);
       const choice = this.predictAlternative();
-      const at = this.token().offset;
+      const offset = this.token().offset;
       const dot = type === "." ? 1 : 0;
       if (choice === "message") return this.message(begin);
       const [leading, ident] = choice === "call" ? [135, 138] : [131, 134];
@@ -144,13 +144,13 @@ export abstract class PrimaryParser extends Recovery {
       const text = (dot ? "." : "") + name.text;
       const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
       if (choice === "ident")
-        return reserved ? this.reportError(at, reserved) : { kind: "ident", offset: name.offset, name: text };
+        return reserved ? this.reportError(offset, reserved) : { kind: "ident", offset: name.offset, name: text };
       const open = this.match(139, "(", tokenSet(EXPR, ")"));
       if (!reserved) return this.arguments(open, text, OF_FUNCTION);
-      this.reportError(at, reserved);
+      this.reportError(offset, reserved);
       return this.arguments(open, "", OF_FUNCTION);
-    } catch (e) {
-      this.recoverFrom(e);
+    } catch (error) {
+      this.recoverFrom(error);
       return partial ?? this.errorNode();
     } finally {
       this.exitRule();
@@ -302,18 +302,18 @@ export abstract class PrimaryParser extends Recovery {
       END,
       () => {
         this.sync(256, LITERAL);
-        const at = this.token().offset;
+        const offset = this.token().offset;
         const negative = this.peek() === "-";
         if (negative && !isNumber(this.peek(2))) throw this.noViableAlternative(2);
         if (negative) this.take();
         const { type, text } = this.take();
-        return this.value(at, type, text, negative);
+        return this.value(offset, type, text, negative);
       },
       this.errorNode,
     );
   }
 
-  private value(at: number, type: CelTokenKind, text: string, negative: boolean): Expr {
+  private value(offset: number, type: CelTokenKind, text: string, negative: boolean): Expr {
     switch (type) {
       case "NUM_INT":
       case "NUM_UINT": {
@@ -321,26 +321,26 @@ export abstract class PrimaryParser extends Recovery {
         const name = unsigned ? "uint" : "int";
         const value = integer(unsigned ? text.slice(0, -1) : text, negative, unsigned);
         return value === undefined
-          ? this.reportError(at, `invalid ${name} literal`)
-          : { kind: "literal", offset: at, type: name, value };
+          ? this.reportError(offset, `invalid ${name} literal`)
+          : { kind: "literal", offset: offset, type: name, value };
       }
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
         return Number.isFinite(value)
-          ? { kind: "literal", offset: at, type: "double", value }
-          : this.reportError(at, "invalid double literal");
+          ? { kind: "literal", offset: offset, type: "double", value }
+          : this.reportError(offset, "invalid double literal");
       }
       case "STRING":
       case "BYTES": {
         const bytes = type === "BYTES";
         const result = textValue(bytes ? text.slice(1) : text, bytes);
-        if ("error" in result) return this.reportError(at, result.error);
-        return { kind: "literal", offset: at, type: bytes ? "bytes" : "string", value: result.value };
+        if ("error" in result) return this.reportError(offset, result.error);
+        return { kind: "literal", offset: offset, type: bytes ? "bytes" : "string", value: result.value };
       }
       case "null":
-        return { kind: "literal", offset: at, type: "null", value: null };
+        return { kind: "literal", offset: offset, type: "null", value: null };
       default:
-        return { kind: "literal", offset: at, type: "bool", value: type === "true" };
+        return { kind: "literal", offset: offset, type: "bool", value: type === "true" };
     }
   }
 }

@@ -78,7 +78,7 @@ export class CelSource {
     return this.slice(start, next === undefined ? this.chars.length : next - 1);
   }
 
-  private show(issue: Issue): string {
+  private formatIssue(issue: Issue): string {
     const head = `ERROR: <input>:${issue.line}:${issue.column + 1}: ${issue.message}`;
     const snippet = this.snippet(issue.line);
     if (snippet === undefined || Buffer.byteLength(snippet) > MAX_SNIPPET_BYTES) return head;
@@ -91,7 +91,7 @@ export class CelSource {
   /** Formats all errors, sorted by position. */
   toString(): string {
     const sorted = [...this.issues].sort((a, b) => a.line - b.line || a.column - b.column);
-    const lines = sorted.map((issue) => this.show(issue));
+    const lines = sorted.map((issue) => this.formatIssue(issue));
     if (this.count > MAX_REPORTED) lines.push(`${this.count - MAX_REPORTED} more errors were truncated`);
     return lines.join("\n");
   }

@@ -134,14 +134,14 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
 /** Returns the more general of two types that fit each other. */
 export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
 
-/** Whether parameter `t` does not occur in `within`: a type cannot contain itself. */
-function isAbsent(bindings: Bindings, type: CelType, within: CelType): boolean {
-  if (isExact(type, within)) return false;
-  if (within.kind === "param") {
-    const bound = bindings.get(within.name);
+/** Whether parameter `t` does not occur in `enclosingType`: a type cannot contain itself. */
+function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): boolean {
+  if (isExact(type, enclosingType)) return false;
+  if (enclosingType.kind === "param") {
+    const bound = bindings.get(enclosingType.name);
     return !bound || isAbsent(bindings, type, bound);
   }
-  return within.params.every((p) => isAbsent(bindings, type, p));
+  return enclosingType.params.every((p) => isAbsent(bindings, type, p));
 }
 
 /** Binds parameter `b` to `a` if possible, and says whether `b` was bound before. */

@@ -24,7 +24,7 @@ interface GrpcCaller {
   /** The deadline of the call in milliseconds since the epoch; infinite if it has none. */
   readonly deadline: number;
   /** Aborted when the client has ended the call. */
-  readonly gone: AbortSignal;
+  readonly cancelSignal: AbortSignal;
 }
 
 /** Handles a call. A streaming method returns an async iterable of responses. */
@@ -45,7 +45,7 @@ function callerOf(
     headers: call.metadata.getMap(),
     address: call.getPeer().replace(/:\d+$/, ""),
     deadline: Number(call.getDeadline()),
-    gone: controller.signal,
+    cancelSignal: controller.signal,
   };
 }
 

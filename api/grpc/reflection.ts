@@ -45,10 +45,10 @@ const failure = (errorCode: number, errorMessage: string): ReflectionResult => (
   value: { errorCode, errorMessage },
 });
 
-const fileResponse = (file: FileDescriptorProto | undefined, what: string): ReflectionResult =>
+const fileResponse = (file: FileDescriptorProto | undefined, description: string): ReflectionResult =>
   file
     ? { case: "fileDescriptorResponse", value: { fileDescriptorProto: [toBinary(FileDescriptorProtoSchema, file)] } }
-    : failure(status.NOT_FOUND, `${what} not found`);
+    : failure(status.NOT_FOUND, `${description} not found`);
 
 /** Creates the reflection services. `services` must list every service, including the reflection services. */
 export function reflectionServices(services: readonly DescService[]): GrpcService[] {

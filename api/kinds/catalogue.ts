@@ -125,9 +125,9 @@ export class KindCatalogue {
     const isShareable = this.#isInitial && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);
     if (isShareable) {
-      const known = KindCatalogue.#extended(this.release)(added);
-      this.#lists = known.#derived;
-      this.#groups = known.#servedGroups;
+      const extended = KindCatalogue.#extended(this.release)(added);
+      this.#lists = extended.#derived;
+      this.#groups = extended.#servedGroups;
     }
     for (const listener of [...this.#listeners]) listener({ added, removed });
   }
@@ -186,8 +186,8 @@ function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
   const builtIn = new Set<string>();
   for (const { group, version, schema } of kinds) {
-    const known = versions.get(group);
-    if (known) known.add(version);
+    const existing = versions.get(group);
+    if (existing) existing.add(version);
     else versions.set(group, new Set([version]));
     if (schema.builtIn) builtIn.add(group);
   }
@@ -199,11 +199,16 @@ function buildLists(kinds: readonly Kind[]): Lists {
   custom.sort(
     (a, b) => byName(a.group, b.group) || compareVersions(a.version, b.version) || byName(a.resource, b.resource),
   );
-  const all = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
+  const orderedKinds = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
   const stored = new Map<Kind, Kind>();
-  for (const kind of all) {
+  for (const kind of orderedKinds) {
     if (!kind.storedAs || !stored.has(kind.storedAs.kind)) stored.set(storedKind(kind), kind);
   }
-  const multiVersion = new Set(all.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
-  return { all, stored: [...stored.values()], groups: sortGroups(collectGroups(all).versions), multiVersion };
+  const multiVersion = new Set(orderedKinds.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
+  return {
+    all: orderedKinds,
+    stored: [...stored.values()],
+    groups: sortGroups(collectGroups(orderedKinds).versions),
+    multiVersion,
+  };
 }

@@ -97,11 +97,11 @@ export function sameJson(a: unknown, b: unknown): boolean {
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
   let count = 0;
-  for (const k in left) {
-    const l = left[k];
-    if (l === undefined) continue;
-    const r = right[k];
-    if (r === undefined || !sameJson(l, r)) return false;
+  for (const key in left) {
+    const leftValue = left[key];
+    if (leftValue === undefined) continue;
+    const rightValue = right[key];
+    if (rightValue === undefined || !sameJson(leftValue, rightValue)) return false;
     count++;
   }
   for (const k in right) if (right[k] !== undefined) count--;

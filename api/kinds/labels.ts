@@ -29,7 +29,7 @@ export interface Selector {
   /** True when it selects everything. */
   readonly empty: boolean;
   /** Whether the selector matches nothing, which is the case for a missing LabelSelector. */
-  readonly nothing: boolean;
+  readonly matchesNothing: boolean;
   matches(labels: OptionalLabels): boolean;
   toString(): string;
 }
@@ -38,9 +38,9 @@ export interface Selector {
 export class SelectorError extends Error {}
 
 const INT64 = /^[+-]?[0-9]+$/;
-const parseInt64 = (s: string): bigint | undefined => {
-  if (!INT64.test(s)) return undefined;
-  const n = wholeNumber(s);
+const parseInt64 = (text: string): bigint | undefined => {
+  if (!INT64.test(text)) return undefined;
+  const n = wholeNumber(text);
   return n >= -(2n ** 63n) && n < 2n ** 63n ? n : undefined;
 };
 
@@ -76,13 +76,13 @@ function requirementText(requirement: LabelRequirement): string {
   return `${requirement.key}${requirement.operator === "gt" ? ">" : requirement.operator === "lt" ? "<" : requirement.operator}${values}`;
 }
 
-function selectorOf(requirements: readonly LabelRequirement[], nothing = false): Selector {
+function selectorOf(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
   const sorted = [...requirements].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   return {
     requirements: sorted,
-    empty: sorted.length === 0 && !nothing,
-    nothing,
-    matches: (labels) => !nothing && sorted.every((requirement) => matchesOne(requirement, labels)),
+    empty: sorted.length === 0 && !matchesNothing,
+    matchesNothing,
+    matches: (labels) => !matchesNothing && sorted.every((requirement) => matchesOne(requirement, labels)),
     toString: () => sorted.map(requirementText).join(","),
   };
 }
@@ -98,8 +98,8 @@ const keyError = (path: string, key: string): FieldError | undefined => {
 /** Validates a requirement as labels.NewRequirement does; throws the aggregated errors. */
 function newRequirement(key: string, operator: SelectorOperator, values: readonly string[]): LabelRequirement {
   const errs: FieldError[] = [];
-  const bad = keyError("key", key);
-  if (bad) errs.push(bad);
+  const keyProblem = keyError("key", key);
+  if (keyProblem) errs.push(keyProblem);
   if (operator === "in" || operator === "notin") {
     if (values.length === 0)
       errs.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
@@ -150,27 +150,27 @@ const isSpace = (char: string | undefined): boolean => char === " " || char === 
 
 function scan(text: string): ScannedItem[] {
   const items: ScannedItem[] = [];
-  let at = 0;
+  let index = 0;
   for (;;) {
-    while (isSpace(text[at])) at++;
-    const char = text[at];
+    while (isSpace(text[index])) index++;
+    const char = text[index];
     if (char === undefined || char === "\0") {
       items.push({ token: "end", literal: "" });
       return items;
     }
     let literal = "";
     if (!SYMBOLS.has(char)) {
-      while (at < text.length && !SYMBOLS.has(text[at]) && !isSpace(text[at])) literal += text[at++];
+      while (index < text.length && !SYMBOLS.has(text[index]) && !isSpace(text[index])) literal += text[index++];
       items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
     }
     // Match the longest operator. For an unknown operator, the error quotes the entire run of symbols.
     let last = "";
-    while (at < text.length && SYMBOLS.has(text[at])) {
-      literal += text[at];
+    while (index < text.length && SYMBOLS.has(text[index])) {
+      literal += text[index];
       if (LITERALS.has(literal)) last = literal;
       else if (last) break;
-      at++;
+      index++;
     }
     items.push(
       last
@@ -229,8 +229,8 @@ class SelectorParser {
     if (negated) item = this.consume();
     if (item.token !== "identifier") throw new SelectorError(`found '${item.literal}', expected: identifier`);
     const key = item.literal;
-    const bad = keyError("<nil>", key);
-    if (bad) throw new SelectorError(`${bad.field}: ${bad.message}`);
+    const keyProblem = keyError("<nil>", key);
+    if (keyProblem) throw new SelectorError(`${keyProblem.field}: ${keyProblem.message}`);
     const next = this.lookahead().token;
     if (negated) return newRequirement(key, "!", []);
     if (next === "end" || next === ",") return newRequirement(key, "exists", []);

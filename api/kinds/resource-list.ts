@@ -62,8 +62,8 @@ export function subtractLists(a: SomeList, b: SomeList): ResourceList {
   const result: Record<string, string> = {};
   const less = listOf(b);
   for (const [name, amount] of sortedAmounts(a)) {
-    const taken = amountOf(less, name);
-    const rest = taken === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, taken));
+    const subtrahend = amountOf(less, name);
+    const rest = subtrahend === undefined ? canonicalQuantity(amount) : formatQuantity(subQuantity(amount, subtrahend));
     result[name] = signQuantity(rest) > 0 ? rest : "0";
   }
   for (const name of Object.keys(less)) result[name] = amountOf(result, name) ?? "0";

@@ -12,8 +12,8 @@ export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string
   // some kinds have an empty singular
   const hasName = (kind: K, name: string): boolean =>
     name !== "" && (kind.resource === name || kind.singular === name || (kind.shortNames ?? []).includes(name));
-  const plain = kinds.find((kind) => hasName(kind, word));
-  if (plain || !word.includes(".")) return plain;
+  const exactMatch = kinds.find((kind) => hasName(kind, word));
+  if (exactMatch || !word.includes(".")) return exactMatch;
   const [name, second, ...rest] = word.split(".");
   const group = [second, ...rest].join(".");
   return (

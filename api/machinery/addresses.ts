@@ -12,7 +12,7 @@ export type AddressBytes = readonly number[];
 /** An address with its zone, or the error. */
 type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | { readonly error: string };
 
-const bad = (message: string, at = ""): BadAddress =>
+const addressError = (message: string, at = ""): BadAddress =>
   new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
 
 function parse4(text: string): number[] {
@@ -21,17 +21,18 @@ function parse4(text: string): number[] {
   for (let i = 0; i < text.length; i++) {
     const char = text[i];
     if (char >= "0" && char <= "9") {
-      if (value === "0") throw bad("IPv4 field has octet with leading zero");
+      if (value === "0") throw addressError("IPv4 field has octet with leading zero");
       value += char;
-      if (Number(value) > 255) throw bad("IPv4 field has value >255");
+      if (Number(value) > 255) throw addressError("IPv4 field has value >255");
     } else if (char === ".") {
-      if (value === "" || i === text.length - 1) throw bad("IPv4 field must have at least one digit", text.slice(i));
-      if (bytes.length === 3) throw bad("IPv4 address too long");
+      if (value === "" || i === text.length - 1)
+        throw addressError("IPv4 field must have at least one digit", text.slice(i));
+      if (bytes.length === 3) throw addressError("IPv4 address too long");
       bytes.push(Number(value));
       value = "";
-    } else throw bad("unexpected character", text.slice(i));
+    } else throw addressError("unexpected character", text.slice(i));
   }
-  if (bytes.length < 3) throw bad("IPv4 address too short");
+  if (bytes.length < 3) throw addressError("IPv4 address too short");
   return [...bytes, Number(value)];
 }
 
@@ -47,12 +48,13 @@ function parse6(text: string): number[] {
   }
   while (bytes.length < 16) {
     const digits = /^[0-9a-fA-F]*/.exec(rest.slice(0, 5))?.[0] ?? "";
-    if (digits.length > 4) throw bad("each group must have 4 or less digits", rest);
-    if (digits === "") throw bad("each colon-separated field must have at least one digit", rest);
+    if (digits.length > 4) throw addressError("each group must have 4 or less digits", rest);
+    if (digits === "") throw addressError("each colon-separated field must have at least one digit", rest);
     if (rest[digits.length] === ".") {
       if (gap < 0 && bytes.length !== 12)
-        throw bad("embedded IPv4 address must replace the final 2 fields of the address", rest);
-      if (bytes.length > 12) throw bad("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
+        throw addressError("embedded IPv4 address must replace the final 2 fields of the address", rest);
+      if (bytes.length > 12)
+        throw addressError("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
       bytes.push(...parse4(rest));
       rest = "";
       break;
@@ -61,18 +63,18 @@ function parse6(text: string): number[] {
     bytes.push(group >> 8, group & 255);
     rest = rest.slice(digits.length);
     if (rest === "") break;
-    if (rest[0] !== ":") throw bad("unexpected character, want colon", rest);
-    if (rest.length === 1) throw bad("colon must be followed by more characters", rest);
+    if (rest[0] !== ":") throw addressError("unexpected character, want colon", rest);
+    if (rest.length === 1) throw addressError("colon must be followed by more characters", rest);
     rest = rest.slice(1);
     if (rest[0] !== ":") continue;
-    if (gap >= 0) throw bad("multiple :: in address", rest);
+    if (gap >= 0) throw addressError("multiple :: in address", rest);
     gap = bytes.length;
     rest = rest.slice(1);
     if (rest === "") break;
   }
-  if (rest !== "") throw bad("trailing garbage after address", rest);
-  if (bytes.length === 16 && gap >= 0) throw bad("the :: must expand to at least one field of zeros");
-  if (bytes.length < 16 && gap < 0) throw bad("address string too short");
+  if (rest !== "") throw addressError("trailing garbage after address", rest);
+  if (bytes.length === 16 && gap >= 0) throw addressError("the :: must expand to at least one field of zeros");
+  if (bytes.length < 16 && gap < 0) throw addressError("address string too short");
   if (gap >= 0) bytes.splice(gap, 0, ...new Array<number>(16 - bytes.length).fill(0));
   return bytes;
 }
@@ -80,18 +82,18 @@ function parse6(text: string): number[] {
 export function parseAddress(text: string): ParsedAddress {
   try {
     const first = /[.:%]/.exec(text)?.[0];
-    if (first === undefined) throw bad("unable to parse IP");
+    if (first === undefined) throw addressError("unable to parse IP");
     if (first === ".") return { bytes: parse4(text), zone: "" };
-    if (first === "%") throw bad("missing IPv6 address");
+    if (first === "%") throw addressError("missing IPv6 address");
     const percent = text.indexOf("%");
-    if (percent === text.length - 1) throw bad("zone must be a non-empty string");
+    if (percent === text.length - 1) throw addressError("zone must be a non-empty string");
     return {
       bytes: parse6(percent < 0 ? text : text.slice(0, percent)),
       zone: percent < 0 ? "" : text.slice(percent + 1),
     };
-  } catch (e) {
-    if (e instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${e.message}` };
-    throw e;
+  } catch (error) {
+    if (error instanceof BadAddress) return { error: `ParseAddr(${quote(text)}): ${error.message}` };
+    throw error;
   }
 }
 

@@ -36,23 +36,27 @@ export const isPrintable = (char: string): boolean =>
   (char >= " " && char <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(char);
 
 /** Quotes a string like Go's %q (strconv.Quote). */
-export function quote(s: string): string {
-  if (/^[ !#-[\]-~]*$/.test(s)) return `"${s}"`;
+export function quote(text: string): string {
+  if (/^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
   let result = '"';
-  for (const char of s) {
-    const c = char.codePointAt(0) as number;
+  for (const char of text) {
+    const codePoint = char.codePointAt(0) as number;
     if (char === '"' || char === "\\") result += `\\${char}`;
     else if (char === "\n") result += "\\n";
     else if (char === "\r") result += "\\r";
     else if (char === "\t") result += "\\t";
-    else if (c === 7) result += "\\a";
-    else if (c === 8) result += "\\b";
-    else if (c === 12) result += "\\f";
-    else if (c === 11) result += "\\v";
-    else if (c < 0x20 || c === 0x7f) result += `\\x${c.toString(16).padStart(2, "0")}`;
-    else if (c < 0x80 || isPrintable(char)) result += char;
-    else if (c >= 0xd800 && c <= 0xdfff) result += "\ufffd";
-    else result += c > 0xffff ? `\\U${c.toString(16).padStart(8, "0")}` : `\\u${c.toString(16).padStart(4, "0")}`;
+    else if (codePoint === 7) result += "\\a";
+    else if (codePoint === 8) result += "\\b";
+    else if (codePoint === 12) result += "\\f";
+    else if (codePoint === 11) result += "\\v";
+    else if (codePoint < 0x20 || codePoint === 0x7f) result += `\\x${codePoint.toString(16).padStart(2, "0")}`;
+    else if (codePoint < 0x80 || isPrintable(char)) result += char;
+    else if (codePoint >= 0xd800 && codePoint <= 0xdfff) result += "\ufffd";
+    else
+      result +=
+        codePoint > 0xffff
+          ? `\\U${codePoint.toString(16).padStart(8, "0")}`
+          : `\\u${codePoint.toString(16).padStart(4, "0")}`;
   }
   return `${result}"`;
 }

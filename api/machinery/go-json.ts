@@ -26,28 +26,28 @@ export function indented(json: string, unit = "  "): string {
   const result: string[] = [];
   let depth = 0;
   let from = 0;
-  const line = (at: number): void => {
-    result.push(json.slice(from, at), "\n", unit.repeat(depth));
-    from = at;
+  const line = (startLine: number): void => {
+    result.push(json.slice(from, startLine), "\n", unit.repeat(depth));
+    from = startLine;
   };
   for (let i = 0; i < json.length; i++) {
-    const c = json[i];
-    if (c === '"') {
+    const char = json[i];
+    if (char === '"') {
       for (i++; json[i] !== '"'; i++) if (json[i] === "\\") i++;
-    } else if (c === "{" || c === "[") {
+    } else if (char === "{" || char === "[") {
       if (json[i + 1] === "}" || json[i + 1] === "]") i++;
       else {
         depth++;
         line(i + 1);
       }
-    } else if (c === "}" || c === "]") {
+    } else if (char === "}" || char === "]") {
       depth--;
       line(i);
-    } else if (c === ",") line(i + 1);
-    else if (c === ":") {
+    } else if (char === ",") line(i + 1);
+    else if (char === ":") {
       result.push(json.slice(from, i), ": ");
       from = i + 1;
-    } else if (c === " ") {
+    } else if (char === " ") {
       // drop the space that marks stored JSON which needs exact parsing
       result.push(json.slice(from, i));
       from = i + 1;

@@ -29,8 +29,8 @@ export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const number = Number(text);
   if (Number.isSafeInteger(number)) return number + 0;
-  const whole = wholeNumber(text);
-  return BigInt.asIntN(64, whole) === whole ? whole : undefined;
+  const integer = wholeNumber(text);
+  return BigInt.asIntN(64, integer) === integer ? integer : undefined;
 }
 
 /** Adds 1, wrapping around as Go does. */

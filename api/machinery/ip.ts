@@ -37,16 +37,16 @@ function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   let digits = 0;
   // Scan characters directly for speed, because every Service endpoint is parsed repeatedly.
   for (let i = 0; i <= text.length; i++) {
-    const c = i < text.length ? text.charCodeAt(i) : DOT;
-    if (c === DOT) {
+    const code = i < text.length ? text.charCodeAt(i) : DOT;
+    if (code === DOT) {
       if (digits === 0 || bytes.length === 4) return undefined;
       bytes.push(value);
       value = 0;
       digits = 0;
     } else {
-      if (c < 0x30 || c > 0x39) return undefined;
+      if (code < 0x30 || code > 0x39) return undefined;
       if (digits === 1 && value === 0) leadingZeros = true;
-      value = value * 10 + (c - 0x30);
+      value = value * 10 + (code - 0x30);
       if (value > 255) return undefined;
       digits++;
     }
@@ -67,15 +67,15 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
         const v4 = parse4(group);
         if (!v4) return undefined;
         leadingZeros ||= v4.leadingZeros;
-        const [a, b, c, d] = v4.bytes as [number, number, number, number];
-        result.push(a * 256 + b, c * 256 + d);
+        const [a, b, code, d] = v4.bytes as [number, number, number, number];
+        result.push(a * 256 + b, code * 256 + d);
         continue;
       }
       if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
-      const n = Number.parseInt(group, 16);
-      if (n > 0xffff) return undefined;
+      const word = Number.parseInt(group, 16);
+      if (word > 0xffff) return undefined;
       if (group.length > 4) leadingZeros = true;
-      result.push(n);
+      result.push(word);
     }
     return result;
   };
@@ -84,8 +84,8 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   if (!head || !tail) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;
-  const all = [...head, ...new Array<number>(halves.length === 2 ? missing : 0).fill(0), ...tail];
-  return { bytes: all.flatMap((w) => [w >> 8, w & 255]), leadingZeros };
+  const groups = [...head, ...new Array<number>(halves.length === 2 ? missing : 0).fill(0), ...tail];
+  return { bytes: groups.flatMap((w) => [w >> 8, w & 255]), leadingZeros };
 }
 
 const MAPPED = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];

@@ -61,36 +61,36 @@ const RE = {
 const SUBDOMAIN_TEXT =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
 
-export function isDNS1123Label(s: string): string[] {
+export function isDNS1123Label(value: string): string[] {
   // A valid label is ASCII, so its length equals its size in bytes.
-  if (s.length <= 63 && RE.label.test(s)) return [];
-  const result = byteLength(s) > 63 ? [maxCharacters(63)] : [];
-  if (RE.label.test(s)) return result;
-  if (RE.subdomain.test(s)) return [...result, "must not contain dots"];
+  if (value.length <= 63 && RE.label.test(value)) return [];
+  const result = byteLength(value) > 63 ? [maxCharacters(63)] : [];
+  if (RE.label.test(value)) return result;
+  if (RE.subdomain.test(value)) return [...result, "must not contain dots"];
   const text =
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
   return [...result, regexError(text, LABEL, "my-name", "123-abc")];
 }
 
-export function isDNS1123Subdomain(s: string): string[] {
-  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
-  if (!RE.subdomain.test(s)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+export function isDNS1123Subdomain(value: string): string[] {
+  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
+  if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
-export function isLongName(s: string): string[] {
-  const result = byteLength(s) > 253 ? [maxBytes(253)] : [];
-  if (!RE.subdomain.test(s)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+export function isLongName(value: string): string[] {
+  const result = byteLength(value) > 253 ? [maxBytes(253)] : [];
+  if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
-export function isLongNameCaseless(s: string): string[] {
-  const result = byteLength(s) > 253 ? [maxBytes(253)] : [];
+export function isLongNameCaseless(value: string): string[] {
+  const result = byteLength(value) > 253 ? [maxBytes(253)] : [];
   const text =
     "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainCaseless.test(s)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
+  if (!RE.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
   return result;
 }
 
@@ -99,27 +99,27 @@ export const isShortName = (s: string): string[] =>
   isDNS1123Label(s).map((text) => (text === maxCharacters(63) ? maxBytes(63) : text));
 
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
-export function isDNS1123SubdomainWithUnderscore(s: string): string[] {
-  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
+export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
+  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
   const text =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainUnderscore.test(s)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
+  if (!RE.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
   return result;
 }
 
-export function isDNS1035Label(s: string): string[] {
-  const result = byteLength(s) > 63 ? [maxCharacters(63)] : [];
+export function isDNS1035Label(value: string): string[] {
+  const result = byteLength(value) > 63 ? [maxCharacters(63)] : [];
   const text =
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
-  if (!RE.label1035.test(s)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
+  if (!RE.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
   return result;
 }
 
-export function isWildcardDNS1123Subdomain(s: string): string[] {
-  const result = byteLength(s) > 253 ? [maxCharacters(253)] : [];
+export function isWildcardDNS1123Subdomain(value: string): string[] {
+  const result = byteLength(value) > 253 ? [maxCharacters(253)] : [];
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
-  if (!RE.wildcard.test(s)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
+  if (!RE.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
   return result;
 }
 
@@ -132,10 +132,10 @@ const QUALIFIED_TEXT = regexError(
 );
 
 /** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
-export function isQualifiedName(s: string): string[] {
+export function isQualifiedName(value: string): string[] {
   // a fast path, because most names are valid: an object may have a hundred thousand of them
-  if (s.length <= 63 && RE.qualified.test(s)) return [];
-  const parts = s.split("/");
+  if (value.length <= 63 && RE.qualified.test(value)) return [];
+  const parts = value.split("/");
   if (parts.length > 2)
     return [
       `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
@@ -158,17 +158,17 @@ export function isQualifiedName(s: string): string[] {
   return result;
 }
 
-export function isValidLabelValue(s: string): string[] {
-  if (s.length <= 63 && RE.labelValue.test(s)) return [];
-  const result = byteLength(s) > 63 ? [maxBytes(63)] : [];
+export function isValidLabelValue(value: string): string[] {
+  if (value.length <= 63 && RE.labelValue.test(value)) return [];
+  const result = byteLength(value) > 63 ? [maxBytes(63)] : [];
   const text =
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
-  if (!RE.labelValue.test(s)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
+  if (!RE.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
   return result;
 }
 
-export function isCIdentifier(s: string): string[] {
-  if (RE.cIdentifier.test(s)) return [];
+export function isCIdentifier(value: string): string[] {
+  if (RE.cIdentifier.test(value)) return [];
   const text =
     "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'";
   return [regexError(text, C_IDENTIFIER, "my_name", "MY_NAME", "MyName")];
@@ -180,58 +180,59 @@ export const isValidPortNum = (n: number): string[] => isInRange(n, 1, 65535);
 export const isValidUserID = (n: number): string[] => isInRange(n, 0, 2147483647);
 export const isValidGroupID = isValidUserID;
 
-export function isValidPortName(s: string): string[] {
+export function isValidPortName(value: string): string[] {
   const result: string[] = [];
-  if (byteLength(s) > 15) result.push(maxCharacters(15));
-  if (!/^[-a-z0-9]+$/.test(s)) result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
-  if (!/[a-z]/.test(s)) result.push("must contain at least one letter (a-z)");
-  if (s.includes("--")) result.push("must not contain consecutive hyphens");
-  if (s.startsWith("-") || s.endsWith("-")) result.push("must not begin or end with a hyphen");
+  if (byteLength(value) > 15) result.push(maxCharacters(15));
+  if (!/^[-a-z0-9]+$/.test(value))
+    result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
+  if (!/[a-z]/.test(value)) result.push("must contain at least one letter (a-z)");
+  if (value.includes("--")) result.push("must not contain consecutive hyphens");
+  if (value.startsWith("-") || value.endsWith("-")) result.push("must not begin or end with a hyphen");
   return result;
 }
 
-export const isValidPercent = (s: string): string[] =>
-  RE.percent.test(s)
+export const isValidPercent = (value: string): string[] =>
+  RE.percent.test(value)
     ? []
     : [regexError("a valid percent string must be a numeric string followed by an ending '%'", PERCENT, "1%", "93%")];
 
-export const isHTTPHeaderName = (s: string): string[] =>
-  RE.httpHeader.test(s)
+export const isHTTPHeaderName = (value: string): string[] =>
+  RE.httpHeader.test(value)
     ? []
     : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
 
-function dotErrors(s: string): string[] {
-  if (s === ".") return ["must not be '.'"];
-  if (s === "..") return ["must not be '..'"];
-  return s.startsWith("..") ? ["must not start with '..'"] : [];
+function dotErrors(value: string): string[] {
+  if (value === ".") return ["must not be '.'"];
+  if (value === "..") return ["must not be '..'"];
+  return value.startsWith("..") ? ["must not start with '..'"] : [];
 }
 
 /**
  * Validates an environment variable name, which may contain any printable ASCII except "="
  * (RelaxedEnvironmentVariableValidation).
  */
-export function isRelaxedEnvVarName(s: string): string[] {
-  if (s === "") return [`environment variable name ${MUST_BE_NON_EMPTY}`];
-  return /^[ -<>-~]+$/.test(s)
+export function isRelaxedEnvVarName(value: string): string[] {
+  if (value === "") return [`environment variable name ${MUST_BE_NON_EMPTY}`];
+  return /^[ -<>-~]+$/.test(value)
     ? []
     : ["a valid environment variable name must consist only of printable ASCII characters other than '='"];
 }
 
-export function isConfigMapKey(s: string): string[] {
-  if (s.length <= 253 && s[0] !== "." && RE.configMapKey.test(s)) return [];
+export function isConfigMapKey(value: string): string[] {
+  if (value.length <= 253 && value[0] !== "." && RE.configMapKey.test(value)) return [];
   const result: string[] = [];
-  if (byteLength(s) > 253) result.push(maxCharacters(253));
+  if (byteLength(value) > 253) result.push(maxCharacters(253));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
-  if (!RE.configMapKey.test(s)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
-  return [...result, ...dotErrors(s)];
+  if (!RE.configMapKey.test(value)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
+  return [...result, ...dotErrors(value)];
 }
 
-export function isFullyQualifiedName(field: string, s: string): FieldError[] {
-  if (s === "") return [required(field)];
-  const errs = isDNS1123Subdomain(s);
-  if (errs.length > 0) return [invalid(field, s, errs.join(","))];
-  return s.split(".").length < 3
-    ? [invalid(field, s, "should be a domain with at least three segments separated by dots")]
+export function isFullyQualifiedName(field: string, value: string): FieldError[] {
+  if (value === "") return [required(field)];
+  const errs = isDNS1123Subdomain(value);
+  if (errs.length > 0) return [invalid(field, value, errs.join(","))];
+  return value.split(".").length < 3
+    ? [invalid(field, value, "should be a domain with at least three segments separated by dots")]
     : [];
 }
 
@@ -249,12 +250,13 @@ export function isFullyQualifiedDomainName(field: string, value: string): FieldE
   return [];
 }
 
-export function isDomainPrefixedPath(field: string, s: string): FieldError[] {
-  if (s === "") return [required(field)];
-  const slash = s.indexOf("/");
-  const host = slash < 0 ? s : s.slice(0, slash);
-  const path = slash < 0 ? "" : s.slice(slash + 1);
-  if (host === "" || path === "") return [invalid(field, s, 'must be a domain-prefixed path (such as "acme.io/foo")')];
+export function isDomainPrefixedPath(field: string, value: string): FieldError[] {
+  if (value === "") return [required(field)];
+  const slash = value.indexOf("/");
+  const host = slash < 0 ? value : value.slice(0, slash);
+  const path = slash < 0 ? "" : value.slice(slash + 1);
+  if (host === "" || path === "")
+    return [invalid(field, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   const errors = isDNS1123Subdomain(host).map((text) => invalid(field, host, text));
   if (!RE.httpPath.test(path)) errors.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
   return errors;

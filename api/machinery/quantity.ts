@@ -84,28 +84,28 @@ function parse(text: string): Quantity {
   const rest = text.slice(parts[0].length);
   if (!SUFFIX.test(rest)) throw new QuantityError(WRONG_FORMAT);
   const negative = parts[1] === "-";
-  const whole = parts[2] || "0";
+  const integerPart = parts[2] || "0";
   const suffix = parseSuffix(rest);
   if (!suffix) throw new QuantityError(WRONG_SUFFIX);
   const { base, exponent, format } = suffix;
   // Such large numbers are always mistakes, and computing with them would take too long.
-  if (Math.abs(exponent) > MAX_DIGITS || whole.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
+  if (Math.abs(exponent) > MAX_DIGITS || integerPart.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
   const fraction = truncateFraction(parts[3] ?? "");
   const signed = (n: bigint): bigint => (negative ? -n : n);
-  const digits = BigInt(whole + fraction);
+  const digits = BigInt(integerPart + fraction);
 
   // Go's fast path for values that surely fit an int64. Only this path keeps the original string.
   const precision =
     base === 10
-      ? 18 - whole.length - fraction.length
+      ? 18 - integerPart.length - fraction.length
       : fraction === ""
-        ? 15 - whole.length - Math.trunc((exponent * 3) / 10) - 1
+        ? 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1
         : -1;
   const scale = (base === 10 ? exponent : 0) - fraction.length;
   if (precision >= 0 && scale >= -9) {
     const result = base === 10 ? digits : digits << BigInt(exponent);
     if (fitsInt64(result)) {
-      const shifted = whole + fraction;
+      const shifted = integerPart + fraction;
       const kept =
         base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !shifted.endsWith("000") && shifted[0] !== "0";
       return { unscaled: signed(result), scale, format, ...(kept || text === "0" ? { text } : {}) };
@@ -138,38 +138,41 @@ const toQuantity = (quantity: QuantityLike): Quantity =>
 
 /** Formats a quantity as Go does. Source: Quantity.String and CanonicalizeBytes. */
 export function formatQuantity(quantity: QuantityLike): string {
-  const q = toQuantity(quantity);
-  if (q.text !== undefined) return q.text;
-  if (q.unscaled === 0n) return "0";
-  let { format } = q;
+  const parsed = toQuantity(quantity);
+  if (parsed.text !== undefined) return parsed.text;
+  if (parsed.unscaled === 0n) return "0";
+  let { format } = parsed;
   if (format === "BinarySI") {
-    const whole = q.scale >= 0 ? q.unscaled * 10n ** BigInt(q.scale) : q.unscaled / 10n ** BigInt(-q.scale);
-    const exact = q.scale >= 0 || whole * 10n ** BigInt(-q.scale) === q.unscaled;
-    if (exact && abs(whole) >= 1024n) {
-      let n = whole;
-      let times = 0;
-      while (n % 1024n === 0n) {
-        n /= 1024n;
-        times++;
+    const integer =
+      parsed.scale >= 0
+        ? parsed.unscaled * 10n ** BigInt(parsed.scale)
+        : parsed.unscaled / 10n ** BigInt(-parsed.scale);
+    const exact = parsed.scale >= 0 || integer * 10n ** BigInt(-parsed.scale) === parsed.unscaled;
+    if (exact && abs(integer) >= 1024n) {
+      let mantissa = integer;
+      let count = 0;
+      while (mantissa % 1024n === 0n) {
+        mantissa /= 1024n;
+        count++;
       }
-      return `${n}${BINARY_SUFFIX.get(times * 10) ?? ""}`;
+      return `${mantissa}${BINARY_SUFFIX.get(count * 10) ?? ""}`;
     }
     // Fall back to decimal notation for small or fractional values, which it represents exactly.
     format = "DecimalSI";
   }
-  let n = q.unscaled;
-  let exponent = q.scale;
-  while (n % 10n === 0n) {
-    n /= 10n;
+  let mantissa = parsed.unscaled;
+  let exponent = parsed.scale;
+  while (mantissa % 10n === 0n) {
+    mantissa /= 10n;
     exponent++;
   }
   while (exponent % 3 !== 0) {
-    n *= 10n;
+    mantissa *= 10n;
     exponent--;
   }
-  if (format === "DecimalExponent") return exponent === 0 ? `${n}` : `${n}e${exponent}`;
+  if (format === "DecimalExponent") return exponent === 0 ? `${mantissa}` : `${mantissa}e${exponent}`;
   // Above exa Go has no suffix, and prints none.
-  return `${n}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
+  return `${mantissa}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
 }
 
 /** Canonicalizes a quantity as Go does, for example "0.5" to "500m". Throws QuantityError. */

@@ -3,7 +3,7 @@
 /** The clock of a time zone. Times are milliseconds since the epoch. */
 export interface TimeZone {
   /** Returns the UTC offset at a given time, in milliseconds. */
-  offset(at: number): number;
+  offset(epochMs: number): number;
 }
 
 export const UTC: TimeZone = { offset: () => 0 };
@@ -55,14 +55,14 @@ function load(name: string): TimeZone {
   if (name.split("/").some((part, i) => !/^[A-Z0-9+-]/.test(part) || (i > 0 && /^[A-Z_]{4,}$/.test(part))))
     throw unknown;
   return {
-    offset(at) {
+    offset(epochMs) {
       const parts: Record<string, number> = {};
-      for (const { type, value } of format.formatToParts(at)) parts[type] = Number(value);
+      for (const { type, value } of format.formatToParts(epochMs)) parts[type] = Number(value);
       const { year = 0, month = 1, day = 1, hour = 0, minute = 0, second = 0 } = parts;
       // Date.UTC reads the years 0 to 99 as 1900 to 1999.
       return (
         new Date(Date.UTC(2000, month - 1, day, hour, minute, second)).setUTCFullYear(year) -
-        Math.floor(at / 1000) * 1000
+        Math.floor(epochMs / 1000) * 1000
       );
     },
   };
@@ -74,7 +74,7 @@ function load(name: string): TimeZone {
  */
 export function fromLocal(zone: TimeZone, local: number): number {
   const first = zone.offset(local);
-  const at = local - first;
-  const second = zone.offset(at);
-  return second === first ? at : local - second;
+  const epochMs = local - first;
+  const second = zone.offset(epochMs);
+  return second === first ? epochMs : local - second;
 }

@@ -29,9 +29,10 @@ const INVALID_IN_HOST = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()
 
 /** Decodes the percent escapes of a part. */
 function decode(text: string, host: boolean): string {
-  const bad = (host ? INVALID_IN_HOST : INVALID_ESCAPE).exec(text)?.index;
-  if (bad !== undefined && text[bad] === "%") throw new BadURL(`invalid URL escape ${quote(text.slice(bad, bad + 3))}`);
-  if (bad !== undefined) throw new BadURL(`invalid character ${quote(text[bad])} in host name`);
+  const invalidOffset = (host ? INVALID_IN_HOST : INVALID_ESCAPE).exec(text)?.index;
+  if (invalidOffset !== undefined && text[invalidOffset] === "%")
+    throw new BadURL(`invalid URL escape ${quote(text.slice(invalidOffset, invalidOffset + 3))}`);
+  if (invalidOffset !== undefined) throw new BadURL(`invalid character ${quote(text[invalidOffset])} in host name`);
   if (!text.includes("%")) return text;
   const parts = text.split(/%([0-9a-fA-F]{2})/);
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
@@ -64,21 +65,21 @@ function parseHost(scheme: string, host: string): string {
 
 function scheme(text: string): [string, string] {
   for (let i = 0; i < text.length; i++) {
-    const c = text[i];
-    if (/[A-Za-z]/.test(c)) continue;
-    if (/[0-9+.-]/.test(c)) {
+    const char = text[i];
+    if (/[A-Za-z]/.test(char)) continue;
+    if (/[0-9+.-]/.test(char)) {
       if (i === 0) return ["", text];
       continue;
     }
-    if (c !== ":") return ["", text];
+    if (char !== ":") return ["", text];
     if (i === 0) throw new BadURL("missing protocol scheme");
     return [text.slice(0, i).toLowerCase(), text.slice(i + 1)];
   }
   return ["", text];
 }
 
-function cut(text: string, at: string): [string, string | undefined] {
-  const i = text.indexOf(at);
+function cut(text: string, separator: string): [string, string | undefined] {
+  const i = text.indexOf(separator);
   return i < 0 ? [text, undefined] : [text.slice(0, i), text.slice(i + 1)];
 }
 
@@ -107,10 +108,10 @@ function parse(text: string, forRequest: boolean): GoURL {
     const slash = rest.indexOf("/", 2);
     const authority = slash < 0 ? rest.slice(2) : rest.slice(2, slash);
     rest = slash < 0 ? "" : rest.slice(slash);
-    const at = authority.lastIndexOf("@");
-    result.host = parseHost(name, at < 0 ? authority : authority.slice(at + 1));
-    if (at >= 0) {
-      const info = authority.slice(0, at);
+    const index = authority.lastIndexOf("@");
+    result.host = parseHost(name, index < 0 ? authority : authority.slice(index + 1));
+    if (index >= 0) {
+      const info = authority.slice(0, index);
       if (!/^[A-Za-z0-9\-._:~!$&'()*+,;=%@]*$/.test(info)) throw new BadURL("net/url: invalid userinfo");
       decode(info, false);
       result.user = info;
@@ -127,9 +128,9 @@ type Parsed = GoURL | { readonly error: string };
 function withURLInErrors(text: string, read: () => GoURL): Parsed {
   try {
     return read();
-  } catch (e) {
-    if (!(e instanceof BadURL)) throw e;
-    return { error: `parse ${quote(text)}: ${e.message}` };
+  } catch (error) {
+    if (!(error instanceof BadURL)) throw error;
+    return { error: `parse ${quote(text)}: ${error.message}` };
   }
 }
 

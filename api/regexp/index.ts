@@ -43,8 +43,8 @@ export function regExpError(pattern: string): string | undefined {
     if (validPatterns.size === MAX_VALID_PATTERNS) validPatterns.clear();
     if (pattern.length < MAX_CACHED_LENGTH) validPatterns.add(pattern);
     return undefined;
-  } catch (e) {
-    if (e instanceof RegExpError) return e.message;
-    throw e;
+  } catch (error) {
+    if (error instanceof RegExpError) return error.message;
+    throw error;
   }
 }

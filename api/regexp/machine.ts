@@ -203,29 +203,29 @@ export class RegExpMachine {
     let threads: number[] = [];
     let starts: number[] = [];
     let before: Side = from === 0 ? "none" : classifyRune(text.charCodeAt(from - 1));
-    for (let at = from; ; ) {
-      const rune = at < text.length ? (text.codePointAt(at) as number) : -1;
+    for (let offset = from; ; ) {
+      const rune = offset < text.length ? (text.codePointAt(offset) as number) : -1;
       const after: Side = rune < 0 ? "none" : classifyRune(rune);
       const next: number[] = [];
       const nextStarts: number[] = [];
       this.nextGeneration();
-      if (!found && (at === 0 || !this.program.anchored)) {
+      if (!found && (offset === 0 || !this.program.anchored)) {
         threads.push(this.program.start);
-        starts.push(at);
+        starts.push(offset);
       }
       for (const [i, step] of threads.entries()) {
         const start = starts[i];
         const isMatch = this.followTransitions(step, before, after, rune, next);
         while (nextStarts.length < next.length) nextStarts.push(start);
         if (!isMatch) continue;
-        found = [start, at];
+        found = [start, offset];
         break;
       }
       if (rune < 0 || (next.length === 0 && (found || this.program.anchored))) return found;
       threads = next;
       starts = nextStarts;
       before = after;
-      at += rune > 0xffff ? 2 : 1;
+      offset += rune > 0xffff ? 2 : 1;
     }
   }
 }

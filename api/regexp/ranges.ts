@@ -139,10 +139,10 @@ const CATEGORIES =
   "L:letter LC:casedletter Lu:uppercaseletter Ll:lowercaseletter Lt:titlecaseletter Lm:modifierletter Lo:otherletter M:mark M:combiningmark Mn:nonspacingmark Mc:spacingmark Me:enclosingmark N:number Nd:decimalnumber Nd:digit Nl:letternumber No:othernumber P:punctuation P:punct Pc:connectorpunctuation Pd:dashpunctuation Ps:openpunctuation Pe:closepunctuation Pi:initialpunctuation Pf:finalpunctuation Po:otherpunctuation S:symbol Sm:mathsymbol Sc:currencysymbol Sk:modifiersymbol So:othersymbol Z:separator Zs:spaceseparator Zl:lineseparator Zp:paragraphseparator C:other Cc:control Cc:cntrl Cf:format Cs:surrogate Co:privateuse Cn:unassigned";
 const CATEGORY = new Map(
   CATEGORIES.split(" ").flatMap((entry) => {
-    const [short, long] = entry.split(":") as [string, string];
+    const [abbreviation, long] = entry.split(":") as [string, string];
     return [
-      [short.toLowerCase(), short],
-      [long, short],
+      [abbreviation.toLowerCase(), abbreviation],
+      [long, abbreviation],
     ];
   }),
 );
@@ -177,18 +177,18 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
 
 /** Returns the characters of a category or a script, such as `L`, `Lu` or `Greek`, or undefined for an unknown name. */
 export function unicodeClass(name: string): Ranges | undefined {
-  const plain = name.replace(/[_ -]/g, "").toLowerCase();
-  if (plain === "any") return [0, MAX_RUNE];
-  if (plain === "ascii") return [0, 0x7f];
-  if (plain === "assigned") return negated(unicodeClass("Cn") as Ranges);
-  if (!/^[a-z]+$/.test(plain)) return undefined;
-  if (!properties.has(plain)) {
-    const category = CATEGORY.get(plain);
-    const script = plain.charAt(0).toUpperCase() + plain.slice(1);
+  const normalizedName = name.replace(/[_ -]/g, "").toLowerCase();
+  if (normalizedName === "any") return [0, MAX_RUNE];
+  if (normalizedName === "ascii") return [0, 0x7f];
+  if (normalizedName === "assigned") return negated(unicodeClass("Cn") as Ranges);
+  if (!/^[a-z]+$/.test(normalizedName)) return undefined;
+  if (!properties.has(normalizedName)) {
+    const category = CATEGORY.get(normalizedName);
+    const script = normalizedName.charAt(0).toUpperCase() + normalizedName.slice(1);
     properties.set(
-      plain,
+      normalizedName,
       readProperty(category ? `\\p{gc=${category}}+` : `\\p{sc=${script}}+`, category?.startsWith("C")),
     );
   }
-  return properties.get(plain);
+  return properties.get(normalizedName);
 }

@@ -60,8 +60,8 @@ const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegE
 function maxRepeatCount(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op !== "repeat") return Math.max(1, ...node.subs.map(maxRepeatCount));
-  const own = node.max === Number.POSITIVE_INFINITY ? node.min : node.max;
-  return node.max === 0 ? 1 : Math.max(1, own) * maxRepeatCount(node.sub);
+  const repeatCount = node.max === Number.POSITIVE_INFINITY ? node.min : node.max;
+  return node.max === 0 ? 1 : Math.max(1, repeatCount) * maxRepeatCount(node.sub);
 }
 
 function sizeOf(node: RegExpNode): number {
@@ -79,7 +79,7 @@ function sizeOf(node: RegExpNode): number {
 }
 
 class RegExpParser {
-  private at = 0;
+  private position = 0;
   private flags: RegExpFlags = { fold: false, lines: false, dotAll: false, lazy: false };
   private readonly groups: RegExpGroup[] = [];
   private group: RegExpGroup = { branches: [], items: [], flags: this.flags };
@@ -87,8 +87,8 @@ class RegExpParser {
   constructor(private readonly text: string) {}
 
   private next(): number {
-    const rune = this.text.codePointAt(this.at) as number;
-    this.at += rune > 0xffff ? 2 : 1;
+    const rune = this.text.codePointAt(this.position) as number;
+    this.position += rune > 0xffff ? 2 : 1;
     return rune;
   }
 
@@ -100,15 +100,15 @@ class RegExpParser {
   }
   private place(place: RegExpAssertion, length: number): void {
     this.group.items.push({ op: "place", place });
-    this.at += length;
+    this.position += length;
   }
 
   run(): RegExpNode {
     const { text } = this;
     /** The offset of the previous token if it was a repetition operator. */
     let repeated = -1;
-    while (this.at < text.length) {
-      const from = this.at;
+    while (this.position < text.length) {
+      const from = this.position;
       let repeats = false;
       switch (text[from]) {
         case "(":
@@ -117,7 +117,7 @@ class RegExpParser {
         case "|":
           this.group.branches.push(collapse(this.group.items, "concat"));
           this.group.items = [];
-          this.at++;
+          this.position++;
           break;
         case ")":
           this.close();
@@ -130,7 +130,7 @@ class RegExpParser {
           break;
         case ".":
           this.push(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
-          this.at++;
+          this.position++;
           break;
         case "[":
           this.push(this.parseBracketClass());
@@ -172,51 +172,51 @@ class RegExpParser {
     outer.items.push(this.finishGroup(this.group));
     this.flags = this.group.flags;
     this.group = outer;
-    this.at++;
+    this.position++;
   }
 
   private open(): void {
-    const rest = this.text.slice(this.at);
+    const rest = this.text.slice(this.position);
     if (!rest.startsWith("(?")) {
       this.begin();
-      this.at++;
+      this.position++;
       return;
     }
-    const named = /^\(\?P?</.exec(rest);
-    if (named && rest.length > named[0].length) {
+    const namedGroup = /^\(\?P?</.exec(rest);
+    if (namedGroup && rest.length > namedGroup[0].length) {
       const end = rest.indexOf(">");
       if (end < 0) throw new RegExpError("invalid named capture", rest);
-      if (!/^[A-Za-z0-9_]+$/.test(rest.slice(named[0].length, end)))
+      if (!/^[A-Za-z0-9_]+$/.test(rest.slice(namedGroup[0].length, end)))
         throw new RegExpError("invalid named capture", rest.slice(0, end + 1));
       this.begin();
-      this.at += end + 1;
+      this.position += end + 1;
       return;
     }
-    this.setFlags(this.at);
+    this.setFlags(this.position);
   }
 
   /** Reads flags such as `(?i)` or `(?s-m:`. */
   private setFlags(from: number): void {
-    this.at += 2;
+    this.position += 2;
     let flags = this.flags;
     let value = true;
     let seen = false;
-    while (this.at < this.text.length) {
-      const c = String.fromCodePoint(this.next());
-      const flag = FLAG[c];
+    while (this.position < this.text.length) {
+      const char = String.fromCodePoint(this.next());
+      const flag = FLAG[char];
       if (flag !== undefined) {
         flags = { ...flags, [flag]: value };
         seen = true;
-      } else if (c === "-" && value) {
+      } else if (char === "-" && value) {
         value = false;
         seen = false;
-      } else if ((c === ":" || c === ")") && (value || seen)) {
-        if (c === ":") this.begin();
+      } else if ((char === ":" || char === ")") && (value || seen)) {
+        if (char === ":") this.begin();
         this.flags = flags;
         return;
       } else break;
     }
-    throw new RegExpError("invalid or unsupported Perl syntax", this.text.slice(from, this.at));
+    throw new RegExpError("invalid or unsupported Perl syntax", this.text.slice(from, this.position));
   }
 
   /** Parses a repetition operator. Returns false if the brace is a literal character instead. */
@@ -230,31 +230,32 @@ class RegExpParser {
       min = Number(counts[1]);
       if (!counts[2]) max = min;
       else if (counts[3] !== undefined) max = Number(counts[3]);
-      this.at += counts[0].length;
+      this.position += counts[0].length;
       if (min > MAX_REPEAT || (Number.isFinite(max) && (max > MAX_REPEAT || min > max)))
-        throw new RegExpError("invalid repeat count", this.text.slice(from, this.at));
+        throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
     } else {
       if (char === "+") min = 1;
       if (char === "?") max = 1;
-      this.at++;
+      this.position++;
     }
     let greedy = !this.flags.lazy;
-    if (this.text[this.at] === "?") {
+    if (this.text[this.position] === "?") {
       greedy = !greedy;
-      this.at++;
+      this.position++;
     }
-    if (repeated >= 0) throw new RegExpError("invalid nested repetition operator", this.text.slice(repeated, this.at));
+    if (repeated >= 0)
+      throw new RegExpError("invalid nested repetition operator", this.text.slice(repeated, this.position));
     const sub = this.group.items.pop();
-    if (!sub) throw new RegExpError("missing argument to repetition operator", this.text.slice(from, this.at));
+    if (!sub) throw new RegExpError("missing argument to repetition operator", this.text.slice(from, this.position));
     const node: RegExpNode = { op: "repeat", sub, min, max, greedy };
     if (char === "{" && (min >= 2 || (Number.isFinite(max) && max >= 2)) && maxRepeatCount(node) > MAX_REPEAT)
-      throw new RegExpError("invalid repeat count", this.text.slice(from, this.at));
+      throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
     this.group.items.push(node);
     return true;
   }
 
   private escape(): void {
-    const from = this.at;
+    const from = this.position;
     const next = this.text[from + 1] ?? "";
     if (next in ASSERTIONS) {
       this.place(ASSERTIONS[next], 2);
@@ -264,76 +265,77 @@ class RegExpParser {
     if (next === "Q") {
       const end = this.text.indexOf("\\E", from + 2);
       const stop = end < 0 ? this.text.length : end;
-      this.at += 2;
-      while (this.at < stop) this.literal(this.next());
-      if (end >= 0) this.at += 2;
+      this.position += 2;
+      while (this.position < stop) this.literal(this.next());
+      if (end >= 0) this.position += 2;
       return;
     }
-    const known = this.escapedClass();
-    if (known) this.push(known);
+    const classRanges = this.escapedClass();
+    if (classRanges) this.push(classRanges);
     else this.literal(this.escapedRune());
   }
 
   /** Reads a class such as `\pL` or `\d`. */
   private escapedClass(): Ranges | undefined {
-    if (this.text[this.at] !== "\\") return undefined;
-    const from = this.at;
+    if (this.text[this.position] !== "\\") return undefined;
+    const from = this.position;
     const letter = this.text[from + 1] ?? "";
     if (letter in PERL) {
-      this.at += 2;
+      this.position += 2;
       const negative = letter < "a";
       const ranges = PERL[letter.toLowerCase()];
-      const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
-      return negative ? negated(all) : all;
+      const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
+      return negative ? negated(foldedRanges) : foldedRanges;
     }
     if (letter !== "p" && letter !== "P") return undefined;
-    this.at += 2;
-    if (this.at >= this.text.length) {
-      this.at = from;
+    this.position += 2;
+    if (this.position >= this.text.length) {
+      this.position = from;
       return undefined;
     }
     let name = String.fromCodePoint(this.next());
     if (name === "{") {
       const end = this.text.indexOf("}", from);
       if (end < 0) throw new RegExpError("invalid character class range", this.text.slice(from));
-      name = this.text.slice(this.at, end);
-      this.at = end + 1;
+      name = this.text.slice(this.position, end);
+      this.position = end + 1;
     }
     const ranges = unicodeClass(name.replace(/^\^/, ""));
-    if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.at));
-    const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
-    return (letter === "P") !== name.startsWith("^") ? negated(all) : all;
+    if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.position));
+    const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
+    return (letter === "P") !== name.startsWith("^") ? negated(foldedRanges) : foldedRanges;
   }
 
   /** Reads one escaped character. */
   private escapedRune(): number {
-    const from = this.at++;
-    const invalidEscape = (): RegExpError => new RegExpError("invalid escape sequence", this.text.slice(from, this.at));
-    if (this.at >= this.text.length) throw new RegExpError("trailing backslash at end of expression", "");
-    const octal = /^(?:0[0-7]{0,2}|[1-7][0-7]{1,2})/.exec(this.text.slice(this.at, this.at + 3));
+    const from = this.position++;
+    const invalidEscape = (): RegExpError =>
+      new RegExpError("invalid escape sequence", this.text.slice(from, this.position));
+    if (this.position >= this.text.length) throw new RegExpError("trailing backslash at end of expression", "");
+    const octal = /^(?:0[0-7]{0,2}|[1-7][0-7]{1,2})/.exec(this.text.slice(this.position, this.position + 3));
     if (octal) {
-      this.at += octal[0].length;
+      this.position += octal[0].length;
       return Number.parseInt(octal[0], 8);
     }
-    const c = String.fromCodePoint(this.next());
-    if (c === "x") {
-      const hex = /^(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]+)\})/.exec(this.text.slice(this.at, this.at + 1000));
+    const char = String.fromCodePoint(this.next());
+    if (char === "x") {
+      const hex = /^(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]+)\})/.exec(this.text.slice(this.position, this.position + 1000));
       const rune = hex ? Number.parseInt(hex[1] ?? hex[2] ?? "", 16) : MAX_RUNE + 1;
       if (hex && rune <= MAX_RUNE) {
-        this.at += hex[0].length;
+        this.position += hex[0].length;
         return rune;
       }
-      this.at += this.invalidEscapeLength();
+      this.position += this.invalidEscapeLength();
       throw invalidEscape();
     }
-    if (c in ESCAPES) return ESCAPES[c];
-    if (c < "\x80" && !/[A-Za-z0-9]/.test(c)) return c.charCodeAt(0);
+    if (char in ESCAPES) return ESCAPES[char];
+    if (char < "\x80" && !/[A-Za-z0-9]/.test(char)) return char.charCodeAt(0);
     throw invalidEscape();
   }
 
   /** How many characters Go reads of an invalid escape sequence. */
   private invalidEscapeLength(): number {
-    const rest = this.text.slice(this.at);
+    const rest = this.text.slice(this.position);
     if (!rest.startsWith("{")) return Math.min(2, rest.length);
     let rune = 0;
     for (let i = 1; i < rest.length; i++) {
@@ -346,46 +348,50 @@ class RegExpParser {
 
   /** Reads a class in brackets. */
   private parseBracketClass(): Ranges {
-    const from = this.at++;
-    const negative = this.text[this.at] === "^";
-    if (negative) this.at++;
+    const from = this.position++;
+    const negative = this.text[this.position] === "^";
+    if (negative) this.position++;
     const ranges: number[] = [];
-    for (let first = true; first || this.text[this.at] !== "]"; first = false) {
-      const known = this.posixClass() ?? this.escapedClass();
-      if (known) {
-        for (const rune of known) ranges.push(rune);
+    for (let first = true; first || this.text[this.position] !== "]"; first = false) {
+      const classRanges = this.posixClass() ?? this.escapedClass();
+      if (classRanges) {
+        for (const rune of classRanges) ranges.push(rune);
         continue;
       }
-      const start = this.at;
+      const start = this.position;
       const low = this.classRune(from);
       let high = low;
-      if (this.text[this.at] === "-" && this.at + 1 < this.text.length && this.text[this.at + 1] !== "]") {
-        this.at++;
+      if (
+        this.text[this.position] === "-" &&
+        this.position + 1 < this.text.length &&
+        this.text[this.position + 1] !== "]"
+      ) {
+        this.position++;
         high = this.classRune(from);
-        if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.at));
+        if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.position));
       }
       for (const rune of this.flags.fold ? withCaseVariants([low, high]) : [low, high]) ranges.push(rune);
     }
-    this.at++;
-    const all = normalized(ranges);
-    return negative ? negated(all) : all;
+    this.position++;
+    const merged = normalized(ranges);
+    return negative ? negated(merged) : merged;
   }
 
   private classRune(from: number): number {
-    if (this.at >= this.text.length) throw new RegExpError("missing closing ]", this.text.slice(from));
-    return this.text[this.at] === "\\" ? this.escapedRune() : this.next();
+    if (this.position >= this.text.length) throw new RegExpError("missing closing ]", this.text.slice(from));
+    return this.text[this.position] === "\\" ? this.escapedRune() : this.next();
   }
 
   private posixClass(): Ranges | undefined {
-    if (!this.text.startsWith("[:", this.at)) return undefined;
-    const end = this.text.indexOf(":]", this.at + 2);
+    if (!this.text.startsWith("[:", this.position)) return undefined;
+    const end = this.text.indexOf(":]", this.position + 2);
     if (end < 0) return undefined;
-    const name = this.text.slice(this.at + 2, end);
+    const name = this.text.slice(this.position + 2, end);
     const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, "")) ? POSIX[name.replace(/^\^/, "")] : undefined;
-    if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.at, end + 2));
-    this.at = end + 2;
-    const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
-    return name.startsWith("^") ? negated(all) : all;
+    if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.position, end + 2));
+    this.position = end + 2;
+    const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
+    return name.startsWith("^") ? negated(foldedRanges) : foldedRanges;
   }
 }
 

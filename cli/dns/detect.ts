@@ -52,11 +52,11 @@ function systemdVersion({ list }: MachineFiles): number | undefined {
 /** Source: NetworkManager.conf(5). */
 function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
   const folders = ["/usr/lib/NetworkManager/conf.d", "/etc/NetworkManager/conf.d"];
-  const all = [
+  const files = [
     ...folders.flatMap((folder) => list(folder).map((name) => `${folder}/${name}`)),
     "/etc/NetworkManager/NetworkManager.conf",
   ];
-  return all.some((file) => /^\s*dns\s*=\s*dnsmasq\s*$/m.test(read(file) ?? ""));
+  return files.some((file) => /^\s*dns\s*=\s*dnsmasq\s*$/m.test(read(file) ?? ""));
 }
 
 /**

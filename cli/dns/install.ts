@@ -95,8 +95,8 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, retryCom
   const missing = files.filter(({ file, text }) => machine.read(file) !== text);
   if (missing.length === 0) return files.map(({ file }) => `${file} is up to date`);
   for (const { file, text } of missing) changeFile("write", file, retryCommand, () => machine.write(file, text));
-  const written = missing.map(({ file }) => file).join(" and ");
-  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${written}`)];
+  const fileList = missing.map(({ file }) => file).join(" and ");
+  return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${fileList}`)];
 }
 
 /** Filters locations and their file lists down to the files that mockube wrote. */

@@ -89,8 +89,8 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
   const { readContexts, useContext } = await import("../../client/kubeconfig/contexts.js");
   const config = readContexts(file);
   const currentPid = config.contexts.find(({ name }) => name === config.current)?.owner?.pid;
-  const others = currentPid === undefined ? [] : await findInMemory(file, (pid) => pid !== currentPid);
-  const detached = others.filter(({ status }) => status.log !== undefined);
+  const otherClusters = currentPid === undefined ? [] : await findInMemory(file, (pid) => pid !== currentPid);
+  const detached = otherClusters.filter(({ status }) => status.log !== undefined);
   const target = current.status.status === "stopped" ? detached.shift() : current;
   if (!target) return print("mockube is not running");
   await stop(target);

@@ -95,11 +95,11 @@ async function run(
   });
   const startedAt = performance.now();
   const secondsSinceStart = (): number => (performance.now() - startedAt) / 1000;
-  const show = (): void =>
+  const showProgress = (): void =>
     progress(
       `${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : ""}`,
     );
-  const progressTimer = setInterval(show, REFRESH_MS);
+  const progressTimer = setInterval(showProgress, REFRESH_MS);
   try {
     await play(source.requests, { server, report, signal, prepare: source.prepare, created: source.created });
     const elapsedSeconds = secondsSinceStart();

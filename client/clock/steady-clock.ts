@@ -25,9 +25,9 @@ export function steadyClock(
   let time = machine.now();
   let readAt = monotonic();
   const now = (): number => {
-    const at = monotonic();
-    time = Math.max(machine.now(), time + (at - readAt) * SLEWED);
-    readAt = at;
+    const monotonicNow = monotonic();
+    time = Math.max(machine.now(), time + (monotonicNow - readAt) * SLEWED);
+    readAt = monotonicNow;
     return Math.floor(time);
   };
   return {
@@ -35,8 +35,8 @@ export function steadyClock(
     now,
     setTimeout(run, ms, repeats) {
       // lengthen the delay to compensate for the clock running slow
-      const ahead = Math.max(now() - machine.now(), 0);
-      return machine.setTimeout(run, Math.min(ms + ahead, Math.ceil(ms / SLEWED)), repeats);
+      const aheadMs = Math.max(now() - machine.now(), 0);
+      return machine.setTimeout(run, Math.min(ms + aheadMs, Math.ceil(ms / SLEWED)), repeats);
     },
     clearTimeout: (timer) => machine.clearTimeout(timer),
   };

@@ -42,7 +42,13 @@ export interface Logger {
  */
 export interface EventRecorder {
   /** Records an Event. `fieldPath` identifies a part of the object, such as `spec.containers{nginx}`. */
-  event(about: ApiObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
+  event(
+    involvedObject: ApiObject,
+    type: "Normal" | "Warning",
+    reason: string,
+    message: string,
+    fieldPath?: string,
+  ): void;
 }
 
 /** The context that controllers start with. */

@@ -5,7 +5,7 @@ import type { ResourceClient } from "../client.js";
 import { isAlreadyExists } from "../errors.js";
 
 /** Generates a unique name for an Event about the named object. `now` is in epoch milliseconds. */
-export type EventNameGenerator = (about: string, now: number) => string;
+export type EventNameGenerator = (objectName: string, now: number) => string;
 
 /**
  * Generates Event names as client-go does: `<object>.<unix nanoseconds in hex>`. A cluster's components share one
@@ -13,10 +13,10 @@ export type EventNameGenerator = (about: string, now: number) => string;
  */
 export function createEventNameGenerator(): EventNameGenerator {
   let last = 0n;
-  return (about, now) => {
+  return (objectName, now) => {
     const ns = BigInt(Math.trunc(now)) * 1_000_000n;
     last = ns > last ? ns : last + 1n;
-    const name = `${about}.${last.toString(16)}`;
+    const name = `${objectName}.${last.toString(16)}`;
     return isDNS1123Subdomain(name).length === 0 ? name : uuid();
   };
 }

@@ -80,18 +80,18 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
   const send = (result: EventCorrelateResult): void => {
     deps.activity.begin();
     const before = inFlight.get(result.key);
-    const written = (before ? before.then(() => write(result)) : write(result)).then(() => {
-      if (inFlight.get(result.key) === written) inFlight.delete(result.key);
+    const pendingWrite = (before ? before.then(() => write(result)) : write(result)).then(() => {
+      if (inFlight.get(result.key) === pendingWrite) inFlight.delete(result.key);
       deps.activity.end();
     });
-    inFlight.set(result.key, written);
+    inFlight.set(result.key, pendingWrite);
   };
 
   return {
-    event(about, type, reason, message, fieldPath) {
+    event(involvedObject, type, reason, message, fieldPath) {
       const now = deps.clock.now();
-      const name = deps.eventNames(about.metadata.name ?? "", now);
-      const event = makeEvent(about, { type, reason, message, fieldPath }, { component, host }, name, now);
+      const name = deps.eventNames(involvedObject.metadata.name ?? "", now);
+      const event = makeEvent(involvedObject, { type, reason, message, fieldPath }, { component, host }, name, now);
       const result = correlator.correlate(event, now, (involved) => deps.eventNames(involved, now));
       if (!result) return;
       if (isReady) send(result);
@@ -113,24 +113,24 @@ interface EventReporter {
 }
 
 function makeEvent(
-  about: ApiObject,
+  involvedObject: ApiObject,
   { type, reason, message, fieldPath }: EventText,
   { component, host }: EventReporter,
   name: string,
   now: number,
 ): Event {
-  const { metadata } = about;
+  const { metadata } = involvedObject;
   return {
     apiVersion: "v1",
     kind: "Event",
     // Events about cluster-scoped objects are in the default namespace.
     metadata: { name, namespace: metadata.namespace || "default" },
     involvedObject: {
-      kind: about.kind,
+      kind: involvedObject.kind,
       namespace: metadata.namespace,
       name: metadata.name,
       uid: metadata.uid,
-      apiVersion: about.apiVersion,
+      apiVersion: involvedObject.apiVersion,
       resourceVersion: metadata.resourceVersion,
       ...(fieldPath ? { fieldPath } : {}),
     },

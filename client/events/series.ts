@@ -39,7 +39,7 @@ interface RelatedObjects {
 }
 
 export type EventSeriesRecorder = (
-  about: ApiObject | RelatedObjects,
+  involvedObject: ApiObject | RelatedObjects,
   type: "Normal" | "Warning",
   reason: string,
   action: string,
@@ -134,11 +134,11 @@ export function createEventSeriesRecorder(
     }
     const name = ctx.eventNames(object, now);
     const note = truncateNote(text);
-    const written = write(() =>
+    const pendingWrite = write(() =>
       createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
     );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
-    remembered.name = written.then((finalName = name) => {
+    remembered.name = pendingWrite.then((finalName = name) => {
       remembered.name = finalName;
       return finalName;
     });

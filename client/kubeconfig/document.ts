@@ -62,13 +62,13 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       root.setIn(["clusters", find(list("clusters"), cluster), "cluster", "server"], node(server)),
     setCurrent: (context) => root.set("current-context", node(context)),
     text() {
-      const written = document.toString({
+      const serialized = document.toString({
         lineWidth: 0,
         // keep the file's list indentation style (kubectl does not indent lists)
         indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
         ...(json ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
       });
-      return text.includes("\r\n") ? written.replace(/\r?\n/g, "\r\n") : written;
+      return text.includes("\r\n") ? serialized.replace(/\r?\n/g, "\r\n") : serialized;
     },
   };
 }

@@ -88,7 +88,7 @@ export function removeClusters(
 ): RemovedContexts & { readonly text: string } {
   const document = openKubeconfig(text);
   const config = document.config();
-  const ours = config.contexts.filter((context) => {
+  const ownedContexts = config.contexts.filter((context) => {
     const ownerExtension = readOwnerExtension(context);
     if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
     const names = ownedEntryNames(context);
@@ -98,24 +98,28 @@ export function removeClusters(
       (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))
     );
   });
-  if (ours.length === 0) return { text, contexts: [], current: config.current };
+  if (ownedContexts.length === 0) return { text, contexts: [], current: config.current };
   /** The user contexts that belong to the removed clusters. */
-  const users = userContexts(config, ours);
-  const remaining = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
+  const users = userContexts(config, ownedContexts);
+  const remaining = config.contexts.filter((context) => !ownedContexts.includes(context) && !users.includes(context));
   /** Follows the chain of previous contexts to the first context that is not being removed. */
   const findSurvivingContext = (name: string | undefined): string => {
     const seen = new Set<string>();
-    for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
-      seen.add(at);
-      if (findByName(remaining, at)) return at;
+    for (
+      let current = name;
+      current && !seen.has(current);
+      current = readOwnerExtension(findByName(ownedContexts, current))?.previousContext
+    ) {
+      seen.add(current);
+      if (findByName(remaining, current)) return current;
     }
     return "";
   };
-  for (const context of ours) remove(document, context);
+  for (const context of ownedContexts) remove(document, context);
   removeUsers(document, users);
   for (const context of remaining) {
     const ownerExtension = readOwnerExtension(context);
-    if (ownerExtension?.previousContext && findByName(ours, ownerExtension.previousContext))
+    if (ownerExtension?.previousContext && findByName(ownedContexts, ownerExtension.previousContext))
       document.put("contexts", String(context.name), "context", {
         ...itemFields(context, "context"),
         extensions: withOwnerExtension(context, {
@@ -125,10 +129,14 @@ export function removeClusters(
       });
   }
   const selected = findByName(users, config.current);
-  const from = selected ? ours.find((context) => isUserOf(selected, [context]))?.name : config.current;
-  const current = findByName(ours, from) ? findSurvivingContext(from) : config.current;
+  const from = selected ? ownedContexts.find((context) => isUserOf(selected, [context]))?.name : config.current;
+  const current = findByName(ownedContexts, from) ? findSurvivingContext(from) : config.current;
   if (current !== config.current) document.setCurrent(current ?? "");
-  return { text: document.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
+  return {
+    text: document.text(),
+    contexts: [...ownedContexts, ...users].map((context) => String(context.name)),
+    current,
+  };
 }
 
 /** Whether a kubeconfig contains only mockube entries. Returns false for an invalid kubeconfig. */

@@ -36,9 +36,9 @@ export const contextExtensions = (context: KubeconfigItem | undefined): readonly
 
 /** Reads mockube's extension from a context. Returns undefined if the context has none. */
 export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
-  const ours = contextExtensions(context).find((item) => item?.name === NAME);
-  if (!ours) return undefined;
-  const { state, pid, previousContext } = itemFields(ours, "extension") as Partial<
+  const ownerExtension = contextExtensions(context).find((item) => item?.name === NAME);
+  if (!ownerExtension) return undefined;
+  const { state, pid, previousContext } = itemFields(ownerExtension, "extension") as Partial<
     Record<keyof OwnerExtension, string>
   >;
   return { state, pid: pid === undefined ? undefined : Number(pid), previousContext };
@@ -61,8 +61,8 @@ export function chooseEntryNames(
       : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
   if (existingContext) return ownedEntryNames(existingContext) as KubeconfigNames;
   const preferred = preferredContextName(state);
-  for (let n = 1; ; n++) {
-    const name = n === 1 ? preferred : `${preferred}-${n}`;
+  for (let suffix = 1; ; suffix++) {
+    const name = suffix === 1 ? preferred : `${preferred}-${suffix}`;
     if (isNameAvailable(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };
   }
 }

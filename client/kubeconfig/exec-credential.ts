@@ -107,11 +107,11 @@ function runPlugin(
   info: string,
   interactive: boolean,
 ): Promise<string> {
-  const more = Object.fromEntries(env.map(({ name, value }) => [name, value]));
+  const extraEnv = Object.fromEntries(env.map(({ name, value }) => [name, value]));
   return new Promise((resolve, reject) => {
     const fail = (reason: string, hint?: string): void => reject(new CredentialError(`exec: ${reason}`, hint));
     const child = spawn(command, args, {
-      env: { ...process.env, ...more, KUBERNETES_EXEC_INFO: info },
+      env: { ...process.env, ...extraEnv, KUBERNETES_EXEC_INFO: info },
       stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
     });
     let text = "";

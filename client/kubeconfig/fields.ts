@@ -12,23 +12,23 @@ interface FieldLocation {
 }
 interface FieldReader<T> {
   /** The type as Go prints it. */
-  readonly go: string;
+  readonly goType: string;
   /** Reads the value; undefined and null give Go's zero value. */
   read(value: unknown, location: FieldLocation): T;
 }
 type FieldValue<R> = R extends FieldReader<infer T> ? T : never;
 
-function mismatch(value: unknown, { struct, path }: FieldLocation, go: string): KubeconfigError {
+function mismatch(value: unknown, { struct, path }: FieldLocation, goType: string): KubeconfigError {
   return new KubeconfigError(
-    `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${go}`,
+    `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${goType}`,
   );
 }
 
-const scalar = <T extends string | boolean>(go: string, zero: T): FieldReader<T> => ({
-  go,
+const scalar = <T extends string | boolean>(goType: string, zero: T): FieldReader<T> => ({
+  goType,
   read(value, location) {
     if (value === undefined || value === null) return zero;
-    if (typeof value !== typeof zero) throw mismatch(value, location, go);
+    if (typeof value !== typeof zero) throw mismatch(value, location, goType);
     return value as T;
   },
 });
@@ -37,7 +37,7 @@ const flag = scalar<boolean>("bool", false);
 
 /** Decodes a base64 field. */
 const bytes: FieldReader<Buffer> = {
-  go: "[]uint8",
+  goType: "[]uint8",
   read(value, location) {
     const read = canonicalBase64(text.read(value, location));
     if (typeof read !== "string") throw new KubeconfigError(String(read.reason));
@@ -46,10 +46,10 @@ const bytes: FieldReader<Buffer> = {
 };
 
 const list = <T>(item: FieldReader<T>): FieldReader<readonly T[]> => ({
-  go: `[]${item.go}`,
+  goType: `[]${item.goType}`,
   read(value, location) {
     if (value === undefined || value === null) return [];
-    if (!Array.isArray(value)) throw mismatch(value, location, this.go);
+    if (!Array.isArray(value)) throw mismatch(value, location, this.goType);
     return value.map((element) => item.read(element, location));
   },
 });
@@ -58,10 +58,10 @@ const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 const map = <T>(item: FieldReader<T>): FieldReader<Readonly<Record<string, T>>> => ({
-  go: `map[string]${item.go}`,
+  goType: `map[string]${item.goType}`,
   read(value, location) {
     if (value === undefined || value === null) return {};
-    if (!isMap(value)) throw mismatch(value, location, this.go);
+    if (!isMap(value)) throw mismatch(value, location, this.goType);
     return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, item.read(element, location)]));
   },
 });
@@ -70,17 +70,17 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
   name: string,
   fields: F,
 ): FieldReader<{ readonly [K in keyof F]: FieldValue<F[K]> }> => ({
-  go: `v1.${name}`,
+  goType: `v1.${name}`,
   read(value, location) {
-    if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, location, this.go);
+    if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, location, this.goType);
     const input = value ?? {};
-    const at = (field: string): FieldLocation => ({
+    const fieldLocation = (field: string): FieldLocation => ({
       struct: name,
       path: location.path === "" ? field : `${location.path}.${field}`,
     });
     const read = Object.entries(fields).map(([field, type]) => [
       field,
-      type.read(Object.hasOwn(input, field) ? input[field] : undefined, at(field)),
+      type.read(Object.hasOwn(input, field) ? input[field] : undefined, fieldLocation(field)),
     ]);
     return Object.fromEntries(read) as { [K in keyof F]: FieldValue<F[K]> };
   },
@@ -88,10 +88,10 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
 
 /** Wraps a reader for a Go pointer field, so that a missing value yields undefined. */
 const optional = <T>(type: FieldReader<T>): FieldReader<T | undefined> => ({
-  go: type.go,
+  goType: type.goType,
   read: (value, location) => (value === undefined || value === null ? undefined : type.read(value, location)),
 });
-const anything: FieldReader<unknown> = { go: "runtime.RawExtension", read: (value) => value };
+const anything: FieldReader<unknown> = { goType: "runtime.RawExtension", read: (value) => value };
 
 const CLUSTER = struct("Cluster", {
   server: text,

@@ -121,11 +121,11 @@ function replaceIfUnchanged(
 async function withFileLocks<T>(files: readonly string[], deadline: number, action: () => T): Promise<T> {
   const locks = [...new Set(files)].sort().map((file) => `${file}.lock`);
   for (;;) {
-    const taken: string[] = [];
+    const acquiredLocks: string[] = [];
     try {
       for (const lock of locks) {
         fs.closeSync(fs.openSync(lock, "wx", 0o600));
-        taken.push(lock);
+        acquiredLocks.push(lock);
       }
       return action();
     } catch (error) {
@@ -135,7 +135,7 @@ async function withFileLocks<T>(files: readonly string[], deadline: number, acti
         throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
     } finally {
       // Use `force`, because another program that waited for the lock may have removed the folder.
-      for (const lock of taken) fs.rmSync(lock, { force: true });
+      for (const lock of acquiredLocks) fs.rmSync(lock, { force: true });
     }
     await sleep(LOCK_PAUSE_MS);
   }

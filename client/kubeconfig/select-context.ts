@@ -125,7 +125,7 @@ function validateExecConfig(name: string, exec: ExecConfig, hasProvider: boolean
   ];
 }
 
-function validateReadable(what: string, file: string, name: string): string[] {
+function validateReadable(description: string, file: string, name: string): string[] {
   if (!file) return [];
   try {
     accessSync(file, constants.R_OK);
@@ -133,6 +133,6 @@ function validateReadable(what: string, file: string, name: string): string[] {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const reason = code === "ENOENT" ? "no such file or directory" : code === "EACCES" ? "permission denied" : message;
-    return [`unable to read ${what} ${file} for ${name} due to open ${file}: ${reason}`];
+    return [`unable to read ${description} ${file} for ${name} due to open ${file}: ${reason}`];
   }
 }

@@ -51,13 +51,13 @@ export function errorFromResponse(
   const status = parseStatus(text);
   if (status) return new ApiError({ ...status, code: status.code ?? code });
   const { group, resource } = ref;
-  const about = [method.toLowerCase(), qualifiedResource(ref), name].filter(Boolean).join(" ");
+  const requestSummary = [method.toLowerCase(), qualifiedResource(ref), name].filter(Boolean).join(" ");
   return new UnexpectedResponse({
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
     status: "Failure",
-    message: responseErrorText(code, type, text, about),
+    message: responseErrorText(code, type, text, requestSummary),
     reason: "",
     details: {
       ...(name && { name }),

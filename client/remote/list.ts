@@ -34,10 +34,14 @@ export const isExpired = (error: unknown): boolean => error instanceof ApiError 
 /** Returns the query of a list or watch. */
 export function listQuery(
   { labelSelector, fieldSelector }: ClientListOptions,
-  more: Readonly<Record<string, string>>,
+  extraQuery: Readonly<Record<string, string>>,
 ): string {
   return String(
-    new URLSearchParams({ ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }), ...more }),
+    new URLSearchParams({
+      ...(labelSelector && { labelSelector }),
+      ...(fieldSelector && { fieldSelector }),
+      ...extraQuery,
+    }),
   );
 }
 

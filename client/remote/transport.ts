@@ -71,22 +71,22 @@ export function createTransport(
   const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
 
   const open = async (
-    { host: to, port: at, isSecure }: ProxyEndpoint,
+    { host: to, port: proxyPort, isSecure }: ProxyEndpoint,
     issued: ExecCredential | undefined,
     over?: Socket,
   ): Promise<Socket> => {
     const name = access.servername ?? to;
     const socket = isSecure
       ? connectTls({
-          ...(over ? { socket: over } : { host: to, port: at }),
+          ...(over ? { socket: over } : { host: to, port: proxyPort }),
           secureContext: contexts(issued),
           rejectUnauthorized: !access.insecure,
           servername: isIP(name) ? "" : name,
           checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
           ALPNProtocols: ["http/1.1"],
         })
-      : connectTcp({ host: to, port: at });
-    const timeoutError = Object.assign(new Error(`${to}:${at} does not answer`), { code: "ETIMEDOUT" });
+      : connectTcp({ host: to, port: proxyPort });
+    const timeoutError = Object.assign(new Error(`${to}:${proxyPort} does not answer`), { code: "ETIMEDOUT" });
     const timer = setTimeout(() => socket.destroy(timeoutError), DIAL_TIMEOUT_MS);
     try {
       await once(socket, isSecure ? "secureConnect" : "connect");
@@ -154,7 +154,7 @@ export function createTransport(
       // Set Content-Length explicitly. Node omits it for DELETE, so the server would parse the body as the next
       // request.
       const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
-      const all = {
+      const allHeaders = {
         host,
         ...length,
         ...headers,
@@ -166,7 +166,7 @@ export function createTransport(
         issued,
         method,
         path: prefix + path,
-        headers: all,
+        headers: allHeaders,
         timeout: timeoutMs,
       };
       const response = await send(options, body, signal);

@@ -14,9 +14,9 @@ export function exponentialBackoff(base = 5, max = 1_000_000): Backoff {
   const counts = new Map<string, number>();
   return {
     next(key) {
-      const n = counts.get(key) ?? 0;
-      counts.set(key, n + 1);
-      return Math.min(base * 2 ** n, max);
+      const count = counts.get(key) ?? 0;
+      counts.set(key, count + 1);
+      return Math.min(base * 2 ** count, max);
     },
     forget: (key) => void counts.delete(key),
     failures: (key) => counts.get(key) ?? 0,

@@ -184,8 +184,8 @@ export function createWorkQueue(
 }
 
 /** Combines stop functions, which run in order, into a running controller. */
-export const stoppable = (...stops: readonly (() => void)[]): RunningController => ({
+export const stoppable = (...cleanups: readonly (() => void)[]): RunningController => ({
   stop() {
-    for (const stop of stops) stop();
+    for (const stop of cleanups) stop();
   },
 });

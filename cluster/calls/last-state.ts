@@ -17,8 +17,8 @@ export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiOb
   // kubectl apply copies the whole object into an annotation
   const { "kubectl.kubernetes.io/last-applied-configuration": _, ...others } = metadata.annotations ?? {};
   const annotations = Object.keys(others).length > 0 ? others : undefined;
-  const shown = { metadata: { generation, deletionTimestamp, finalizers, labels, annotations }, ...fields };
-  return Object.entries(shown)
+  const summary = { metadata: { generation, deletionTimestamp, finalizers, labels, annotations }, ...fields };
+  return Object.entries(summary)
     .map(([name, value]) => {
       const text = oneLine(`${name}: ${stringifyLossless(isSecret && name === "data" ? hideValues(value) : value)}`);
       const max = name === "spec" ? MAX_SPEC_LENGTH : MAX_FIELD_LENGTH;

@@ -78,8 +78,8 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       const idleMs = durationParameter(query, "idle") ?? IDLE_MS;
       if (idleMs === 0) throw badRequest("a fork's lifetime must be greater than zero");
       if (family.size >= MAX_FORKS) {
-        const why = `the limit of ${family.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
-        throw customError(429, "TooManyRequests", why);
+        const message = `the limit of ${family.size} forks has been reached: delete some with DELETE /mockube/forks?id=ID`;
+        throw customError(429, "TooManyRequests", message);
       }
       return createLeasedFork(idleMs, parseViaParameter(query));
     },

@@ -49,12 +49,12 @@ export function serverNames(
   extraNames: readonly string[] = [],
   getHostNames = localHostNames,
 ): ServerNames {
-  const all = [host, ...extraNames.map(normalizeHost)].filter((entry) => !isUnspecifiedAddress(entry));
-  if (isUnspecifiedAddress(host)) all.push(...getHostNames(), ...CONTAINER_HOST_NAMES);
+  const names = [host, ...extraNames.map(normalizeHost)].filter((entry) => !isUnspecifiedAddress(entry));
+  if (isUnspecifiedAddress(host)) names.push(...getHostNames(), ...CONTAINER_HOST_NAMES);
   const isAddress = (entry: string): boolean => isIP(entry) !== 0;
-  const addresses = all.filter(isAddress).map((entry) => entry.split("%")[0]);
+  const addresses = names.filter(isAddress).map((entry) => entry.split("%")[0]);
   return {
-    names: [...new Set([...NAMES, ...all.filter((entry) => !isAddress(entry))])],
+    names: [...new Set([...NAMES, ...names.filter((entry) => !isAddress(entry))])],
     addresses: [...new Set([...ADDRESSES, ...addresses])],
   };
 }

@@ -47,12 +47,12 @@ function checkJwksUri(uri: string): void {
 }
 
 /** Reads a file of keys. Throws if it cannot be read or has no keys. */
-async function readKeyFile<T>(file: string, what: string, parse: (text: string) => T): Promise<T> {
+async function readKeyFile<T>(file: string, description: string, parse: (text: string) => T): Promise<T> {
   try {
     return parse(decodeText(await readFile(file)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") throw error;
-    throw new Error(`error reading ${what} key file ${file}: ${(error as Error).message}`);
+    throw new Error(`error reading ${description} key file ${file}: ${(error as Error).message}`);
   }
 }
 
@@ -64,8 +64,8 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
     serviceAccountSigningKeyFile: file,
     serviceAccountJwksUri: jwksUri,
   } = options;
-  const [first = DEFAULT_AUDIENCES[0], ...others] = serviceAccountIssuer;
-  const issuers: TokenSettings["issuers"] = [first, ...others];
+  const [first = DEFAULT_AUDIENCES[0], ...otherIssuers] = serviceAccountIssuer;
+  const issuers: TokenSettings["issuers"] = [first, ...otherIssuers];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
   const providedKey = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);

@@ -20,7 +20,7 @@ import type { InProcessConnection } from "../../server/http/tls-terminator.js";
 import { API_ADDRESS } from "../components/bootstrap.js";
 import { createKubeletServer, type KubeletServer, type KubeletServerOptions } from "./kubelet-server.js";
 
-interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "room"> {
+interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "volumeUsage"> {
   /** Returns the bytes used by a PersistentVolume, or undefined if the volume is part of the node's disk. */
   usedBy(volume: PersistentVolume, node: string): number | undefined;
 }
@@ -39,7 +39,7 @@ export function createNodeServers(
 ): NodeServers {
   const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
   const volumeUsageOn =
-    (node: string): KubeletHost["room"] =>
+    (node: string): KubeletHost["volumeUsage"] =>
     (namespace, claim) => {
       const name = informers().informer<PersistentVolumeClaim>(CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
       const volume = informers().informer<PersistentVolume>(VOLUMES).get("", name);
@@ -56,7 +56,7 @@ export function createNodeServers(
     return (
       node && {
         ...sharedHost,
-        room: volumeUsageOn(name),
+        volumeUsage: volumeUsageOn(name),
         node,
         pods: [...pods(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
       }

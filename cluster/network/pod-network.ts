@@ -68,7 +68,7 @@ const isDnsAddress = (address: string, port: number): boolean =>
 export function createNetwork({
   informers,
   dnsAddress,
-  queryDns: ask,
+  queryDns,
   api,
   podAtAddress,
   ...rest
@@ -100,7 +100,7 @@ export function createNetwork({
   return {
     options: {
       ask: async (message, from) =>
-        getComponents().policies.allows(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
+        getComponents().policies.allows(from, NAME_SERVER, "UDP") ? queryDns(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
         // the built-in DNS server answers, unless the Service has one of the user's simulated pods as an endpoint
@@ -109,10 +109,10 @@ export function createNetwork({
           isClusterDns && typeof route === "object" && route.places.some(({ address }) => isUserPod(address));
         return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
       },
-      answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
+      answers: ({ address, port }) => (isDnsAddress(address, port) ? queryDns : undefined),
       lets: (...args) => getComponents().policies.allows(...args),
       host(address, port, from) {
-        if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, ask);
+        if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, queryDns);
         const apiListener = api();
         if (apiListener && port === apiListener.port && (apiListener.addresses?.() ?? [API_ADDRESS]).includes(address))
           return (connection) => apiListener.accept(connection);

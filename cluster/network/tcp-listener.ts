@@ -55,11 +55,11 @@ export function listenTcp(
 
 /** Copies data in both directions until both sides have ended. An error on one side closes the other. */
 export function pipeBothWays(socket: Socket, inner: Duplex): void {
-  const ends = [
+  const directions = [
     [socket, inner],
     [inner, socket],
   ] as const;
-  for (const [source, destination] of ends) {
+  for (const [source, destination] of directions) {
     source.on("error", () => destination.destroy());
     // after a clean end, leave the destination open so that it can flush
     source.on("close", () => source.readableEnded || destination.destroy());

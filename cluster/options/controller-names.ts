@@ -86,10 +86,10 @@ export function createControllerFilter(selection: boolean | readonly string[]): 
   if (typeof selection === "boolean") return () => selection;
   const enabled = new Set<string>();
   const disabled = new Set<string>();
-  let all = false;
+  let includesAll = false;
   for (const text of selection) {
     if (text === "*" || text === "all") {
-      all = true;
+      includesAll = true;
       continue;
     }
     const name = CANONICAL_NAMES.get(text.replace(/^-/, ""));
@@ -100,7 +100,9 @@ export function createControllerFilter(selection: boolean | readonly string[]): 
     (text.startsWith("-") ? disabled : enabled).add(name);
   }
   // a name in the list wins over `-NAME`. Source: IsControllerEnabled
-  const runs = Object.keys(KNOWN_CONTROLLERS).filter((name) => enabled.has(name) || (all && !disabled.has(name)));
+  const runs = Object.keys(KNOWN_CONTROLLERS).filter(
+    (name) => enabled.has(name) || (includesAll && !disabled.has(name)),
+  );
   const components = new Set(runs.map((name) => KNOWN_CONTROLLERS[name].component));
   if (components.size > 0) components.add("external-addresses");
   return (component) => components.has(component);

@@ -98,12 +98,12 @@ export function* findOptionProblems(
     const path = prefix + name;
     if (!Object.hasOwn(rules, name)) {
       const suggestion = nestedOptionHint(name, names) || didYouMean(name, names);
-      const all = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
+      const optionList = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
       yield {
         path,
         isForeign: suggestion === "",
         isTolerated: false,
-        text: `${owner} has no option ${JSON.stringify(path)}.${all}${suggestion}`,
+        text: `${owner} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
       };
       continue;
     }

@@ -255,16 +255,16 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
 }
 
 /**
- * Validates options without backward-compatible leniency, for calls added after the first release. `without` lists
+ * Validates options without backward-compatible leniency, for calls added after the first release. `excluded` lists
  * options that the call rejects.
  */
 export function validateOptionsStrictly(
   call: string,
   options: object,
-  without: readonly (keyof ClusterOptions)[] = [],
+  excluded: readonly (keyof ClusterOptions)[] = [],
 ): void {
   const rules = Object.fromEntries(
-    Object.entries(OPTIONS).filter(([name]) => !without.includes(name as keyof ClusterOptions)),
+    Object.entries(OPTIONS).filter(([name]) => !excluded.includes(name as keyof ClusterOptions)),
   );
   for (const { text } of findOptionProblems(options, rules, call)) throw new TypeError(text);
 }

@@ -217,7 +217,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       for (const controller of running.reverse()) controller.stop();
       await sharing.stop();
     });
-    await sharing.begun;
+    await sharing.firstRun;
     return {
       created,
       address,

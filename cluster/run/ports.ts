@@ -45,7 +45,7 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
       .handle({ add: changed, update: changed, delete: (object) => setObjectPorts(object, []) });
   }
 
-  const stops = [
+  const cleanups = [
     watch<Service>(SERVICES, ({ spec }) => spec?.ports),
     watch<EndpointSlice>(ENDPOINT_SLICES, ({ ports }) => ports),
   ];
@@ -55,7 +55,7 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
       return sorted;
     },
     stop() {
-      for (const stop of stops) stop();
+      for (const stop of cleanups) stop();
     },
   };
 }

@@ -7,8 +7,8 @@ import { isSameFolder } from "../../client/local-machine.js";
 /** Reads the administrator's connection from a state folder's kubeconfig, whose current context may be another user's. */
 export async function readAdminConnection(folder: string): Promise<AdminConnection> {
   const file = path.join(folder, "kubeconfig");
-  const own = readContexts(file).contexts.find(({ owner }) => owner?.state && isSameFolder(owner.state, folder));
-  const { url, ca = "", token = "", cert, key } = await readKubeconfig(file, own?.name);
+  const ownContext = readContexts(file).contexts.find(({ owner }) => owner?.state && isSameFolder(owner.state, folder));
+  const { url, ca = "", token = "", cert, key } = await readKubeconfig(file, ownContext?.name);
   return {
     server: url,
     ca: String(ca),

@@ -11,13 +11,13 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
   const folder = path.dirname(file);
   await mkdir(folder, { recursive: true });
   const temporary = `${file}.${process.pid}`;
-  const written = await open(temporary, "w", 0o600);
+  const handle = await open(temporary, "w", 0o600);
   try {
-    await written.writeFile(text);
+    await handle.writeFile(text);
     // flush before renaming, or a crash could leave the file without its content
-    await syncFile(written);
+    await syncFile(handle);
   } finally {
-    await written.close();
+    await handle.close();
   }
   await rename(temporary, file);
   await syncFolder(folder);

@@ -29,12 +29,12 @@ export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "c
  * Converts the argument of `apply` to values that can be sent to the thread. Objects with their own `toJSON` use it
  * here.
  */
-function toCloneable(what: unknown): unknown {
-  if (Array.isArray(what)) return what.map(toCloneable);
-  if (typeof what !== "object" || what === null || ArrayBuffer.isView(what)) return what;
-  if ("href" in what && "protocol" in what)
-    return what.protocol === "file:" ? fileURLToPath(what as URL) : String(what.href);
-  return JSON.parse(jsonText(toPlainJson(what)).text);
+function toCloneable(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(toCloneable);
+  if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+  if ("href" in value && "protocol" in value)
+    return value.protocol === "file:" ? fileURLToPath(value as URL) : String(value.href);
+  return JSON.parse(jsonText(toPlainJson(value)).text);
 }
 
 /** Creates the main thread's proxy for a cluster. `kubeconfigPath` is the path given in the `kubeconfig` option. */
@@ -49,9 +49,9 @@ export function createThreadClusterProxy(
 
   /** Creates an error whose stack begins at the caller, not inside this module. */
   // biome-ignore lint/complexity/noBannedTypes: any function will do for V8
-  const captureCallSite = (below: Function): Error => {
+  const captureCallSite = (callee: Function): Error => {
     const caller = new Error();
-    Error.captureStackTrace(caller, below);
+    Error.captureStackTrace(caller, callee);
     return caller;
   };
   // biome-ignore lint/suspicious/noExplicitAny: the types are those of the cluster there

@@ -130,11 +130,11 @@ export class FileTree {
   }
 
   /**
-   * Resolves a path, following a final symlink if `follow` is set. Throws ENOENT, ENOTDIR, EACCES, ELOOP or
+   * Resolves a path, following a final symlink if `followLinks` is set. Throws ENOENT, ENOTDIR, EACCES, ELOOP or
    * ENAMETOOLONG.
    */
-  find(user: LookupCredentials, from: string, path: string, follow = true): MountedNode {
-    const { place } = this.walk(user, from, path, follow);
+  find(user: LookupCredentials, from: string, path: string, followLinks = true): MountedNode {
+    const { place } = this.walk(user, from, path, followLinks);
     if (!place) throw new SystemError("ENOENT");
     return place;
   }
@@ -147,10 +147,10 @@ export class FileTree {
     user: LookupCredentials,
     from: string,
     path: string,
-    follow: boolean,
+    followLinks: boolean,
     noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
   ): DirectoryEntry {
-    const { folder, name, place } = this.walk(user, from, path, follow);
+    const { folder, name, place } = this.walk(user, from, path, followLinks);
     if (!folder) throw new SystemError(noParentError);
     return { folder, name, place };
   }
@@ -218,8 +218,8 @@ export class FileTree {
   }
 
   /** Resolves a path whose last component may be missing. Throws the same errors as `find`. */
-  walk(user: LookupCredentials, from: string, path: string, follow: boolean): PathEnd {
-    const result = this.tryWalk(user, from, path, follow);
+  walk(user: LookupCredentials, from: string, path: string, followLinks: boolean): PathEnd {
+    const result = this.tryWalk(user, from, path, followLinks);
     if (typeof result === "string") throw new SystemError(result);
     return result;
   }
@@ -228,7 +228,7 @@ export class FileTree {
    * Like `walk`, but returns errors instead of throwing them, because a PATH search misses often and exceptions are
    * slow.
    */
-  tryWalk(user: LookupCredentials, from: string, path: string, follow: boolean): PathEnd | Errno {
+  tryWalk(user: LookupCredentials, from: string, path: string, followLinks: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
     if (path.includes("\0")) return "EINVAL";
     if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
@@ -257,7 +257,7 @@ export class FileTree {
         return "ENOENT";
       }
       if (location.node.kind !== "link") ancestors.push(location);
-      else if (remaining.length > 0 || follow) {
+      else if (remaining.length > 0 || followLinks) {
         if (++links > MAX_LINKS) return "ELOOP";
         const target = readLinkTarget(location.node, user);
         if (target.startsWith("/")) ancestors.length = 1;

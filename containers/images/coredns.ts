@@ -9,8 +9,8 @@ const PORT = 53;
 
 /** The path in `-conf FILE` or `-conf=FILE`. */
 function findCorefilePath(args: readonly string[]): string {
-  const at = args.findIndex((word) => /^--?conf(=|$)/.test(word));
-  return at < 0 ? "Corefile" : (/=(.*)/s.exec(args[at])?.[1] ?? args[at + 1] ?? "");
+  const index = args.findIndex((word) => /^--?conf(=|$)/.test(word));
+  return index < 0 ? "Corefile" : (/=(.*)/s.exec(args[index])?.[1] ?? args[index + 1] ?? "");
 }
 
 const readTextFile = ({ files }: Process, path: string): string =>

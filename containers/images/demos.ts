@@ -60,9 +60,9 @@ const whoami: Program = async (process) => {
   await logLine(process, `Starting up on port ${flags.port}`);
   const handleRequest: WebHandler = (request, { machine }) => {
     const { method, target, version, from, headers } = request;
-    const named = flags.name ? [`Name: ${flags.name}`] : [];
+    const nameLines = flags.name ? [`Name: ${flags.name}`] : [];
     const head = [
-      ...named,
+      ...nameLines,
       `Hostname: ${machine.hostname}`,
       "IP: 127.0.0.1",
       "IP: ::1",
@@ -70,9 +70,11 @@ const whoami: Program = async (process) => {
       `RemoteAddr: ${from}`,
     ];
     const otherHeaders = canonicalHeaders(request).filter(([name]) => name !== "Host");
-    const shown = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
+    const headerLines = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
     return createTextResponse(
-      [...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...shown, "", ""].join("\n"),
+      [...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...headerLines, "", ""].join(
+        "\n",
+      ),
     );
   };
   return serveUntilStopped(process, Number(flags.port), handleRequest, GO_STOPPED);

@@ -54,14 +54,14 @@ function logTime(ms: number): string {
 }
 
 function serveFile({ files }: Process, { root, identity }: Listener, path: string, host: string): WebResponse {
-  const at = root + path;
-  const kind = files.kind(at);
+  const filePath = root + path;
+  const kind = files.kind(filePath);
   if (kind === "directory" && !path.endsWith("/"))
     return errorPage(301, `${identity ? "https" : "http"}://${host}${path}/`);
-  const found = kind === "directory" ? `${at}index.html` : at;
+  const found = kind === "directory" ? `${filePath}index.html` : filePath;
   if (files.kind(found) === undefined) {
     if (kind !== "directory") return errorPage(404);
-    const items = files.names(at).map((name) => `<li><a href="${encodeURI(name)}"> ${name}</a></li>\n`);
+    const items = files.names(filePath).map((name) => `<li><a href="${encodeURI(name)}"> ${name}</a></li>\n`);
     const text = `<html>\n <head>\n  <title>Index of ${path}</title>\n </head>\n <body>\n<h1>Index of ${path}</h1>\n<ul>${items.join("")}</ul>\n</body></html>\n`;
     return { headers: { "Content-Type": "text/html;charset=ISO-8859-1" }, body: text };
   }

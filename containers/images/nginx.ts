@@ -214,14 +214,15 @@ async function serve(process: Process, path: string, { version, isAlpine }: Ngin
 const SIGNALS = { stop: "TERM", quit: "QUIT", reload: "HUP", reopen: "USR1" } as const;
 
 /** Signals the master process, as in `nginx -s reload`. */
-async function sendSignal(process: Process, what: string, path: string): Promise<number> {
-  if (!Object.hasOwn(SIGNALS, what)) return writeAndReturn(process.stderr, `nginx: invalid option: "-s ${what}"\n`, 1);
+async function sendSignal(process: Process, signalName: string, path: string): Promise<number> {
+  if (!Object.hasOwn(SIGNALS, signalName))
+    return writeAndReturn(process.stderr, `nginx: invalid option: "-s ${signalName}"\n`, 1);
   const file = pidFile(readConfig(process.files, path));
   if (process.files.kind(file) !== "file")
     return writeAndReturn(process.stderr, `nginx: [error] open() "${file}" failed (2: No such file or directory)\n`, 1);
   await notice(process, "signal process started");
   const pid = Number(Buffer.from(process.files.read(file)).toString());
-  return process.machine.signal(pid, SIGNALS[what as keyof typeof SIGNALS]) ? 0 : 1;
+  return process.machine.signal(pid, SIGNALS[signalName as keyof typeof SIGNALS]) ? 0 : 1;
 }
 
 /** Whether nginx stays in the foreground, because `-g` or the configuration says `daemon off`. */
@@ -240,8 +241,8 @@ const nginx =
     );
     const path = value("c") ?? CONFIG_FILE;
     if (has("v") || has("V")) {
-      const more = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
-      return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${more}`);
+      const buildInfo = has("V") ? `built by ${compilerOf(build.version, build.isAlpine)}\n` : "";
+      return writeAndReturn(process.stderr, `nginx version: nginx/${build.version}\n${buildInfo}`);
     }
     const signal = value("s");
     try {

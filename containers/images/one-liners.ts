@@ -29,8 +29,9 @@ const PRINTS =
 
 /** The output of a recognized one-liner, or undefined if it needs a real interpreter. */
 export function evaluateOneLiner(command: readonly string[]): string | undefined {
-  const at = command.findIndex((word) => FLAG.test(word));
-  const [, verb, double, end = "", single, number, digits] = PRINTS.exec(at < 1 ? "" : (command[at + 1] ?? "")) ?? [];
+  const index = command.findIndex((word) => FLAG.test(word));
+  const [, verb, double, end = "", single, number, digits] =
+    PRINTS.exec(index < 1 ? "" : (command[index + 1] ?? "")) ?? [];
   if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
   const text = double ?? single ?? number ?? pi(Number(digits));
   // perl and php print no newline by themselves

@@ -60,9 +60,9 @@ const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|
  * /usr/bin.
  */
 export function packages(preinstalled: readonly string[] = []): FolderEntry {
-  const all = new Set(Object.values(PACKAGES).flat());
+  const programs = new Set(Object.values(PACKAGES).flat());
   const executables = Object.fromEntries(
-    [...all].map((name) => [name, executable(PACKAGED_VARIANTS[name] ?? COMMANDS[name] ?? unsimulatedStub)]),
+    [...programs].map((name) => [name, executable(PACKAGED_VARIANTS[name] ?? COMMANDS[name] ?? unsimulatedStub)]),
   );
   const installedCommands = preinstalled.flatMap((name) => PACKAGES[name]).map((name) => [name, executables[name]]);
   return folder({

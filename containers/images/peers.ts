@@ -41,8 +41,8 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
   };
   connection.setEncoding("utf8");
   connection.on("error", () => connection.destroy());
-  connection.on("data", (more: string) => {
-    text += more;
+  connection.on("data", (chunk: string) => {
+    text += chunk;
     const lines = text.split("\n");
     text = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) read(line);

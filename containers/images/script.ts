@@ -54,12 +54,12 @@ class Outline implements Script {
   }
 
   private simple(words: readonly ShellWord[]): void {
-    const plain = words.map((word) => word.plain ?? "$");
-    while (PREFIXES.has(plain[0]) && plain.length > 1) {
-      plain.shift();
-      while (/^-|^\w+=/.test(plain[0] ?? "")) plain.shift();
+    const literalWords = words.map((word) => word.plain ?? "$");
+    while (PREFIXES.has(literalWords[0]) && literalWords.length > 1) {
+      literalWords.shift();
+      while (/^-|^\w+=/.test(literalWords[0] ?? "")) literalWords.shift();
     }
-    if (plain.length > 0) this.commands.push(plain);
+    if (literalWords.length > 0) this.commands.push(literalWords);
     for (const word of words) this.word(word);
   }
 

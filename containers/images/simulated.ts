@@ -17,10 +17,10 @@ const greetingOf = (args: readonly string[]): string =>
   `mockube simulates this container: ${formatCommandLine({ args })}\n`;
 
 /** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
-export const skipped = (process: Process, what = formatCommandLine(process)): Promise<number> =>
+export const skipped = (process: Process, description = formatCommandLine(process)): Promise<number> =>
   process.skip(process.args[0])
-    ? writeAndReturn(process.stderr, `${notSimulatedMessage(what)}, and was skipped\n`)
-    : writeAndReturn(process.stderr, `${notSimulatedMessage(what)}\n`, UNSIMULATED_CODE);
+    ? writeAndReturn(process.stderr, `${notSimulatedMessage(description)}, and was skipped\n`)
+    : writeAndReturn(process.stderr, `${notSimulatedMessage(description)}\n`, UNSIMULATED_CODE);
 
 /** Answers an HTTP request, and closes other connections. */
 function respondAsPlaceholder(connection: Duplex, text: string): void {

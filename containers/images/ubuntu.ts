@@ -22,12 +22,13 @@ const codename = (name: string): string => name.split(" ")[0].toLowerCase();
 export const UBUNTU: ImageCatalogue = {
   "library/ubuntu": (tag) => {
     const found = RELEASES.find(([version, , name]) => tag.startsWith(version) || tag.startsWith(codename(name)));
-    const [version, full, name, debian] = found ?? RELEASES.find(([candidate]) => candidate === LATEST) ?? RELEASES[0];
+    const [version, fullVersion, name, debian] =
+      found ?? RELEASES.find(([candidate]) => candidate === LATEST) ?? RELEASES[0];
     const values = {
-      PRETTY_NAME: `Ubuntu ${full}`,
+      PRETTY_NAME: `Ubuntu ${fullVersion}`,
       NAME: "Ubuntu",
       VERSION_ID: version,
-      VERSION: `${full} (${name})`,
+      VERSION: `${fullVersion} (${name})`,
       VERSION_CODENAME: codename(name),
       ID: "ubuntu",
       ID_LIKE: "debian",

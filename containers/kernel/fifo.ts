@@ -37,8 +37,8 @@ const fifos = new WeakMap<object, Fifo>();
 /** Whether a reader would have to wait for a writer to open the pipe. */
 export const isFifoIdle = (pipe: object): boolean => fifos.get(pipe)?.isIdle ?? true;
 
-export function openFifo(pipe: object, how: Opening): Descriptor {
+export function openFifo(pipe: object, flags: Opening): Descriptor {
   const fifo = fifos.get(pipe) ?? new Fifo();
   fifos.set(pipe, fifo);
-  return fifo.open(how);
+  return fifo.open(flags);
 }

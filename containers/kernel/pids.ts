@@ -17,10 +17,10 @@ export class PidAllocator {
   }
 
   processes(): readonly ProcessInfo[] {
-    const all = [...this.kernels].flatMap((kernel) => kernel.containerProcesses());
+    const processes = [...this.kernels].flatMap((kernel) => kernel.containerProcesses());
     return [
       ...(this.pauseProcess ? [this.pauseProcess] : []),
-      ...(this.kernels.size > 1 ? all.sort((a, b) => a.pid - b.pid) : all),
+      ...(this.kernels.size > 1 ? processes.sort((a, b) => a.pid - b.pid) : processes),
     ];
   }
 }

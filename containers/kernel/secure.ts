@@ -115,12 +115,12 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
 
 /**
  * Returns a function that accepts TLS on a server's connections, and calls `ready` after each handshake. Plaintext
- * connections go to `plain`, or else get the same error as from a Go server. Throws TlsError, like `createTlsContext`.
+ * connections go to `onPlaintext`, or else get the same error as from a Go server. Throws TlsError, like `createTlsContext`.
  */
 export function createTlsAcceptor(
   identity: TlsIdentity,
   ready: (socket: Duplex) => void,
-  plain?: (connection: Duplex) => void,
+  onPlaintext?: (connection: Duplex) => void,
 ): (connection: Duplex) => void {
   const secureContext = createTlsContext(identity);
   const sniContexts = new Map<TlsIdentity, SecureContext>();
@@ -151,11 +151,11 @@ export function createTlsAcceptor(
       ready(socket);
     });
   };
-  if (!plain) return startHandshake;
+  if (!onPlaintext) return startHandshake;
   return (connection) =>
     peek(connection, (byte) => {
       if (byte === HANDSHAKE) return startHandshake(connection);
-      plain(connection);
+      onPlaintext(connection);
       connection.resume();
     });
 }

@@ -52,9 +52,12 @@ export class ContainerOutput implements ByteSink {
     const onWritten = (): void => {
       if (--pendingWrites === 0) done(true);
     };
-    const stops = [this.log.put(bytes, onWritten), ...readers.map((reader) => this.writeTo(reader, bytes, onWritten))];
+    const cancels = [
+      this.log.put(bytes, onWritten),
+      ...readers.map((reader) => this.writeTo(reader, bytes, onWritten)),
+    ];
     return () => {
-      for (const stop of stops) stop();
+      for (const stop of cancels) stop();
     };
   }
 

@@ -103,9 +103,9 @@ export function strftime(format: string, ms: number, zone = UTC): string {
   const expanded = format.replace(/%%|%[EO]?([cDFrRTxX])/g, (all, letter: string | undefined) =>
     letter ? COMPOSITE_DIRECTIVES[letter] : all,
   );
-  return expanded.replace(/%(:z|[-_0^]?[EO]?([a-zA-Z%]))/g, (all, spec: string, letter: string) => {
+  return expanded.replace(/%(:z|[-_0^]?[EO]?([a-zA-Z%]))/g, (match, spec: string, letter: string) => {
     if (spec === ":z") return formatOffset(zone).replace(/(..)$/, ":$1");
-    if (!Object.hasOwn(DIRECTIVES, letter)) return all;
+    if (!Object.hasOwn(DIRECTIVES, letter)) return match;
     const text = String(DIRECTIVES[letter](date, zone));
     if (spec.startsWith("-")) return text.replace(/^[0 ]+(?=.)/, "");
     if (spec.startsWith("_")) return text.replace(/^0+(?=.)/, (zeros) => " ".repeat(zeros.length));

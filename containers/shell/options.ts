@@ -36,8 +36,8 @@ export const parseOptionSpec = memoize((spec): ReadonlyMap<string, CommandOption
   const rules = new Map<string, CommandOptionRule>();
   for (const [, names, takes] of spec.matchAll(/([^\s:+]+)(:*)/g)) {
     if (/^--|,/.test(names)) {
-      const all = names.replace("--", "").split(",");
-      for (const name of all) rules.set(name, { name: all[0], takes });
+      const spellings = names.replace("--", "").split(",");
+      for (const name of spellings) rules.set(name, { name: spellings[0], takes });
     } else
       for (const [i, letter] of [...names].entries())
         rules.set(letter, { name: letter, takes: i === names.length - 1 ? takes : "" });

@@ -17,7 +17,7 @@ function applyRelative(from: number, text: string): number | undefined {
   let ms = from;
   const left = text.replace(
     /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi,
-    (all, count: string, unit: string, ago: string | undefined) => {
+    (match, count: string, unit: string, ago: string | undefined) => {
       const digits = count.replace(/\s/g, "");
       const times = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
       if (Object.hasOwn(UNITS, unit.toLowerCase())) ms += times * UNITS[unit.toLowerCase()] * 1000;
@@ -26,7 +26,7 @@ function applyRelative(from: number, text: string): number | undefined {
         if (/^month$/i.test(unit)) date.setUTCMonth(date.getUTCMonth() + times);
         else date.setUTCFullYear(date.getUTCFullYear() + times);
         ms = date.getTime();
-      } else return all;
+      } else return match;
       return "";
     },
   );
@@ -40,8 +40,8 @@ function parseNumericDate(text: string, year: number): number | undefined {
   const [, month, day, hour, minute, century = "", yy, seconds = "0"] =
     /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
   if (month === undefined) return undefined;
-  const full = yy === undefined ? year : Number(century ? century + yy : `${Number(yy) < 69 ? 20 : 19}${yy}`);
-  return Date.UTC(full, Number(month) - 1, Number(day), Number(hour), Number(minute), Number(seconds));
+  const fullYear = yy === undefined ? year : Number(century ? century + yy : `${Number(yy) < 69 ? 20 : 19}${yy}`);
+  return Date.UTC(fullYear, Number(month) - 1, Number(day), Number(hour), Number(minute), Number(seconds));
 }
 
 /** Returns milliseconds since the epoch, or undefined for an invalid date. `zone` is the default time zone. */
@@ -53,8 +53,8 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   const midnight = Math.floor((now + zoneOffsetMs) / 86_400_000) * 86_400_000 - zoneOffsetMs;
   const digits = parseNumericDate(trimmed, new Date(now + zoneOffsetMs).getUTCFullYear());
   if (digits !== undefined) return digits - zoneOffsetMs;
-  const [, first = "", others = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
-  if (first) return applyRelative(now + WORDS[first.toLowerCase()], others);
+  const [, first = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
+  if (first) return applyRelative(now + WORDS[first.toLowerCase()], remainder);
   const iso =
     /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(
       trimmed,

@@ -71,17 +71,18 @@ function extractStartupOptions(words: readonly string[]): {
   readonly startup: StartupOptions;
 } {
   const args = [...words];
-  const take = (name: string): boolean => {
-    const at = args.indexOf(name, 1);
+  const consumeFlag = (name: string): boolean => {
+    const index = args.indexOf(name, 1);
     // After the first operand, the word is an argument of the script rather than an option.
-    const isOption = at > 0 && args.slice(1, at).every((arg) => arg.startsWith("-"));
-    if (isOption) args.splice(at, 1);
+    const isOption = index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-"));
+    if (isOption) args.splice(index, 1);
     return isOption;
   };
-  take("--posix");
-  const at = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
-  const rcFile = at > 0 && args.slice(1, at).every((arg) => arg.startsWith("-")) ? args.splice(at, 2)[1] : undefined;
-  const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(take);
+  consumeFlag("--posix");
+  const index = args.findIndex((arg, i) => i > 0 && /^--(?:rc|init-)file$/.test(arg));
+  const rcFile =
+    index > 0 && args.slice(1, index).every((arg) => arg.startsWith("-")) ? args.splice(index, 2)[1] : undefined;
+  const [isLogin, hasNoProfile, hasNoRc] = ["--login", "--noprofile", "--norc"].map(consumeFlag);
   return {
     args,
     startup: { isLogin, hasNoProfile, ...(hasNoRc ? { rcFile: "" } : rcFile === undefined ? {} : { rcFile }) },

@@ -20,11 +20,11 @@ function closeIfUnused(stream: Descriptor): void {
  */
 export async function takeNext(process: Process, source: ByteSource): Promise<Uint8Array | undefined> {
   let cancel = (): void => {};
-  const taken = new Promise<Uint8Array | undefined>((resolve) => {
+  const pendingRead = new Promise<Uint8Array | undefined>((resolve) => {
     cancel = source.take(resolve);
   });
   try {
-    return await process.until(taken);
+    return await process.until(pendingRead);
   } catch (error) {
     cancel();
     throw error;
@@ -160,19 +160,19 @@ export const readingError = ({ files }: Process, path: string, { code, message }
   `${code === "EISDIR" && !isGnu(files) ? "read error" : `can't open '${path}'`}: ${message}`;
 
 /**
- * Calls `use` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were any.
+ * Calls `consume` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were any.
  */
 export async function eachInput(
   process: Process,
   paths: readonly string[],
-  use: (input: ProgramInput, path: string) => Promise<void>,
+  consume: (input: ProgramInput, path: string) => Promise<void>,
   formatError = (path: string, error: SystemError): string => readingError(process, path, error),
 ): Promise<number> {
   let code = 0;
   for (const path of paths.length > 0 ? paths : ["-"])
     try {
       const input = openInput(process, path);
-      await use(input, path).finally(() => input.close());
+      await consume(input, path).finally(() => input.close());
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       await printError(process, formatError(path, error));

@@ -35,7 +35,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     const backoff = exponentialBackoff(INITIAL_BACKOFF_MS, RESYNC_MS);
     const client = ctx.client.as("system:apiserver", "kube-apiserver").resource(API_SERVICES);
     const apiServices = ctx.informers.informer(API_SERVICES);
-    const stops: (() => void)[] = [];
+    const cleanups: (() => void)[] = [];
     let backends: BackendLookup | undefined;
     const queue = createWorkQueue(ctx, {
       name: "apiservice-availability",
@@ -88,21 +88,21 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       const onServiceChange = ({ metadata }: ApiObject): void => enqueueUsersOf(metadata.namespace, metadata.name);
       const onSliceChange = ({ metadata }: ApiObject): void =>
         enqueueUsersOf(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
-      stops.push(services.handle({ add: onServiceChange, update: onServiceChange, delete: onServiceChange }));
-      stops.push(slices.handle({ add: onSliceChange, update: onSliceChange, delete: onSliceChange }));
+      cleanups.push(services.handle({ add: onServiceChange, update: onServiceChange, delete: onServiceChange }));
+      cleanups.push(slices.handle({ add: onSliceChange, update: onSliceChange, delete: onSliceChange }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
         slices.list(namespace).filter((slice) => slice.metadata.labels?.[SERVICE_NAME] === name);
       return {
         find: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
       };
     }
-    stops.push(
+    cleanups.push(
       apiServices.handle({
         add: enqueue,
         update: enqueue,
         delete: (object) => aggregatedNames.delete(object.metadata.name ?? ""),
       }),
     );
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 });

@@ -50,7 +50,7 @@ export const cronJobController: Controller = {
         return error;
       }
     };
-    const stops = [
+    const cleanups = [
       ctx.journal.source(
         "cronjob-controller",
         explainKind("CronJob", cronJobs, (cronJob) => explainCronJob(cronJob, nextStart(cronJob))),
@@ -66,6 +66,6 @@ export const cronJobController: Controller = {
       }),
       jobs.handle({ add: enqueueOwner, update: enqueueOwner, delete: enqueueOwner }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

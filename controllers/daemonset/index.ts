@@ -72,10 +72,10 @@ function start(ctx: ControllerContext): RunningController {
         for (const key of setsOn(name)) queue.add(key);
       },
       update: (node, old) => {
-        const same =
+        const isUnchanged =
           semanticEqual(node.metadata.labels, old.metadata.labels) &&
           semanticEqual(node.spec?.taints, old.spec?.taints);
-        if (!same) nodeQueue.add(node.metadata.name ?? "");
+        if (!isUnchanged) nodeQueue.add(node.metadata.name ?? "");
       },
     }),
   ];

@@ -89,8 +89,8 @@ export function targetNode(pod: Pod): string | undefined {
   if (pod.spec.nodeName) return pod.spec.nodeName;
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
-  const named = terms
+  const nameRequirement = terms
     .flatMap((term) => term.matchFields ?? [])
     .find((field) => field.key === "metadata.name" && field.operator === "In");
-  return named?.values?.length === 1 ? named.values[0] : undefined;
+  return nameRequirement?.values?.length === 1 ? nameRequirement.values[0] : undefined;
 }

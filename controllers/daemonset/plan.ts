@@ -128,9 +128,9 @@ function findNewAndOldPod(
   const result: { fresh?: Pod; stale?: Pod } = {};
   for (const pod of pods) {
     if (isTerminating(pod)) continue;
-    const which = isUpdated(set, pod, hash) ? "fresh" : "stale";
-    if (result[which]) return undefined;
-    result[which] = pod;
+    const age = isUpdated(set, pod, hash) ? "fresh" : "stale";
+    if (result[age]) return undefined;
+    result[age] = pod;
   }
   return result;
 }

@@ -91,12 +91,18 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 
   const recordEndedPods = (set: DaemonSet, { ended }: DaemonSetUpkeep): void => {
-    const about = withGvk(set, DAEMON_SET);
+    const involvedObject = withGvk(set, DAEMON_SET);
     for (const { pod, node } of ended) {
-      const which = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
+      const podLabel = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
       if (pod.status?.phase === "Failed")
-        recorder.event(about, "Warning", "FailedDaemonPod", `Found failed ${which}, will try to kill it`);
-      else recorder.event(about, "Normal", "SucceededDaemonPod", `Found succeeded ${which}, will try to delete it`);
+        recorder.event(involvedObject, "Warning", "FailedDaemonPod", `Found failed ${podLabel}, will try to kill it`);
+      else
+        recorder.event(
+          involvedObject,
+          "Normal",
+          "SucceededDaemonPod",
+          `Found succeeded ${podLabel}, will try to delete it`,
+        );
     }
   };
 
@@ -158,9 +164,9 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
     const allPods = [...state.pods.values()].flat();
-    const waits = [retryMs, nextAvailabilityCheck(allPods, minReadySeconds, state.now)].filter(
+    const delays = [retryMs, nextAvailabilityCheck(allPods, minReadySeconds, state.now)].filter(
       (ms) => ms !== undefined,
     );
-    if (waits.length > 0) return { requeueAfterMs: Math.min(...waits) };
+    if (delays.length > 0) return { requeueAfterMs: Math.min(...delays) };
   };
 }

@@ -71,9 +71,9 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
  * the old ones are scaled to 0. Otherwise all are scaled proportionally.
  */
 export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
-  const all = allSets(sets);
-  if (all.length === 0) return [];
-  const active = activeSets(all);
+  const replicaSets = allSets(sets);
+  if (replicaSets.length === 0) return [];
+  const active = activeSets(replicaSets);
   if (active.length <= 1) {
     const set = active[0] ?? sets.newSet ?? [...sets.oldSets].sort(byAge).at(-1)!;
     return sizeOf(set) === desiredReplicas(deployment) ? [] : [{ set, to: desiredReplicas(deployment) }];
@@ -107,8 +107,8 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
 
   const sizes = new Map(old.map((set) => [set, sizeOf(set)]));
   const steps: Scale[] = [];
-  const shrink = (set: ReplicaSet, by: number): void => {
-    const to = sizes.get(set)! - by;
+  const shrink = (set: ReplicaSet, amount: number): void => {
+    const to = sizes.get(set)! - amount;
     sizes.set(set, to);
     steps.push({ set, to });
   };
@@ -121,19 +121,19 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
     // More available pods than replicas means that the ReplicaSet was just scaled down. Wait for its status to catch
     // up.
     if (unhealthy < 0) return steps;
-    const by = Math.min(maxScaleDown - cleaned, unhealthy);
-    shrink(set, by);
-    cleaned += by;
+    const amount = Math.min(maxScaleDown - cleaned, unhealthy);
+    shrink(set, amount);
+    cleaned += amount;
   }
 
   const spare = totalAvailable([...old, newSet]) - minAvailable;
-  let taken = 0;
+  let scaledDown = 0;
   for (const set of old) {
-    if (taken >= spare) break;
-    const by = Math.min(sizes.get(set)!, spare - taken);
-    if (by === 0) continue;
-    shrink(set, by);
-    taken += by;
+    if (scaledDown >= spare) break;
+    const amount = Math.min(sizes.get(set)!, spare - scaledDown);
+    if (amount === 0) continue;
+    shrink(set, amount);
+    scaledDown += amount;
   }
   return steps;
 }

@@ -308,11 +308,11 @@ class DeploymentSync {
   /** The deprecated rollback through an annotation. Source: pkg/controller/deployment/rollback.go. */
   private async rollback(): Promise<ReconcileResult> {
     await this.syncNewSet(true);
-    const all = allSets(this.sets());
-    const revision = rollbackTo(this.deployment) || lastRevision(all);
+    const replicaSets = allSets(this.sets());
+    const revision = rollbackTo(this.deployment) || lastRevision(replicaSets);
     const warn = (reason: string, message: string): void =>
       this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
-    const target = revision === 0 ? undefined : all.find((set) => revisionOf(set) === revision);
+    const target = revision === 0 ? undefined : replicaSets.find((set) => revisionOf(set) === revision);
     const { namespace = "", name = "" } = this.deployment.metadata;
     const unchanged = target !== undefined && sameTemplate(target.spec.template, this.deployment.spec.template);
     if (revision === 0) warn("DeploymentRollbackRevisionNotFound", "Unable to find last revision.");

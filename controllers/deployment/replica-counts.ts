@@ -40,9 +40,9 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
 export function newSetSize(deployment: Deployment, total: number, current: number): number {
   const desired = desiredReplicas(deployment);
   if (!isRollingUpdate(deployment)) return desired;
-  const room =
+  const maxReplicas =
     desired + scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
-  return room <= 0 ? current : current + Math.min(room, desired - current);
+  return maxReplicas <= 0 ? current : current + Math.min(maxReplicas, desired - current);
 }
 
 /** Sorts ReplicaSets oldest first, breaking ties by name. */

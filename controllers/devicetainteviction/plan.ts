@@ -48,7 +48,7 @@ export function claimDeadline(
   slicesOf: PoolLookup,
   rules: readonly DeviceTaintRule[] = [],
 ): number {
-  const times = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
+  const evictionTimes = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
     [...(findDevice(result, slicesOf)?.taints ?? []), ...ruleTaintsOf(rules, result)]
       .filter(({ effect }) => effect === "NoExecute")
       .map((taint) => {
@@ -58,7 +58,7 @@ export function claimDeadline(
         return (parseTime(taint.timeAdded) ?? 0) + toleratedSeconds(tolerations) * 1000;
       }),
   );
-  return Math.min(...times);
+  return Math.min(...evictionTimes);
 }
 
 /** The earliest eviction time of the claims that are reserved for a scheduled pod. */

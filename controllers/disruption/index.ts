@@ -194,11 +194,11 @@ export const disruptionController = (served: ServedResources): Controller => ({
       if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleQueue.add(keyOf(pod));
     };
 
-    const stops = [
+    const cleanups = [
       ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, explainBudget)),
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
       pods.handle({ canWait: true, add: onPodChange, update: onPodChange, delete: enqueueBudget }),
     ];
-    return stoppable(...stops, queue.stop, staleQueue.stop);
+    return stoppable(...cleanups, queue.stop, staleQueue.stop);
   },
 });

@@ -26,7 +26,7 @@ export const endpointsController: Controller = {
     const services = ctx.informers.informer(SERVICES);
     const pods = ctx.informers.informer(PODS);
     const endpoints = ctx.informers.informer(ENDPOINTS);
-    const times = new TriggerTimeTracker();
+    const triggerTimes = new TriggerTimeTracker();
 
     const queue = createWorkQueue(ctx, {
       name: "endpoints-controller",
@@ -37,19 +37,19 @@ export const endpointsController: Controller = {
         const subsets = endpoints.get(namespace, name)?.subsets ?? [];
         return subsets.reduce((n, subset) => n + (subset.addresses?.length ?? 0), 0) >= MIN_ENDPOINTS_TO_BATCH;
       },
-      sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
+      sizeOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         const current = endpoints.get(namespace, name);
         if (!service) {
-          times.forget(key);
+          triggerTimes.forget(key);
           if (current) await client.delete(namespace, name).catch(ignoreErrors(isNotFound));
           return;
         }
         if (!hasManagedEndpoints(service)) return;
         const selected = podsForService(pods, service);
-        const next = planEndpoints(service, selected, current, times.next(key, service, selected));
+        const next = planEndpoints(service, selected, current, triggerTimes.next(key, service, selected));
         if (!next) return;
         try {
           if (current) await client.update(namespace, next);
@@ -65,7 +65,7 @@ export const endpointsController: Controller = {
       },
     });
     let isStarting = true;
-    const stops = [
+    const cleanups = [
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       endpoints.handle({
         canWait: true,
@@ -79,6 +79,6 @@ export const endpointsController: Controller = {
       }),
     ];
     isStarting = false;
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

@@ -58,15 +58,15 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
       if (service.spec?.clusterIP === "None") add([]);
       continue;
     }
-    for (const p of ports) {
-      const port = findPort(pod, p);
+    for (const servicePort of ports) {
+      const port = findPort(pod, servicePort);
       if (port === undefined) continue;
       add([
         {
-          ...(p.name ? { name: p.name } : {}),
+          ...(servicePort.name ? { name: servicePort.name } : {}),
           port,
-          protocol: p.protocol ?? "TCP",
-          ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}),
+          protocol: servicePort.protocol ?? "TCP",
+          ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
         },
       ]);
     }
@@ -87,10 +87,10 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
   if (ready + notReady <= max) return subsets;
   const cutReady = ready > max;
   const field = cutReady ? "addresses" : "notReadyAddresses";
-  const room = cutReady ? max : max - ready;
-  let left = room;
+  const capacity = cutReady ? max : max - ready;
+  let left = capacity;
   return subsets.map((subset) => {
-    const share = Math.min(Math.ceil(((subset[field]?.length ?? 0) / (cutReady ? ready : notReady)) * room), left);
+    const share = Math.min(Math.ceil(((subset[field]?.length ?? 0) / (cutReady ? ready : notReady)) * capacity), left);
     const kept = (subset[field] ?? []).slice(0, share);
     left -= kept.length;
     const { addresses, notReadyAddresses: _, ...rest } = subset;

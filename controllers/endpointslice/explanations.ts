@@ -65,16 +65,17 @@ export function explainService(
     return [];
   const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
   const relevantPods = alive.length > 0 ? alive : selected;
-  const shown = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
+  const podNames = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
   const unready =
     relevantPods.length === 1 ? say`its only pod is not Ready` : say`none of its ${relevantPods.length} pods is Ready`;
   const summary = alive.length > 0 ? unready : say`all its pods have terminated`;
-  const more = relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
+  const omittedSuffix =
+    relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
   return [
     {
       about,
       state,
-      because: say`${summary}: ${shown.join(", ")}${more}`,
+      because: say`${summary}: ${podNames.join(", ")}${omittedSuffix}`,
       rule: say`only pods that are Ready are endpoints`,
       waitsFor: relevantPods.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
       unblocks: say`one of them is Ready`,

@@ -51,10 +51,10 @@ export const endpointSliceController: Controller = {
      * k8s.io/endpointslice/util EndpointSliceTracker.
      */
     const writing = new Set<string>();
-    const write = async (slice: EndpointSlice, act: () => Promise<unknown>): Promise<void> => {
+    const write = async (slice: EndpointSlice, operation: () => Promise<unknown>): Promise<void> => {
       writing.add(keyOf(slice));
       try {
-        await act();
+        await operation();
       } finally {
         writing.delete(keyOf(slice));
       }
@@ -97,17 +97,17 @@ export const endpointSliceController: Controller = {
       }
       if (plan.hints.isEmpty) hinted.delete(key);
       else hinted.set(key, plan.hints);
-      const about = { apiVersion: "v1", kind: "Service", ...service };
-      for (const { type, reason, message } of plan.events) recorder.event(about, type, reason, message);
+      const involvedObject = { apiVersion: "v1", kind: "Service", ...service };
+      for (const { type, reason, message } of plan.events) recorder.event(involvedObject, type, reason, message);
       if (plan.errors.length > 0) {
-        const why = plan.errors.length === 1 ? plan.errors[0] : `[${plan.errors.join(", ")}]`;
+        const message = plan.errors.length === 1 ? plan.errors[0] : `[${plan.errors.join(", ")}]`;
         recorder.event(
-          about,
+          involvedObject,
           "Warning",
           "FailedToUpdateEndpointSlices",
-          `Error updating Endpoint Slices for Service ${key}: ${why}`,
+          `Error updating Endpoint Slices for Service ${key}: ${message}`,
         );
-        throw new Error(why);
+        throw new Error(message);
       }
     };
 
@@ -124,7 +124,7 @@ export const endpointSliceController: Controller = {
     const onSliceChange = (slice: EndpointSlice): void => {
       if (isManaged(slice)) queue.add(serviceOf(slice));
     };
-    const stops = [
+    const cleanups = [
       ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
@@ -146,6 +146,6 @@ export const endpointSliceController: Controller = {
         },
       }),
     ];
-    return stoppable(...stops, zones.stop, queue.stop);
+    return stoppable(...cleanups, zones.stop, queue.stop);
   },
 };

@@ -29,7 +29,7 @@ interface MirrorPlan extends SliceChanges {
   readonly warnings: readonly (readonly [reason: string, message: string])[];
 }
 
-const without = (map: Readonly<Record<string, string>> | undefined, ...keys: string[]): Record<string, string> =>
+const omitKeys = (map: Readonly<Record<string, string>> | undefined, ...keys: string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map ?? {}).filter(([k]) => !keys.includes(k)));
 
 function familyOf(ip: string): AddressType | undefined {
@@ -137,9 +137,9 @@ function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGr
       const wanted = group.endpoints.get(endpointKey(endpoint));
       return wanted !== undefined && sameEndpoint(wanted, endpoint);
     }) &&
-    sameMap(endpoints.metadata.labels ?? {}, without(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
+    sameMap(endpoints.metadata.labels ?? {}, omitKeys(slice.metadata.labels, MANAGED_BY, SERVICE_NAME)) &&
     sameMap(
-      without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED),
+      omitKeys(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED),
       slice.metadata.annotations ?? {},
     )
   );
@@ -147,7 +147,7 @@ function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGr
 
 function mirrorSlice(endpoints: Endpoints, group: EndpointGroup, old: EndpointSlice | undefined): EndpointSlice {
   const { name: source = "", namespace, uid = "" } = endpoints.metadata;
-  const annotations = without(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
+  const annotations = omitKeys(endpoints.metadata.annotations, LAST_CHANGE_TRIGGER_TIME, LAST_APPLIED);
   return {
     apiVersion: "discovery.k8s.io/v1",
     kind: "EndpointSlice",

@@ -43,8 +43,12 @@ export const endpointSliceMirroringController: Controller = {
         const existing = slices.byIndex(INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
         const wanted = source && mirrored(source) && service && !service.spec?.selector;
         const plan = planMirror(wanted ? source : undefined, existing);
-        const about = { apiVersion: "v1", kind: "Endpoints", ...(source ?? { metadata: { namespace, name } }) };
-        for (const [reason, message] of plan.warnings) recorder.event(about, "Warning", reason, message);
+        const involvedObject = {
+          apiVersion: "v1",
+          kind: "Endpoints",
+          ...(source ?? { metadata: { namespace, name } }),
+        };
+        for (const [reason, message] of plan.warnings) recorder.event(involvedObject, "Warning", reason, message);
         await Promise.all([
           ...(source?.metadata.deletionTimestamp ? [] : plan.create.map((slice) => client.create(namespace, slice))),
           ...plan.update.map((slice) => client.update(namespace, slice)),
@@ -65,7 +69,7 @@ export const endpointSliceMirroringController: Controller = {
       const service = services.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(object)).length > 0) queue.add(keyOf(object));
     };
-    const stops = [
+    const cleanups = [
       services.handle({
         canWait: true,
         add: onServiceChange,
@@ -89,6 +93,6 @@ export const endpointSliceMirroringController: Controller = {
         delete: onSliceChange,
       }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

@@ -66,14 +66,14 @@ export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, 
 /** Source: getEndpointPorts. */
 export function podPorts(service: Service, pod: Pod): SlicePort[] {
   const ports: SlicePort[] = [];
-  for (const p of service.spec?.ports ?? []) {
-    const port = findPort(pod, p);
+  for (const servicePort of service.spec?.ports ?? []) {
+    const port = findPort(pod, servicePort);
     if (port === undefined) continue;
     ports.push({
-      name: p.name ?? "",
+      name: servicePort.name ?? "",
       port,
-      protocol: p.protocol ?? "TCP",
-      ...(p.appProtocol !== undefined ? { appProtocol: p.appProtocol } : {}),
+      protocol: servicePort.protocol ?? "TCP",
+      ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
     });
   }
   return sortPorts(ports);
@@ -97,18 +97,18 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   const errors: string[] = [];
   const events: HintEvent[] = [];
   const hints = input.hints?.copy() ?? new HintState();
-  const all: SliceChanges = { create: [], update: [], delete: [] };
+  const allChanges: SliceChanges = { create: [], update: [], delete: [] };
   const unsupportedSlices = input.existing.filter((slice) => !(types as string[]).includes(slice.addressType));
   for (const { addressType } of unsupportedSlices) hints.drop(addressType as AddressType);
   for (const type of types) {
     const { changes, event } = planAddressType(input, type, errors, hints);
     if (event) events.push({ ...event, message: `${event.message}, addressType: ${type}` });
-    all.create.push(...changes.create);
-    all.update.push(...changes.update);
-    all.delete.push(...changes.delete);
+    allChanges.create.push(...changes.create);
+    allChanges.update.push(...changes.update);
+    allChanges.delete.push(...changes.delete);
   }
-  all.delete.push(...unsupportedSlices);
-  return { ...all, errors, hints, events };
+  allChanges.delete.push(...unsupportedSlices);
+  return { ...allChanges, errors, hints, events };
 }
 
 function planAddressType(
@@ -192,10 +192,10 @@ function placeGroup(
   }
   const waiting = [...left.values()];
   const fill = (slice: EndpointSlice): EndpointSlice => {
-    const room = max - endpointsOf(slice).length;
-    return room <= 0 || waiting.length === 0
+    const capacity = max - endpointsOf(slice).length;
+    return capacity <= 0 || waiting.length === 0
       ? slice
-      : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, room)] };
+      : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, capacity)] };
   };
   // First fill the slices that need an update anyway, starting with the fullest.
   changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fill));
@@ -208,13 +208,13 @@ function placeGroup(
   }
 }
 
-/** The slice that is closest to full after `more` endpoints are added (getSliceToFill). */
-function bestFit(slices: readonly EndpointSlice[], more: number, max: number): EndpointSlice | undefined {
+/** The slice that is closest to full after `newEndpoints` endpoints are added (getSliceToFill). */
+function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: number): EndpointSlice | undefined {
   let best: EndpointSlice | undefined;
   let minRoom = max;
   for (const slice of slices) {
-    const room = max - (more + endpointsOf(slice).length);
-    if (room >= 0 && room < minRoom) [best, minRoom] = [slice, room];
+    const spareCapacity = max - (newEndpoints + endpointsOf(slice).length);
+    if (spareCapacity >= 0 && spareCapacity < minRoom) [best, minRoom] = [slice, spareCapacity];
   }
   return best;
 }

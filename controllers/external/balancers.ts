@@ -136,7 +136,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
       }
     };
-    const stops = [
+    const cleanups = [
       services.handle({
         add: (service) => {
           const isDone =
@@ -157,6 +157,6 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         delete: onNodeChange,
       }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 });

@@ -76,11 +76,11 @@ export const flowControlController: Controller = {
       for (const schema of schemas.list())
         if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) enqueue(schema);
     };
-    const stops = [
+    const cleanups = [
       schemas.handle({ add: enqueue, update: enqueue }),
       levels.handle({ add: onLevelChange, delete: onLevelChange }),
     ];
     queue.add(RESTORE_KEY);
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

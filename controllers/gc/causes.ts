@@ -28,18 +28,20 @@ export function explainLostOwner(
   candidates: readonly ApiObject[],
 ): Pick<CollectedObject, "cause" | "hasWrongReference"> {
   const owner = `${ref.kind} ${ref.name}`;
-  const wrong = (cause: string) => ({ cause, hasWrongReference: true });
+  const wrongReference = (cause: string) => ({ cause, hasWrongReference: true });
   const isInScope = ({ metadata }: ApiObject): boolean => !metadata.namespace || metadata.namespace === namespace;
   const byUid = candidates.find(({ metadata }) => metadata.uid === ref.uid);
   if (byUid && !isInScope(byUid))
-    return wrong(
+    return wrongReference(
       `its owner ${owner} is in namespace ${byUid.metadata.namespace}, and owner references cannot cross namespaces`,
     );
   if (byUid && byUid.metadata.name !== ref.name)
-    return wrong(`its owner reference names ${owner}, but has the UID of ${ref.kind} ${byUid.metadata.name}`);
+    return wrongReference(`its owner reference names ${owner}, but has the UID of ${ref.kind} ${byUid.metadata.name}`);
   if (byUid) return { cause: `its owner ${owner} was deleted`, hasWrongReference: false };
   const byName = candidates.find((candidate) => candidate.metadata.name === ref.name && isInScope(candidate));
   if (byName)
-    return wrong(`its owner reference has the UID ${ref.uid}, but ${owner} has the UID ${byName.metadata.uid}`);
+    return wrongReference(
+      `its owner reference has the UID ${ref.uid}, but ${owner} has the UID ${byName.metadata.uid}`,
+    );
   return { cause: `its owner ${owner} (${ref.apiVersion}) was deleted or never existed`, hasWrongReference: false };
 }

@@ -33,9 +33,9 @@ export function explainDeletion(
         const names = dependents
           .slice(0, MAX_DEPENDENTS_SHOWN)
           .map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
-        const more =
+        const omittedSuffix =
           dependents.length > MAX_DEPENDENTS_SHOWN ? say` and ${dependents.length - MAX_DEPENDENTS_SHOWN} more` : "";
-        const because = say`${names.join(", ")}${more} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
+        const because = say`${names.join(", ")}${omittedSuffix} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
         return {
           about,
           state,

@@ -132,14 +132,14 @@ class GarbageCollector implements RunningController {
       const dependent = this.getObject(graphKey);
       return dependent !== undefined && blocks(dependent, object);
     });
-    const named = blocking.map(
+    const dependentRefs = blocking.map(
       (graphKey): NamedObject => ({
         kind: this.monitors.get(graphKey.resource)?.resource.kind ?? graphKey.resource,
         ...(graphKey.namespace ? { namespace: graphKey.namespace } : {}),
         name: graphKey.name,
       }),
     );
-    return explainDeletion(about, object, named);
+    return explainDeletion(about, object, dependentRefs);
   }
 
   private graphKey(resource: string, object: ApiObject): GraphKey {
@@ -365,9 +365,11 @@ class GarbageCollector implements RunningController {
       )
         continue;
       const { group, version, kind } = (this.monitors.get(graphKey.resource) as ResourceMonitor).resource;
-      const about = object.kind ? object : { apiVersion: group ? `${group}/${version}` : version, kind, ...object };
+      const involvedObject = object.kind
+        ? object
+        : { apiVersion: group ? `${group}/${version}` : version, kind, ...object };
       this.recorder.event(
-        about,
+        involvedObject,
         "Warning",
         "OwnerRefInvalidNamespace",
         invalidNamespaceMessage(ref, graphKey.namespace),

@@ -74,13 +74,13 @@ export function sameReferences(a: readonly OwnerReference[] = [], b: readonly Ow
     a === b ||
     (a.length === b.length &&
       a.every((owner, i) => {
-        const s = b[i];
+        const otherOwner = b[i];
         return (
-          owner.uid === s.uid &&
-          owner.name === s.name &&
-          owner.kind === s.kind &&
-          owner.apiVersion === s.apiVersion &&
-          owner.blockOwnerDeletion === s.blockOwnerDeletion
+          owner.uid === otherOwner.uid &&
+          owner.name === otherOwner.name &&
+          owner.kind === otherOwner.kind &&
+          owner.apiVersion === otherOwner.apiVersion &&
+          owner.blockOwnerDeletion === otherOwner.blockOwnerDeletion
         );
       }))
   );

@@ -30,9 +30,9 @@ function normalize(value: unknown, type: TypeRef): unknown {
     case "struct":
       return Object.fromEntries(
         mustStruct(type.name).fields.flatMap((field) => {
-          const given = (value as Record<string, unknown>)[field.name];
-          if (given === undefined || given === null) return [];
-          const member = normalize(given, field.type);
+          const fieldValue = (value as Record<string, unknown>)[field.name];
+          if (fieldValue === undefined || fieldValue === null) return [];
+          const member = normalize(fieldValue, field.type);
           return field.pointer || !isZero(member) ? [[field.name, member]] : [];
         }),
       );

@@ -83,7 +83,7 @@ export type Adapters = (
   selector: string,
 ) => Promise<AdapterResponses>;
 
-export function createAdapters({ client, served, fetchAggregatedApi: ask }: AdaptersOptions): Adapters {
+export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersOptions): Adapters {
   /** The versions of a group by their priority, as discovery lists them. */
   const listGroupVersions = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
@@ -119,9 +119,9 @@ export function createAdapters({ client, served, fetchAggregatedApi: ask }: Adap
     const isNamespace = resource === "namespaces";
     const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
-    const about = isNamespace ? `metrics.${CUSTOM} ${metric.name}` : `${resource}.${CUSTOM} ${name}`;
-    const text = await ask({
-      ...{ group: CUSTOM, version, about, path: `namespaces/${namespace}/${subpath}` },
+    const metricLabel = isNamespace ? `metrics.${CUSTOM} ${metric.name}` : `${resource}.${CUSTOM} ${name}`;
+    const text = await fetchAggregatedApi({
+      ...{ group: CUSTOM, version, about: metricLabel, path: `namespaces/${namespace}/${subpath}` },
       query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
     });
     const readings = parseMetricList(text, true);
@@ -137,14 +137,14 @@ export function createAdapters({ client, served, fetchAggregatedApi: ask }: Adap
     namespace: string,
   ): Promise<readonly MetricReading[]> {
     const labelSelector = String(labelSelectorAsSelector(selector));
-    const about = `${name}.${EXTERNAL}`;
+    const metricLabel = `${name}.${EXTERNAL}`;
     return parseMetricList(
-      await ask({
+      await fetchAggregatedApi({
         group: EXTERNAL,
         version: EXTERNAL_VERSION,
         path: `namespaces/${namespace}/${name}`,
         query: labelSelector ? { labelSelector } : {},
-        about,
+        about: metricLabel,
       }),
       false,
     );

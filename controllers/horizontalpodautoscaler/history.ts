@@ -123,12 +123,13 @@ function stabilizeWithBehavior(
 ): StabilizedRecommendation {
   const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
     now - stabilizationWindowSeconds * 1000;
-  const within = (cutoff: number): number[] => recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
+  const recommendedSince = (cutoff: number): number[] =>
+    recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
   const upSince = since(up);
   const downSince = since(down);
   const replicas = Math.min(
-    Math.max(current, Math.min(desired, ...within(upSince))),
-    Math.max(desired, ...within(downSince)),
+    Math.max(current, Math.min(desired, ...recommendedSince(upSince))),
+    Math.max(desired, ...recommendedSince(downSince)),
   );
   const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
   const recommended = withRecord(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });

@@ -254,7 +254,7 @@ function planMetrics(
   );
   const statuses = outcomes.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
-  const waits = pods.some((pod) => isSettling(pod, now));
+  const hasSettlingPods = pods.some((pod) => isSettling(pod, now));
   const [firstFailure] = failures;
   if (!highest || (firstFailure && highest.replicas < current)) {
     const message = `the HPA was unable to compute the replica count: ${firstFailure?.message}`;
@@ -262,7 +262,10 @@ function planMetrics(
       ? setCondition(baseConditions, ["ScalingActive", "False", firstFailure.reason, message], now)
       : baseConditions;
     const error = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${firstFailure?.error}`;
-    return { ...planFailure(hpa, buildStatus(hpa, current, 0, conditions, statuses), events, error), waits };
+    return {
+      ...planFailure(hpa, buildStatus(hpa, current, 0, conditions, statuses), events, error),
+      waits: hasSettlingPods,
+    };
   }
   const active = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
   const allowed = normalizeDesiredReplicas(before, {
@@ -296,7 +299,7 @@ function planMetrics(
     events,
     ...(replicas === current ? {} : { rescale: { replicas, reason } }),
     history: allowed.history,
-    waits: waits || allowed.waits,
+    waits: hasSettlingPods || allowed.waits,
   };
 }
 

@@ -106,10 +106,10 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       .filter(([, other]) => selectedPods.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
-    const shown = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`);
+    const overlappingNames = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`);
     const owners = features.HPARewordedErrors
-      ? `more than one HPA (e.g. [${shown.slice(0, 2).join(" ")}])`
-      : `multiple HPAs: [${shown.join(" ")}]`;
+      ? `more than one HPA (e.g. [${overlappingNames.slice(0, 2).join(" ")}])`
+      : `multiple HPAs: [${overlappingNames.join(" ")}]`;
     return {
       reason: "AmbiguousSelector",
       message: `pods by selector ${text} are controlled by ${owners}`,

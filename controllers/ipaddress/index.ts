@@ -62,7 +62,7 @@ export const ipAddressRepairController: Controller = {
     const enqueueAddress = (object: IPAddress): void => {
       if (planAddress(object, listers, ctx.clock.now())) addressQueue.add(keyOf(object));
     };
-    const stops = [
+    const cleanups = [
       services.handle({ canWait: true, add: enqueueService, update: enqueueService }),
       addresses.handle({ canWait: true, add: enqueueAddress, update: enqueueAddress }),
     ];
@@ -73,6 +73,6 @@ export const ipAddressRepairController: Controller = {
       timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
     };
     timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
-    return stoppable(() => ctx.clock.clearTimeout(timer), ...stops, serviceQueue.stop, addressQueue.stop);
+    return stoppable(() => ctx.clock.clearTimeout(timer), ...cleanups, serviceQueue.stop, addressQueue.stop);
   },
 };

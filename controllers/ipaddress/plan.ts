@@ -39,13 +39,13 @@ const hasClusterIP = (service: Service | undefined, address: string): boolean =>
 
 function planClusterIP(service: Service, address: string, listers: AddressListers): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
-  const shown = `[${familyOf(address)}]: ${address}`;
+  const label = `[${familyOf(address)}]: ${address}`;
   if (!listers.inRange(address))
     return {
       address,
       finding: {
         reason: "ClusterIPOutOfRange",
-        note: `Cluster IP ${shown} is not within any configured Service CIDR; please recreate service`,
+        note: `Cluster IP ${label} is not within any configured Service CIDR; please recreate service`,
       },
     };
   const object = listers.address(address);
@@ -53,7 +53,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     return {
       address,
       write: "create",
-      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${shown} is not allocated; repairing` },
+      finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${label} is not allocated; repairing` },
     };
   const parent: Partial<ParentReference> = object.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
@@ -61,7 +61,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     write: "recreate",
     finding: {
       reason: "ClusterIPNotAllocated",
-      note: `the ClusterIP ${shown} for Service ${namespace}/${name} has a wrong reference; repairing`,
+      note: `the ClusterIP ${label} for Service ${namespace}/${name} has a wrong reference; repairing`,
     },
   };
   if (parent.group || parent.resource !== "services") return wrongReferenceFix;
@@ -94,10 +94,10 @@ export function planAddress(object: IPAddress, listers: Pick<AddressListers, "se
   const { group = "", resource = "", namespace = "", name = "" } = object.spec?.parentRef ?? {};
   const remove = (reason: string, note: string): AddressPlan => ({ remove: { reason, note } });
   if (group !== "" || resource !== "services") {
-    const shown = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
+    const label = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
     return remove(
       "IPAddressNotAllocated",
-      `IPAddress ${address} appears to have been modified, not referencing a Service ${shown}: cleaning up`,
+      `IPAddress ${address} appears to have been modified, not referencing a Service ${label}: cleaning up`,
     );
   }
   const service = listers.service(namespace, name);

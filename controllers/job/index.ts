@@ -71,7 +71,7 @@ export const jobController: Controller = {
       for (const other of jobs.list(pod.metadata.namespace)) if (selects(other, pod.metadata.labels)) enqueue(other);
     };
 
-    const stops = [
+    const cleanups = [
       jobs.handle({
         add: enqueue,
         update(job) {
@@ -94,6 +94,6 @@ export const jobController: Controller = {
         delete: onPodDelete,
       }),
     ];
-    return stoppable(...stops, queue.stop, orphanQueue.stop);
+    return stoppable(...cleanups, queue.stop, orphanQueue.stop);
   },
 };

@@ -135,8 +135,8 @@ function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): 
       else byIndex.set(index, [...(byIndex.get(index) ?? []), pod]);
     }
     const kept: Pod[] = [];
-    for (const [, same] of [...byIndex].sort(([a], [b]) => a - b)) {
-      const ranked = same.length > 1 ? sortPodsForDeletion(same) : same;
+    for (const [, podsAtIndex] of [...byIndex].sort(([a], [b]) => a - b)) {
+      const ranked = podsAtIndex.length > 1 ? sortPodsForDeletion(podsAtIndex) : podsAtIndex;
       pods.push(...ranked.slice(0, -1));
       kept.push(ranked.at(-1) as Pod);
     }
@@ -155,8 +155,8 @@ function wantedActive(job: Job, { succeeded, active }: Survey): number {
 /** Indexes without a pod that have neither succeeded nor failed permanently. */
 function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: number): number[] {
   const busy = replacesOnlyFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
-  const taken = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));
-  const settled = (indexes?.succeeded ?? Indexes.NONE).union(taken).union(indexes?.failed ?? Indexes.NONE);
+  const busyIndexes = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));
+  const settled = (indexes?.succeeded ?? Indexes.NONE).union(busyIndexes).union(indexes?.failed ?? Indexes.NONE);
   return settled.missing(count, job.spec.completions ?? 0);
 }
 
@@ -175,9 +175,9 @@ export function plan(job: Job, survey: Survey, now: number): JobPlan {
   if (!isIndexed(job)) return { delete: [], create: missing };
   const indexes = pendingIndexes(job, survey, missing);
   if (!perIndex) return { delete: [], create: indexes.length, indexes };
-  const waits = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
-  const due = indexes.filter((_, i) => waits[i] === 0);
-  return due.length === 0 && waits.length > 0
-    ? { ...EMPTY_PLAN, waitMs: Math.min(...waits) }
+  const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
+  const due = indexes.filter((_, i) => delays[i] === 0);
+  return due.length === 0 && delays.length > 0
+    ? { ...EMPTY_PLAN, waitMs: Math.min(...delays) }
     : { delete: [], create: due.length, indexes: due };
 }

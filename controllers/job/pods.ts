@@ -59,9 +59,9 @@ export const isPodSucceeded = (pod: Pod): boolean => pod.status?.phase === "Succ
 function latestEnd(before: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
   let latest = before;
   for (const status of statuses) {
-    const at = parseTime(status.state?.terminated?.finishedAt);
-    if (at === undefined) return undefined;
-    latest = Math.max(latest ?? at, at);
+    const finishedAt = parseTime(status.state?.terminated?.finishedAt);
+    if (finishedAt === undefined) return undefined;
+    latest = Math.max(latest ?? finishedAt, finishedAt);
   }
   return latest;
 }

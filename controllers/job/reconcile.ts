@@ -96,7 +96,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     ).catch(ignoreErrors(isNotFound));
     if (podCounts.failure !== undefined) throw podCounts.failure;
     const until = deadline({ ...job, status });
-    const waits = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);
-    return waits.length > 0 ? { requeueAfterMs: Math.min(...waits) } : undefined;
+    const delays = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);
+    return delays.length > 0 ? { requeueAfterMs: Math.min(...delays) } : undefined;
   };
 }

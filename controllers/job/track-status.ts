@@ -61,12 +61,12 @@ export function createStatusTracker(
 
   return async (job, survey, { status, release, final, more }, onSaved) => {
     let current = job;
-    let written = omitZeroValues(job.status ?? {});
+    let storedStatus = omitZeroValues(job.status ?? {});
     const save = async (next: JobStatus): Promise<void> => {
       const normalized = omitZeroValues(next);
-      if (canonicalJson(normalized) === canonicalJson(written)) return;
+      if (canonicalJson(normalized) === canonicalJson(storedStatus)) return;
       current = await write(current, normalized);
-      written = normalized;
+      storedStatus = normalized;
     };
     const before = current;
     await save(status);

@@ -87,7 +87,7 @@ export function planTracking(
   const doneIndexes: number[] = [];
   const release: Pod[] = [];
   let changed = false;
-  let more = false;
+  let hasMore = false;
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isFailed = isPodFailed(pod, job);
@@ -117,7 +117,7 @@ export function planTracking(
       }
     }
     if (doneIndexes.length + succeeded.length + failed.length >= MAX_UNCOUNTED) {
-      more = true;
+      hasMore = true;
       break;
     }
   }
@@ -131,7 +131,7 @@ export function planTracking(
     };
   if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, doneIndexes);
   const [withCondition, final] = addInterimCondition(status, finished, now);
-  return { status: withCondition, release, ...(final ? { final } : {}), more };
+  return { status: withCondition, release, ...(final ? { final } : {}), more: hasMore };
 }
 
 function withIndexes(
@@ -139,18 +139,18 @@ function withIndexes(
   { succeeded, failed }: NonNullable<Survey["indexes"]>,
   done: readonly number[],
 ): JobStatus {
-  const all = succeeded.union(Indexes.of(done));
+  const allSucceeded = succeeded.union(Indexes.of(done));
   const { completedIndexes, failedIndexes, ...rest } = status;
-  const next = { completed: all.toString(), failed: failed?.toString() };
+  const next = { completed: allSucceeded.toString(), failed: failed?.toString() };
   if (
     next.completed === (completedIndexes ?? "") &&
     next.failed === failedIndexes &&
-    (status.succeeded ?? 0) === all.total
+    (status.succeeded ?? 0) === allSucceeded.total
   )
     return status;
   return {
     ...rest,
-    succeeded: all.total,
+    succeeded: allSucceeded.total,
     ...(next.completed ? { completedIndexes: next.completed } : {}),
     ...(next.failed === undefined ? {} : { failedIndexes: next.failed }),
   };

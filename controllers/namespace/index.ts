@@ -144,7 +144,7 @@ function start(
     queue.addAfter(namespace.metadata.name ?? "", delayMs);
   };
   syncWatches();
-  const stops = [
+  const cleanups = [
     resources.onChange?.(syncWatches) ?? (() => {}),
     namespaces.handle({
       add: enqueueIfTerminating,
@@ -165,5 +165,5 @@ function start(
   const stopWatches = (): void => {
     for (const { stop } of watched.values()) stop();
   };
-  return stoppable(...stops, stopWatches, queue.stop);
+  return stoppable(...cleanups, stopWatches, queue.stop);
 }

@@ -40,13 +40,13 @@ export const taintEvictionController: Controller = {
     const evictions = new Map<string, TimedEviction>();
 
     /** As in upstream's emitPodDeletionEvent, the Event has no pod UID. */
-    const recordEvent = (key: string, what: string): void => {
+    const recordEvent = (key: string, action: string): void => {
       const { namespace, name } = splitKey(key);
       recorder.event(
         { apiVersion: "v1", kind: "Pod", metadata: { namespace, name } },
         "Normal",
         "TaintManagerEviction",
-        `${what} Pod ${key}`,
+        `${action} Pod ${key}`,
       );
     };
     const cancel = (key: string): void => {
@@ -93,7 +93,7 @@ export const taintEvictionController: Controller = {
     const enqueuePodsOn = (node: Node): void => {
       for (const pod of podsOn(node.metadata.name ?? "")) queue.add(keyOf(pod));
     };
-    const stops = [
+    const cleanups = [
       nodes.handle({
         add: (node) => {
           if (noExecute(node).length > 0) enqueuePodsOn(node);
@@ -121,6 +121,6 @@ export const taintEvictionController: Controller = {
         CHANGES_ONLY,
       ),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

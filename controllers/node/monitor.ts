@@ -106,10 +106,10 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
 
   const updateZoneStates = (): void => {
     const now = ctx.clock.now();
-    const all = nodes.list();
-    const change = zones.update(all, now);
+    const allNodes = nodes.list();
+    const change = zones.update(allNodes, now);
     if (change === "stop")
-      for (const node of all) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
+      for (const node of allNodes) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, lastSeenAt: now });
   };
 

@@ -32,7 +32,7 @@ export const podGCController: Controller = {
     const check = ({ spec: { nodeName } }: Pod): void => {
       if (nodeName && !nodes.get("", nodeName)) missingNodes.add(nodeName);
     };
-    const stops = [
+    const cleanups = [
       pods.handle({
         canWait: true,
         add: check,
@@ -105,6 +105,6 @@ export const podGCController: Controller = {
       },
     });
     queue.add("");
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

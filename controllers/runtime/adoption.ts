@@ -88,8 +88,8 @@ async function recheckDeletionTimestamp(
     throw new Error(`can't recheck DeletionTimestamp: ${errorMessage(error)}`);
   }
   if (fresh.metadata.uid !== uid) {
-    const gone = `original ${request.gvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
-    throw new Error(`can't recheck DeletionTimestamp: ${gone}`);
+    const goneMessage = `original ${request.gvk.kind} ${namespace}/${name} is gone: got uid ${fresh.metadata.uid}, wanted ${uid}`;
+    throw new Error(`can't recheck DeletionTimestamp: ${goneMessage}`);
   }
   if (fresh.metadata.deletionTimestamp)
     throw new Error(`${namespace}/${name} has just been deleted at ${fresh.metadata.deletionTimestamp}`);

@@ -38,18 +38,18 @@ export function explainUnavailablePods(
   minReadySeconds: number,
 ): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
   const unready = pods.filter((pod) => !isPodReady(pod));
-  const which = unready.length > 0 ? unready : pods;
-  const verb = which.length === 1 ? "is" : "are";
-  const waitsFor = which.slice(0, MAX_NAMES_SHOWN).map(podRef);
+  const relevantPods = unready.length > 0 ? unready : pods;
+  const verb = relevantPods.length === 1 ? "is" : "are";
+  const waitsFor = relevantPods.slice(0, MAX_NAMES_SHOWN).map(podRef);
   if (unready.length > 0)
     return {
-      because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${verb} not Ready`,
+      because: say`${formatNameList(relevantPods.map((pod) => pod.metadata.name))} ${verb} not Ready`,
       waitsFor,
-      unblocks: which.length === 1 ? say`it is Ready` : say`they are Ready`,
+      unblocks: relevantPods.length === 1 ? say`it is Ready` : say`they are Ready`,
     };
-  const since = podReadyTime(which[0]);
+  const since = podReadyTime(relevantPods[0]);
   return {
-    because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${which.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
+    because: say`${formatNameList(relevantPods.map((pod) => pod.metadata.name))} ${relevantPods.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
     waitsFor,
     unblocks: say`that time has passed`,
     ...(since === undefined ? {} : { next: { what: say`available`, at: since + minReadySeconds * 1000 } }),

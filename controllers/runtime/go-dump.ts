@@ -48,8 +48,8 @@ function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): s
     cached = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
     labels.set(field, cached);
   }
-  const given = value[name];
-  return given === undefined || given === null ? cached[1] : cached[0] + dumpValue(type, given, absent);
+  const fieldValue = value[name];
+  return fieldValue === undefined || fieldValue === null ? cached[1] : cached[0] + dumpValue(type, fieldValue, absent);
 }
 
 function dumpValue(type: TypeRef, value: unknown, absent: FieldNames): string {

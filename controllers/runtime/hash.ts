@@ -5,17 +5,17 @@ import { safeEncode } from "./safe-encode.js";
 /** FNV-1 of 32 bits over the UTF-8 bytes of `text` (Go's fnv.New32). */
 export function fnv1(text: string): number {
   const bytes = Buffer.from(text);
-  let h = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) h = Math.imul(h, 0x01000193) ^ bytes[i];
-  return h >>> 0;
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash, 0x01000193) ^ bytes[i];
+  return hash >>> 0;
 }
 
 /** 32-bit FNV-1a (Go's fnv.New32a). Strings are hashed as UTF-8. */
 export function fnv1a(text: string | Buffer): number {
   const bytes = typeof text === "string" ? Buffer.from(text) : text;
-  let h = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) h = Math.imul(h ^ bytes[i], 0x01000193);
-  return h >>> 0;
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i], 0x01000193);
+  return hash >>> 0;
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {

@@ -68,9 +68,9 @@ export class BindingCycle {
   }
 
   /** Cancels the binding of a pod that waits for its volumes, with this error. Returns whether it waited. */
-  cancel(pod: Pod, why: string): boolean {
+  cancel(pod: Pod, cause: string): boolean {
     const cancel = this.cancels.get(pod.metadata.uid ?? "");
-    cancel?.(new Error(why));
+    cancel?.(new Error(cause));
     return cancel !== undefined;
   }
 

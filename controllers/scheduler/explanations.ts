@@ -158,9 +158,9 @@ export function explainUnscheduledClaim(
   pods: readonly Pod[],
   { storageClass }: VolumeListers,
 ): DecisionStatement[] {
-  const waits =
+  const isWaiting =
     !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
-  if (!waits || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
+  if (!isWaiting || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
     return [];
   // at least one of the pods does go through the scheduler
   if (pods.some((pod) => !pod.spec.nodeName)) return [];

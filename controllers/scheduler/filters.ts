@@ -68,7 +68,7 @@ export interface Rejection {
 export interface CycleState {
   readonly info: PodInfo;
   /** The only nodes that the pod may run on. */
-  readonly named: ReadonlySet<string> | undefined;
+  readonly allowedNodeNames: ReadonlySet<string> | undefined;
   readonly claims: PodClaims | undefined;
   /** What is known about volumes, as of the beginning of the cycle. */
   readonly volumes: VolumeListers;
@@ -108,8 +108,8 @@ export function preFilter(
   context: SchedulingContext,
 ): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
   const { pod } = info;
-  const named = namedNodes(pod);
-  if (named?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
+  const allowedNodeNames = namedNodes(pod);
+  if (allowedNodeNames?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
   let claims: PodClaims | undefined;
   if (info.claims.length) {
     const found = podClaims(pod, context.volumes);
@@ -124,7 +124,7 @@ export function preFilter(
   const isAttached = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
   return {
     info,
-    named,
+    allowedNodeNames,
     claims,
     volumes: isAttached ? withCache(context.volumes) : context.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,

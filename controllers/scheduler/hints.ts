@@ -58,13 +58,13 @@ interface HintChange<T> {
 type Hint<T> = (change: HintChange<T>) => boolean;
 type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 
-export const same = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
+export const isEqual = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
 const wasAdded = ({ now, old }: HintChange<object>): boolean => !!now && !old;
 const wasDeleted = ({ now }: HintChange<object>): boolean => !now;
 const relabelled = ({ now, old }: HintChange<Node>): boolean =>
-  !!now && !same(now.metadata.labels, old?.metadata.labels);
+  !!now && !isEqual(now.metadata.labels, old?.metadata.labels);
 const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
-  !!now && !same(now.spec.tolerations, old?.spec.tolerations);
+  !!now && !isEqual(now.spec.tolerations, old?.spec.tolerations);
 
 const toSelectableNode = (node: Node): SelectableNode => ({
   name: node.metadata.name ?? "",
@@ -113,7 +113,7 @@ function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim
   return (
     !old ||
     old.metadata.uid !== now.metadata.uid ||
-    !same(old.spec, now.spec) ||
+    !isEqual(old.spec, now.spec) ||
     old.status?.phase !== now.status?.phase ||
     old.metadata.deletionTimestamp !== now.metadata.deletionTimestamp ||
     hasAnnotation(old, BIND_COMPLETED) !== hasAnnotation(now, BIND_COMPLETED) ||
@@ -122,7 +122,7 @@ function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim
 }
 
 const classFits = ({ now, old }: HintChange<StorageClass>): boolean =>
-  !!now && (!old || !same(now.allowedTopologies, old.allowedTopologies));
+  !!now && (!old || !isEqual(now.allowedTopologies, old.allowedTopologies));
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
@@ -156,7 +156,7 @@ function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
   };
   const before = domains(old);
   const after = domains(now);
-  return !same(before, after) || (!!after && !same(old?.spec?.taints, now?.spec?.taints));
+  return !isEqual(before, after) || (!!after && !isEqual(old?.spec?.taints, now?.spec?.taints));
 }
 
 /** Whether the pod now matches the affinity of the waiting pod, or no longer matches the anti-affinity of either. */
@@ -233,7 +233,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   VolumeZone: {
     Node: relabelled,
     Claim: ownClaimChanged,
-    Volume: ({ now, old }) => !!now && (!old || !same(zonesOf(now), zonesOf(old))),
+    Volume: ({ now, old }) => !!now && (!old || !isEqual(zonesOf(now), zonesOf(old))),
     Class: ({ now, old }) => !!now && !old && now.volumeBindingMode === "WaitForFirstConsumer",
   },
   PodTopologySpread: {
@@ -244,10 +244,10 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   InterPodAffinity: {
     Node: changesTopology,
     Pod: changesAffinity,
-    Self: ({ now, old }) => !same(now?.metadata.labels, old?.metadata.labels),
+    Self: ({ now, old }) => !isEqual(now?.metadata.labels, old?.metadata.labels),
   },
   DynamicResources: {
-    Node: (change) => relabelled(change) || !same(change.now?.status?.allocatable, change.old?.status?.allocatable),
+    Node: (change) => relabelled(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
     ResourceClaim: ({ now, old, waiting }) =>
@@ -255,7 +255,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     ResourceSlice: ({ now }) => !!now,
   },
   NodeDeclaredFeatures: {
-    Node: ({ now, old }) => !!now && (!old || !same(declaredFeatures(now), declaredFeatures(old))),
+    Node: ({ now, old }) => !!now && (!old || !isEqual(declaredFeatures(now), declaredFeatures(old))),
   },
 };
 

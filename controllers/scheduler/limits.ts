@@ -59,23 +59,23 @@ const handleName = (driver: string, handle: string): string => `${driver}/${hand
 function countInTree(
   source: core.PersistentVolumeSpec | core.Volume,
   csiNode: CSINode | undefined,
-  into: CountedVolumes,
+  counted: CountedVolumes,
 ): void {
   const inTree = csiNode && inTreeVolume(source);
   const driver = inTree && migratedDriver(inTree[0]);
-  if (inTree && driver) into.set(handleName(driver, inTree[1]), driver);
+  if (inTree && driver) counted.set(handleName(driver, inTree[1]), driver);
 }
 
 function countClaim(
   claim: PersistentVolumeClaim,
   csiNode: CSINode | undefined,
   listers: VolumeListers,
-  into: CountedVolumes,
+  counted: CountedVolumes,
 ): void {
   const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
   if (volume?.spec.csi)
-    into.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
-  else if (volume) countInTree(volume.spec, csiNode, into);
+    counted.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
+  else if (volume) countInTree(volume.spec, csiNode, counted);
   else {
     // The volume does not exist yet, or is gone: the claim counts as one volume of its class's driver.
     const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
@@ -83,7 +83,7 @@ function countClaim(
     const migrated = migratedDriver(provisioner);
     if (migrated && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
     const driver = migrated ?? provisioner;
-    into.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
+    counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
   }
 }
 
@@ -91,13 +91,13 @@ function countClaim(
  * The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins
  * reject the pod for them.
  */
-function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, into: CountedVolumes): void {
+function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod, volume);
-    if (name === undefined) countInTree(volume, csiNode, into);
+    if (name === undefined) countInTree(volume, csiNode, counted);
     else {
       const claim = listers.claim(pod.metadata.namespace ?? "", name);
-      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) countClaim(claim, csiNode, listers, into);
+      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) countClaim(claim, csiNode, listers, counted);
     }
   }
 }

@@ -99,11 +99,11 @@ export function planPod(
   }
   const counts = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
-  for (const why of rejected.values()) {
-    plugins.add(why.plugin);
-    for (const reason of why.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  for (const rejection of rejected.values()) {
+    plugins.add(rejection.plugin);
+    for (const reason of rejection.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
   }
-  if (state.named) {
+  if (state.allowedNodeNames) {
     plugins.add("NodeAffinity");
     if (rejected.size < total) counts.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
   }
@@ -134,7 +134,10 @@ function nominatedNode(
   context: SchedulingContext,
 ): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
   const name = context.nominations.nodeOf(state.info.key);
-  const node = name === undefined || (state.named && !state.named.has(name)) ? undefined : context.cluster.node(name);
+  const node =
+    name === undefined || (state.allowedNodeNames && !state.allowedNodeNames.has(name))
+      ? undefined
+      : context.cluster.node(name);
   const verdict = node && filterNode(state, node, context);
   return verdict && "choice" in verdict ? { node, choice: verdict.choice } : undefined;
 }
@@ -149,7 +152,7 @@ function filterAll(state: CycleState, nodes: readonly NodeInfo[], context: Sched
   for (let i = 0; i < nodes.length && feasible.length < limit; i++) {
     const node = nodes[(start + i) % nodes.length];
     evaluated++;
-    if (state.named && !state.named.has(node.name)) continue;
+    if (state.allowedNodeNames && !state.allowedNodeNames.has(node.name)) continue;
     const result = filterNode(state, node, context);
     if ("choice" in result) {
       feasible.push(node);

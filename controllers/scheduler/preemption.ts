@@ -168,8 +168,8 @@ export function preempt(
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
 ): Preemption {
-  const why = ineligibilityReason(info, rejected, context);
-  if (why) return { message: `preemption: ${why}`, nomination: "stays" };
+  const ineligibility = ineligibilityReason(info, rejected, context);
+  if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays" };
   const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
     potential.length,

@@ -33,7 +33,7 @@ import {
   explainWaitingClaims,
 } from "./explanations.js";
 import type { SchedulingChoice } from "./filters.js";
-import { type Changed, same, shouldRequeuePod } from "./hints.js";
+import { type Changed, isEqual, shouldRequeuePod } from "./hints.js";
 import { type PodInfo, podInfo } from "./node-info.js";
 import { type NoFit, planPod } from "./plan.js";
 import { SchedulingQueue } from "./queue.js";
@@ -57,7 +57,7 @@ export class Scheduler implements RunningController {
   private readonly evictions: Evictions;
   private readonly events: EventSeriesRecorder;
   private readonly notes: DecisionNotes;
-  private readonly stops: (() => void)[] = [];
+  private readonly cleanups: (() => void)[] = [];
   private timer: Timer;
   private placedLast: PodInfo | undefined;
   private nextStart = 0;
@@ -88,7 +88,7 @@ export class Scheduler implements RunningController {
   stop(): void {
     this.stopped = true;
     this.ctx.clock.clearTimeout(this.timer);
-    for (const stop of this.stops) stop();
+    for (const stop of this.cleanups) stop();
     if (this.isDraining) this.ctx.activity.end();
     this.isDraining = false;
     this.queue.stop();
@@ -114,7 +114,7 @@ export class Scheduler implements RunningController {
   /** Watches the cluster. Pods come last, so that their nodes are known at the start. */
   private listen(): void {
     const { pods, devices } = this.cache;
-    this.stops.push(
+    this.cleanups.push(
       this.ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
         const pod = kind === "Pod" ? pods.get(namespace, name) : undefined;
         if (pod) return explainSkippedPod(pod, NAME, this.waitsForDevices(pod));
@@ -155,9 +155,9 @@ export class Scheduler implements RunningController {
       before !== undefined &&
       this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName &&
       before.metadata.generation === pod.metadata.generation &&
-      same(before.metadata.labels, pod.metadata.labels) &&
+      isEqual(before.metadata.labels, pod.metadata.labels) &&
       before.metadata.deletionTimestamp === pod.metadata.deletionTimestamp &&
-      same(resizeState(before), resizeState(pod));
+      isEqual(resizeState(before), resizeState(pod));
     if (unchanged) {
       this.cache.cluster.renewPod(key, pod);
       return;
@@ -180,7 +180,7 @@ export class Scheduler implements RunningController {
     if (!this.queue.has(key)) this.queue.add(key);
     else if (
       old &&
-      (old.metadata.generation !== pod.metadata.generation || !same(old.metadata.labels, pod.metadata.labels))
+      (old.metadata.generation !== pod.metadata.generation || !isEqual(old.metadata.labels, pod.metadata.labels))
     ) {
       const waiting = podInfo(pod);
       const { namespaceLabels } = this.cache.context;

@@ -155,10 +155,11 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   maxInto(total, init);
   const podLevel = spec.resources?.requests;
   if (podLevel) {
-    const given = fromList(podLevel);
-    if (podLevel.cpu !== undefined) total.cpu = given.cpu;
-    if (podLevel.memory !== undefined) total.memory = given.memory;
-    for (const [name, value] of given.scalars) if (name.startsWith("hugepages-")) total.scalars.set(name, value);
+    const podLevelResources = fromList(podLevel);
+    if (podLevel.cpu !== undefined) total.cpu = podLevelResources.cpu;
+    if (podLevel.memory !== undefined) total.memory = podLevelResources.memory;
+    for (const [name, value] of podLevelResources.scalars)
+      if (name.startsWith("hugepages-")) total.scalars.set(name, value);
   }
   if (spec.overhead) addTo(total, fromList(spec.overhead));
   return total;

@@ -34,7 +34,7 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
         honorAffinity: (constraint.nodeAffinityPolicy ?? "Honor") === "Honor",
         honorTaints: constraint.nodeTaintsPolicy === "Honor",
         matches: (labels) => selector.matches(labels) && (labelKeySelector?.matches(labels) ?? true),
-        toString: () => `${selector.nothing ? "none" : selector};${labelKeySelector ?? ""}`,
+        toString: () => `${selector.matchesNothing ? "none" : selector};${labelKeySelector ?? ""}`,
         empty: !labelKeySelector && selector.empty,
       };
     });
@@ -52,7 +52,7 @@ export const selectedPods = (constraint: SpreadConstraint, pod: Pod, cluster: Cl
   constraint.empty ? NO_PODS : cluster.matchingPods(pod.metadata.namespace ?? "", constraint);
 
 export const hasTopology = (constraints: readonly Pick<SpreadConstraint, "topologyKey">[], node: NodeInfo): boolean =>
-  constraints.every((pick) => node.labels[pick.topologyKey] !== undefined);
+  constraints.every((constraint) => node.labels[constraint.topologyKey] !== undefined);
 
 export interface SpreadState {
   readonly constraints: readonly SpreadConstraint[];

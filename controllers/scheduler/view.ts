@@ -27,7 +27,7 @@ import {
 } from "../volume/api.js";
 import { csiListers, watchCsi } from "./csi.js";
 import type { SchedulingChoice, SchedulingContext } from "./filters.js";
-import { type Changed, changeHandlers, same } from "./hints.js";
+import { type Changed, changeHandlers, isEqual } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
@@ -39,9 +39,9 @@ const volumeIndexKey = (storageClass: string, claim = ""): string => `${storageC
 /** Whether an update of a node may matter: most updates are heartbeats, which help no pod. */
 const isRelevantChange = (node: Node, old: Node): boolean =>
   node.spec?.unschedulable !== old.spec?.unschedulable ||
-  !same(node.spec?.taints, old.spec?.taints) ||
-  !same(node.metadata.labels, old.metadata.labels) ||
-  !same(node.status?.allocatable, old.status?.allocatable);
+  !isEqual(node.spec?.taints, old.spec?.taints) ||
+  !isEqual(node.metadata.labels, old.metadata.labels) ||
+  !isEqual(node.status?.allocatable, old.status?.allocatable);
 
 export class SchedulerCache {
   readonly cluster = new ClusterInfo();

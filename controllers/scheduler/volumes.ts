@@ -148,10 +148,10 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   const terms = storageClass.allowedTopologies;
   if (!terms?.length) return true;
   return terms.some((term) => {
-    const all = term.matchLabelExpressions ?? [];
+    const expressions = term.matchLabelExpressions ?? [];
     return (
-      all.length > 0 &&
-      all.every(
+      expressions.length > 0 &&
+      expressions.every(
         (requirement) =>
           labels[requirement.key] !== undefined && (requirement.values ?? []).includes(labels[requirement.key]),
       )
@@ -241,10 +241,10 @@ export const inlineDisks = (pod: Pod): Volume[] =>
   );
 
 /** Whether one of the pod's inline disks conflicts with a disk of the other pods. */
-export function hasDiskConflict(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
+export function hasDiskConflict(pod: Pod, otherPods: Iterable<{ readonly pod: Pod }>): boolean {
   const disks = inlineDisks(pod);
   if (disks.length === 0) return false;
-  for (const other of others) if (conflictsWithPod(disks, other.pod)) return true;
+  for (const other of otherPods) if (conflictsWithPod(disks, other.pod)) return true;
   return false;
 }
 

@@ -39,7 +39,7 @@ export const serviceAccountController: Controller = {
       if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT))
         queue.add(namespace.metadata.name ?? "");
     };
-    const stops = [
+    const cleanups = [
       namespaces.handle({ add: enqueue, update: enqueue }),
       accounts.handle({
         delete: (account) => {
@@ -47,7 +47,7 @@ export const serviceAccountController: Controller = {
         },
       }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };
 

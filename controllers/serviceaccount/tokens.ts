@@ -71,7 +71,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
     const enqueue = (secret: Secret): void => {
       if (isTokenSecret(secret)) queue.add(keyOf(secret));
     };
-    const stops = [
+    const cleanups = [
       secretInformer.handle({
         add: enqueue,
         update: enqueue,
@@ -88,6 +88,6 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         },
       }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 });

@@ -66,7 +66,7 @@ export const serviceCIDRController: Controller = {
       const terminating = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
       for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", terminating))) queue.add(name);
     };
-    const stops = [
+    const cleanups = [
       cidrs.handle({
         add(object) {
           add(object);
@@ -76,7 +76,7 @@ export const serviceCIDRController: Controller = {
       }),
       addresses.handle({ canWait: true, add: onAddressDeleted, delete: onAddressDeleted }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };
 

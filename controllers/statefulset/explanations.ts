@@ -74,15 +74,15 @@ function explainBlockedPod(
   set: StatefulSet,
   pod: string,
   state: Phrase,
-  by: StatefulSetReplica,
+  blockedBy: StatefulSetReplica,
   rule: keyof typeof RULES,
 ): DecisionStatement {
   return {
     about: podRef(set, pod),
     state,
-    ...explainUnavailability(set, by),
+    ...explainUnavailability(set, blockedBy),
     rule: RULES[rule],
-    waitsFor: [podRef(set, nameOf(set, by))],
+    waitsFor: [podRef(set, nameOf(set, blockedBy))],
   };
 }
 
@@ -103,8 +103,8 @@ function explainExhaustedBudget(
   set: StatefulSet,
   { pod, by, unavailable, maxUnavailable }: Extract<Blocker, { blocks: "budget" }>,
 ): DecisionStatement {
-  const named = by.slice(0, MAX_NAMED_PODS);
-  const causes = named.map((replica) => explainUnavailability(set, replica));
+  const listedReplicas = by.slice(0, MAX_NAMED_PODS);
+  const causes = listedReplicas.map((replica) => explainUnavailability(set, replica));
   const reasons = joinPhrases(causes.map((cause) => cause.because));
   const next = causes.find((cause) => cause.next)?.next;
   return {
@@ -112,7 +112,7 @@ function explainExhaustedBudget(
     state: NOT_UPDATED,
     because: say`the budget of ${maxUnavailable} is used up with ${unavailable} of ${replicasOf(set)} pods unavailable: ${reasons}`,
     rule: `RollingUpdate with maxUnavailable ${set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1}`,
-    waitsFor: named.map((replica) => podRef(set, nameOf(set, replica))),
+    waitsFor: listedReplicas.map((replica) => podRef(set, nameOf(set, replica))),
     unblocks: say`${replicasOf(set) - maxUnavailable + 1} of ${replicasOf(set)} pods are available, or you raise maxUnavailable`,
     ...(next ? { next } : {}),
   };
@@ -137,22 +137,22 @@ const partition = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks
   unblocks: say`the partition is lowered`,
 });
 
-function explainPendingPods(set: StatefulSet, by: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
-  const causes = by.map((pod) => explainUnavailability(set, pod));
-  const allCondemned = by.every(
+function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
+  const causes = blockedBy.map((pod) => explainUnavailability(set, pod));
+  const allCondemned = blockedBy.every(
     (pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set),
   );
   const next = causes.find((cause) => cause.next)?.next;
   const state = allCondemned
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
-  if (by.every(isPodActive))
-    return { about: setRef(set), state, ...explainUnavailablePods(by, set.spec.minReadySeconds ?? 0) };
+  if (blockedBy.every(isPodActive))
+    return { about: setRef(set), state, ...explainUnavailablePods(blockedBy, set.spec.minReadySeconds ?? 0) };
   return {
     about: setRef(set),
     state,
     because: joinPhrases(causes.map((cause) => cause.because)),
-    waitsFor: by.map((pod) => podRef(set, pod.metadata.name ?? "")),
+    waitsFor: blockedBy.map((pod) => podRef(set, pod.metadata.name ?? "")),
     unblocks: joinPhrases(causes.map((cause) => cause.unblocks)),
     ...(next ? { next } : {}),
   };

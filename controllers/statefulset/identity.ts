@@ -132,8 +132,8 @@ export function setStorage(set: StatefulSet, pod: Pod): void {
     name,
     persistentVolumeClaim: { claimName: claimName(set, name, ordinal) },
   }));
-  const others = (pod.spec.volumes ?? []).filter((volume) => !templates.has(volume.name));
-  if (claims.length + others.length > 0) pod.spec.volumes = [...claims, ...others];
+  const otherVolumes = (pod.spec.volumes ?? []).filter((volume) => !templates.has(volume.name));
+  if (claims.length + otherVolumes.length > 0) pod.spec.volumes = [...claims, ...otherVolumes];
 }
 
 /** The pod to create for an ordinal, at a revision. */

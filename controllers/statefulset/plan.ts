@@ -152,7 +152,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
     isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
-  const facts: BlockerInput = { set, update: input.update.name, replicas, isUnavailable };
+  const blockerInput: BlockerInput = { set, update: input.update.name, replicas, isUnavailable };
   const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
     blockers: blockers,
@@ -167,7 +167,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
       : [{ blocks: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
   if (replicaPlan.blocked)
     return finishPlan(
-      isMissing(replicaPlan.blocked) ? stale : blockersForReplica(facts, replicaPlan.blocked, condemned[0]),
+      isMissing(replicaPlan.blocked) ? stale : blockersForReplica(blockerInput, replicaPlan.blocked, condemned[0]),
     );
 
   // The owners of claims must be right before their pod is deleted.
@@ -181,16 +181,16 @@ export function plan(input: PlanInput): StatefulSetPlan {
   phases.push({ ordered, work: condemnedPlan.work });
   if (condemnedPlan.blocked)
     return finishPlan(
-      condemnedPlan.by ? blockersForScaleDown(facts, condemnedPlan.by, condemnedPlan.blockedPod) : NO_BLOCKERS,
+      condemnedPlan.by ? blockersForScaleDown(blockerInput, condemnedPlan.by, condemnedPlan.blockedPod) : NO_BLOCKERS,
     );
 
   const { deletions, blocker } = input.features.MaxUnavailableStatefulSet
-    ? planUpdateWithinBudget(facts, input.features)
-    : planUpdateOfOnePod(input, members, facts);
+    ? planUpdateWithinBudget(blockerInput, input.features)
+    : planUpdateOfOnePod(input, members, blockerInput);
   phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
   if (stale === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
     return finishPlan(NO_BLOCKERS);
-  return finishPlan([...stale, ...remainingBlockers(facts, blocker, condemned)]);
+  return finishPlan([...stale, ...remainingBlockers(blockerInput, blocker, condemned)]);
 }
 
 /** Whether the claims' owners follow the policy; claims that do not exist yet do not matter. */
@@ -214,7 +214,7 @@ function planReplicas(
   const work: StatefulSetStep[][] = [];
   let stale: number | undefined;
   for (const replica of replicas) {
-    const { steps, waits } = planReplica(input, replica, isAvailable);
+    const { steps, mustWait: waits } = planReplica(input, replica, isAvailable);
     work.push(steps);
     if (isMissing(replica) && steps.length === 0) stale ??= replica.missing;
     if (waits && ordered) return { work, blocked: replica, stale };
@@ -222,35 +222,35 @@ function planReplicas(
   return { work, stale };
 }
 
-/** Plans one replica. `waits` is true if an OrderedReady set must not proceed past it. */
+/** Plans one replica. `mustWait` is true if an OrderedReady set must not proceed past it. */
 function planReplica(
   input: PlanInput,
   replica: StatefulSetReplica,
   isAvailable: (pod: Pod) => boolean,
-): { steps: StatefulSetStep[]; waits: boolean } {
+): { steps: StatefulSetStep[]; mustWait: boolean } {
   const { set } = input;
   if (isMissing(replica)) {
     const step: StatefulSetStep = { do: "create", ordinal: replica.missing, revision: replica.revision };
-    return { steps: hasStaleClaim(input, replica.missing) ? [] : [step], waits: true };
+    return { steps: hasStaleClaim(input, replica.missing) ? [] : [step], mustWait: true };
   }
   // A finished pod is replaced for any exit code; the new one is created once the old one is gone.
   if (isPodTerminal(replica)) {
     const keep = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
-    return { steps: keep ? [] : [{ do: "delete", pod: replica, why: "finished" }], waits: true };
+    return { steps: keep ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };
   }
   const steps: StatefulSetStep[] = [];
   const syncsClaims = replica.status?.phase === "Pending" && needsClaimSync(input, replica);
   if (syncsClaims) steps.push({ do: "claims", pod: replica });
   // A pod that is not ready yet is corrected only under the Parallel policy, not under OrderedReady.
-  const waits = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
+  const mustWait = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
   const parallel = set.spec.podManagementPolicy === "Parallel";
   if (
-    (parallel || !waits) &&
+    (parallel || !mustWait) &&
     !(identityMatches(set, replica) && storageMatches(set, replica) && (syncsClaims || claimsUpToDate(input, replica)))
   ) {
     steps.push({ do: "correct", pod: replica });
   }
-  return { steps, waits };
+  return { steps, mustWait };
 }
 
 /**
@@ -303,7 +303,7 @@ function planCondemned(
 function planUpdateOfOnePod(
   input: PlanInput,
   members: ReadonlyMap<number, Pod>,
-  facts: BlockerInput,
+  blockerInput: BlockerInput,
 ): RollingUpdateStep {
   const { set } = input;
   if (set.spec.updateStrategy?.type === "OnDelete") return { deletions: [] };
@@ -312,8 +312,8 @@ function planUpdateOfOnePod(
     const replica = replicaAt(input, members, startOrdinal(set) + index);
     if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica))
       return { deletions: [replica] };
-    if (!facts.isUnavailable(replica)) continue;
-    const pod = outdatedBelow(facts, index);
+    if (!blockerInput.isUnavailable(replica)) continue;
+    const pod = outdatedBelow(blockerInput, index);
     return { deletions: [], blocker: pod && { blocks: "update", pod, rule: "RollingUpdate", by: replica } };
   }
   return { deletions: [] };

@@ -30,7 +30,7 @@ export const tokenCleanerController: Controller = {
     const enqueue = (secret: Secret): void => {
       if (isBootstrapSecret(secret)) queue.add(keyOf(secret));
     };
-    const off = secrets.handle({ add: enqueue, update: enqueue });
-    return stoppable(off, queue.stop);
+    const unsubscribe = secrets.handle({ add: enqueue, update: enqueue });
+    return stoppable(unsubscribe, queue.stop);
   },
 };

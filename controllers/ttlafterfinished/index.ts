@@ -47,7 +47,7 @@ export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller
       if (minRetentionMs > 0) queue.addAfter(keyOf(job), minRetentionMs);
       else queue.add(keyOf(job));
     };
-    const off = jobs.handle({ add: enqueue, update: enqueue });
-    return stoppable(off, queue.stop);
+    const unsubscribe = jobs.handle({ add: enqueue, update: enqueue });
+    return stoppable(unsubscribe, queue.stop);
   },
 });

@@ -154,7 +154,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     }
   };
 
-  const stops = [
+  const cleanups = [
     ctx.journal.source("volume_expand", ({ kind, namespace = "", name }) => {
       const claim = kind === "PersistentVolumeClaim" ? claims.get(namespace, name) : undefined;
       const volume = claim?.spec.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
@@ -239,7 +239,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
   return stoppable(
     () => ctx.clock.clearTimeout(timer),
     stopSnapshots,
-    ...stops,
+    ...cleanups,
     ...Object.values(queues).map((workQueue) => workQueue.stop),
   );
 }

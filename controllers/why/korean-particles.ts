@@ -53,8 +53,8 @@ const NOTATIONS = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&
 
 /** Resolves particle placeholders: `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
 export const resolveParticles = (text: string): string =>
-  text.replace(NOTATIONS, (notation, at: number) => {
+  text.replace(NOTATIONS, (notation, index: number) => {
     const [afterConsonant, afterVowel] = FORMS[notation];
-    const sound = finalSound(text.slice(0, at));
+    const sound = finalSound(text.slice(0, index));
     return sound === "vowel" || (sound === "rieul" && notation === "(으)로") ? afterVowel : afterConsonant;
   });

@@ -26,8 +26,8 @@ export function compileGoRegexp(text: string, line: number): RegExp {
   if (/\(\?[imsU-]+\)/.test(rest)) throw fail("flags that do not stand first are not supported");
   const source = rest
     .replace(/\(\?P</g, "(?<")
-    .replace(/\[:(\^?)(\w+):\]/g, (whole, not: string, name: string) => {
-      if (not || !Object.hasOwn(POSIX, name)) throw fail(`invalid character class range ${whole}`);
+    .replace(/\[:(\^?)(\w+):\]/g, (match, not: string, name: string) => {
+      if (not || !Object.hasOwn(POSIX, name)) throw fail(`invalid character class range ${match}`);
       return formatCharClass(POSIX[name]);
     })
     .replace(/\\A/g, "^")

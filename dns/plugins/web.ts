@@ -27,10 +27,10 @@ const isLoopback = (host: string): boolean => host === "::1" || (isIP(host) === 
  */
 export function webAddress(text: string, line: number): WebAddress {
   const fail = (why: string): CorefileError => new CorefileError(line, `address ${text}: ${why}`);
-  const [, bracketed, plain, digits] = /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
+  const [, bracketed, bareHost, digits] = /^(?:\[([^\]]*)\]|([^:[\]]*)):([^:]*)$/.exec(text) ?? [];
   if (digits === undefined) throw fail(text.includes(":") ? "too many colons in address" : "missing port in address");
-  const named = bracketed ?? plain;
-  const host = named === "" || named === "localhost" ? "127.0.0.1" : named;
+  const hostname = bracketed ?? bareHost;
+  const host = hostname === "" || hostname === "localhost" ? "127.0.0.1" : hostname;
   if (!/^\d+$/.test(digits) || Number(digits) > MAX_PORT) throw fail("invalid port");
   if (!isLoopback(host)) throw fail("only loopback addresses are listened on here");
   return { host, port: Number(digits) };

@@ -30,9 +30,9 @@ const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
 
 /** Whether the bytes begin with an uncompressed name. */
 function isName(bytes: Buffer): boolean {
-  let at = 0;
-  while (at < bytes.length && bytes[at] > 0 && bytes[at] < 64) at += bytes[at] + 1;
-  return bytes[at] === 0;
+  let offset = 0;
+  while (offset < bytes.length && bytes[offset] > 0 && bytes[offset] < 64) offset += bytes[offset] + 1;
+  return bytes[offset] === 0;
 }
 
 /** Whether the data of an option has the format of its code. */

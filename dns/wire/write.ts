@@ -149,14 +149,14 @@ function write(
     writer.word(message.question.type);
     writer.word(message.question.class);
   }
-  const room = limit - (message.edns ? EDNS_SIZE + (message.edns.options?.length ?? 0) : 0);
+  const maxBodySize = limit - (message.edns ? EDNS_SIZE + (message.edns.options?.length ?? 0) : 0);
   let isComplete = true;
   const counts = sections.map((records) => {
     let count = 0;
     for (const record of isComplete ? records : []) {
       const before = writer.offset;
       writer.record(record);
-      if (writer.offset > room) {
+      if (writer.offset > maxBodySize) {
         writer.offset = before;
         isComplete = false;
         break;
@@ -179,6 +179,6 @@ function write(
  * fit within `limit` are dropped. Source: CoreDNS request.go Scrub and the Truncate of its library.
  */
 export function encode(message: DnsMessage, limit: number = MAX_MESSAGE, compressAbove: number = limit): Buffer {
-  const full = write(message, Math.min(limit, compressAbove), false);
-  return full.isComplete ? full.bytes : write(message, limit, true).bytes;
+  const uncompressed = write(message, Math.min(limit, compressAbove), false);
+  return uncompressed.isComplete ? uncompressed.bytes : write(message, limit, true).bytes;
 }

@@ -15,9 +15,9 @@ export interface PodRejection {
   readonly message: string;
 }
 
-const predicate = (reason: string, why: string): PodRejection => ({
+const predicate = (reason: string, cause: string): PodRejection => ({
   reason,
-  message: `Predicate ${reason} failed: ${why}`,
+  message: `Predicate ${reason} failed: ${cause}`,
 });
 const OS = "kubernetes.io/os";
 

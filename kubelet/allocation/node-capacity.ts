@@ -30,9 +30,9 @@ const NO_DEMAND: PodDemand = { requests: {}, ports: [] };
 
 const parseTotals = (list: Readonly<Record<string, unknown>> | undefined): ResourceTotals =>
   Object.fromEntries(
-    Object.entries(list ?? {}).map(([name, q]) => [
+    Object.entries(list ?? {}).map(([name, quantity]) => [
       name,
-      name === "cpu" ? quantityMilliValue(String(q)) : quantityValue(String(q)),
+      name === "cpu" ? quantityMilliValue(String(quantity)) : quantityValue(String(quantity)),
     ]),
   );
 

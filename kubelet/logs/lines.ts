@@ -111,11 +111,11 @@ export class Splitter {
   private appendPartial(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
     let rest = text;
     while (this.size + rest.length > MAX_LINE_BYTES) {
-      const room = MAX_LINE_BYTES - this.size;
-      lines.push(this.partialPrefix(stamp), ...this.partial, rest.subarray(0, room), END);
+      const remainingBytes = MAX_LINE_BYTES - this.size;
+      lines.push(this.partialPrefix(stamp), ...this.partial, rest.subarray(0, remainingBytes), END);
       this.partial = [];
       this.size = 0;
-      rest = rest.subarray(room);
+      rest = rest.subarray(remainingBytes);
     }
     if (rest.length > 0) this.partial.push(rest);
     this.size += rest.length;

@@ -35,9 +35,9 @@ export class Segments {
   append(parts: readonly Uint8Array[], size: number): void {
     if (this.file === undefined) this.open();
     else if (this.size >= MAX_SEGMENT_BYTES) this.rotate();
-    const written = writevSync(this.file as number, parts);
+    const bytesWritten = writevSync(this.file as number, parts);
     // The operating system may perform a partial write.
-    if (written < size) writeSync(this.file as number, Buffer.concat(parts), written);
+    if (bytesWritten < size) writeSync(this.file as number, Buffer.concat(parts), bytesWritten);
     this.size += size;
   }
 

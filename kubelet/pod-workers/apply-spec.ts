@@ -31,9 +31,9 @@ export function applySpec(pod: Pod, runtime: PodRuntime): void {
     if (spec.image !== container.spec.image) resetBackOff(container);
     (container as { spec: ContainerSpec }).spec = spec;
   }
-  const known = new Set(runtime.ephemeral.map((container) => container.spec.name));
+  const existingNames = new Set(runtime.ephemeral.map((container) => container.spec.name));
   for (const spec of ephemeralContainers)
-    if (!known.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
+    if (!existingNames.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
   runtime.generation = pod.metadata.generation;
   runtime.dirty = true;
 }

@@ -44,7 +44,7 @@ interface PodWorkers extends RunningController {
   /** Enqueues a pod by its `namespace/name`. */
   update(key: string): void;
   /** Retries pods that wait for a claim, or for a ConfigMap or Secret of the namespace. */
-  retry(what: "volumes" | "config", namespace: string | undefined): void;
+  retry(dependency: "volumes" | "config", namespace: string | undefined): void;
   /** When the pod's current stage ends, in milliseconds; undefined if only a change in the API can end it. */
   due(pod: Pod): number | undefined;
   /** Stops tracking a deleted pod. */
@@ -170,9 +170,9 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   return {
     update: queue.add,
-    retry(what, namespace = "") {
-      for (const key of waiting.list(what, namespace)) {
-        const pod = what === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
+    retry(dependency, namespace = "") {
+      for (const key of waiting.list(dependency, namespace)) {
+        const pod = dependency === "config" ? options.podOf(namespace, splitKey(key).name) : undefined;
         const runtime = pod && runtimes.find(pod.metadata.uid ?? "");
         if (runtime) retryNow(runtime, ctx.clock.now());
         queue.add(key);

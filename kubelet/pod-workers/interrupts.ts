@@ -110,7 +110,7 @@ export function nextInterrupt(view: PodView): Interrupt | undefined {
   // A terminating pod only runs readiness probes. Source: prober/worker.go doProbe
   if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
   let next: Interrupt | undefined;
-  const all = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];
-  for (const interrupt of all) if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
-  return next && { ...next, isRoutine: all.every((interrupt) => !interrupt || interrupt.isRoutine) };
+  const candidates = [deadline(view), eviction(view), storageEviction(view), nextProbe(view)];
+  for (const interrupt of candidates) if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
+  return next && { ...next, isRoutine: candidates.every((interrupt) => !interrupt || interrupt.isRoutine) };
 }

@@ -19,8 +19,8 @@ export class WaitingPods {
   }
 
   /** The pods that wait for a claim, or for a ConfigMap or Secret. */
-  list(what: "volumes" | "config", namespace = ""): string[] {
-    return [...this.lists[what]].filter((key) => key.startsWith(`${namespace}/`));
+  list(dependency: "volumes" | "config", namespace = ""): string[] {
+    return [...this.lists[dependency]].filter((key) => key.startsWith(`${namespace}/`));
   }
 }
 

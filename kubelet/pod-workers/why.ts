@@ -126,8 +126,8 @@ function explainContainer(
       unblocks: say`it succeeds`,
       ...soon,
     };
-  const probe = (which: string, field: string): FaultRemedy => ({
-    because: say`${name} has not passed its ${which} probe`,
+  const probe = (probeName: string, field: string): FaultRemedy => ({
+    because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
     ...soon,
@@ -137,7 +137,7 @@ function explainContainer(
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {
-  const at = parseTime(pod.metadata.deletionTimestamp);
+  const deletedAt = parseTime(pod.metadata.deletionTimestamp);
   if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const grace = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
   if (node && isStopped(node)) return [explainUnreachableNode(pod, node, say`is not gone`)];
@@ -146,7 +146,7 @@ function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStateme
       because: say`its containers have been told to stop`,
       rule: `terminationGracePeriodSeconds ${grace}`,
       unblocks: say`they have stopped`,
-      ...(at === undefined ? {} : { next: { what: say`killed`, at } }),
+      ...(deletedAt === undefined ? {} : { next: { what: say`killed`, at: deletedAt } }),
     }),
   ];
 }

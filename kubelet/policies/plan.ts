@@ -70,11 +70,11 @@ function matchesPeer(
 
 function matchesPort(
   { protocol = "TCP", port, endPort }: networking.NetworkPolicyPort,
-  { to, port: wanted, protocol: own }: ConnectionAttempt,
+  { to, port: wanted, protocol: attemptProtocol }: ConnectionAttempt,
 ): boolean {
-  if (protocol !== own) return false;
+  if (protocol !== attemptProtocol) return false;
   if (port === undefined) return true;
-  if (typeof port === "string") return to.pod?.port(port, own) === wanted;
+  if (typeof port === "string") return to.pod?.port(port, attemptProtocol) === wanted;
   return wanted >= port && wanted <= (endPort ?? port);
 }
 
@@ -101,11 +101,11 @@ export function findBlockingPolicy(
 ): PolicyDenial | undefined {
   const { from, to } = attempt;
   if (from.address === to.address) return undefined;
-  for (const [direction, own, other] of [
+  for (const [direction, selectedPeer, other] of [
     ["Egress", from, to],
     ["Ingress", to, attempt.as ?? from],
   ] as const) {
-    const { pod } = own;
+    const { pod } = selectedPeer;
     if (!pod || pod.nodeAddress === other.address) continue;
     const selecting = policiesIn(pod.namespace).filter(
       ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),

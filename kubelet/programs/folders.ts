@@ -69,12 +69,12 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
       for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) removeInBackground(join(folder, name));
   }
   const onNode: Folders["onNode"] = (node, file) => {
-    let at = path("node", node);
-    let kind = kindOf(at);
+    let nodeFolder = path("node", node);
+    let kind = kindOf(nodeFolder);
     for (const name of normalizePath(file).split("/").filter(Boolean)) {
       if (kind !== "directory") return kind === "link" ? kind : undefined;
-      at = hostPath(at, name);
-      kind = kindOf(at);
+      nodeFolder = hostPath(nodeFolder, name);
+      kind = kindOf(nodeFolder);
     }
     return kind;
   };
@@ -103,15 +103,15 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
     read(folder, file) {
       const segments = file.split("/").filter((word) => word !== "" && word !== ".");
       const last = segments.pop();
-      const at = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
+      const prefixPath = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
       const isFolder = (place: string): boolean => kindOf(place) === "directory";
       if (
         last === undefined ||
         [...segments, last].includes("..") ||
-        ![folder, ...segments.map((_, i) => at(i + 1))].every(isFolder)
+        ![folder, ...segments.map((_, i) => prefixPath(i + 1))].every(isFolder)
       )
         return undefined;
-      const fullPath = hostPath(at(segments.length), last);
+      const fullPath = hostPath(prefixPath(segments.length), last);
       const stats = lstatSync(fullPath, { throwIfNoEntry: false });
       return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
     },

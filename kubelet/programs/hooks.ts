@@ -33,9 +33,9 @@ async function runHttpHook(
   { containers, c, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
-  const { host: named, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
-  if (named && isLoopback(named) && !usesHostNetwork) return false;
-  const host = !named || isLoopback(named) ? ip : named;
+  const { host: explicitHost, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
+  if (explicitHost && isLoopback(explicitHost) && !usesHostNetwork) return false;
+  const host = !explicitHost || isLoopback(explicitHost) ? ip : explicitHost;
   const port = resolveProbePort(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   // Source: resolvePort. The hook names a port that the container does not declare.
   if (port === undefined) return false;

@@ -16,11 +16,11 @@ const MAX_RECORDED = 100;
 /** What programs need from the runner. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
   /** Called when the program exits without being stopped. */
-  ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
+  ended(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
   /** Called when a placeholder replaces the program. */
-  abandoned(runtime: PodRuntime, c: ContainerRuntime): void;
-  record(runtime: PodRuntime, c: ContainerRuntime, skip: Skip): void;
-  hasUnknownSecret(runtime: PodRuntime, c: ContainerRuntime, mountPath: string): boolean;
+  abandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
+  record(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: Skip): void;
+  hasUnknownSecret(runtime: PodRuntime, containerRuntime: ContainerRuntime, mountPath: string): boolean;
 }
 
 interface ProgramStart {
@@ -70,10 +70,10 @@ export class ContainerProgram {
   constructor(
     private readonly host: ProgramHost,
     private readonly runtime: PodRuntime,
-    private readonly c: ContainerRuntime,
+    private readonly containerRuntime: ContainerRuntime,
     { snapshot, startedAt, isRoutine, placeholder, standIn, mustEnd }: ProgramStart,
   ) {
-    this.spec = c.spec;
+    this.spec = containerRuntime.spec;
     this.snapshot = snapshot;
     this.startedAt = startedAt;
     this.isRoutine = isRoutine;
@@ -84,7 +84,7 @@ export class ContainerProgram {
   }
 
   private get attempt(): ContainerAttempt {
-    return { uid: this.runtime.uid, container: this.spec.name, restarts: this.c.restarts };
+    return { uid: this.runtime.uid, container: this.spec.name, restarts: this.containerRuntime.restarts };
   }
 
   /** The program has started, and has not ended. */
@@ -110,7 +110,7 @@ export class ContainerProgram {
       if (!this.runsCommand || this.hasExited || this.recorded.has(key)) return;
       if (missing !== undefined && this.recorded.size >= MAX_RECORDED) return;
       this.recorded.add(key);
-      this.host.record(this.runtime, this.c, { source, ...(missing === undefined ? {} : { missing }) });
+      this.host.record(this.runtime, this.containerRuntime, { source, ...(missing === undefined ? {} : { missing }) });
     };
   }
 
@@ -141,7 +141,7 @@ export class ContainerProgram {
       // the container was reported as running, and must not stay ready without its program
       if (this.runsCommand) {
         this.hasExited = true;
-        this.host.ended(this.runtime, this.c, NOT_STARTED, START_ERROR);
+        this.host.ended(this.runtime, this.containerRuntime, NOT_STARTED, START_ERROR);
       }
       throw error;
     }
@@ -149,7 +149,7 @@ export class ContainerProgram {
 
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
-    const { host, runtime, c, startedAt, isRoutine, standIn, mustEnd } = this;
+    const { host, runtime, containerRuntime: c, startedAt, isRoutine, standIn, mustEnd } = this;
     this.isUntouched = false;
     const log = host.logs.writer(this.attempt, startedAt);
     try {
@@ -231,7 +231,7 @@ export class ContainerProgram {
   end(exitCode: number): string | undefined {
     this.hasExited = true;
     if (!this.container) return undefined;
-    const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.c.spec;
+    const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.containerRuntime.spec;
     this.container.kill();
     const message = Buffer.from(
       this.container.read(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES) ?? [],

@@ -102,10 +102,10 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
     const refused = connectionRefusedMessage(probed.spec, probe, probed.ip);
     if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refused);
     const cause = error instanceof NotTlsError ? error.message : "EOF";
-    const why = timeout.signal.aborted
+    const message = timeout.signal.aborted
       ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
       : cause;
-    return failed(refused.replace(/dial tcp .*$/, why));
+    return failed(refused.replace(/dial tcp .*$/, message));
   } finally {
     probed.clock.clearTimeout(timer);
   }

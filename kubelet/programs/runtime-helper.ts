@@ -33,7 +33,7 @@ export interface RuntimeHelper {
   /** Why a mount does not fit the files of the container's image. */
   validateMounts(pod: Pod, container: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
   /** The error for a container whose mount point cannot be created. */
-  mountPointErrorMessage(pod: Pod, container: ContainerRuntime, place: string, why: string): string;
+  mountPointErrorMessage(pod: Pod, container: ContainerRuntime, mountPath: string, cause: string): string;
   /** Saves what is fixed at a container's start, and may change in the API later. */
   takeSnapshot(pod: Pod, container: ContainerRuntime): StartSnapshot;
   /**
@@ -74,7 +74,7 @@ export function createRuntimeHelper(
     history,
     certificates,
   }: Pick<RuntimeManagerOptions, "network" | "lookup" | "history" | "certificates">,
-  place = EMPTY_ENVIRONMENT,
+  environment = EMPTY_ENVIRONMENT,
 ): RuntimeHelper {
   const nodes = ctx.informers.informer<Node>(NODES);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
@@ -82,7 +82,7 @@ export function createRuntimeHelper(
   const pods = ctx.informers.informer<Pod>(PODS);
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
-  const tokens = createPodTokens(place.token ?? (() => undefined), () => ctx.clock.now());
+  const tokens = createPodTokens(environment.token ?? (() => undefined), () => ctx.clock.now());
   let cachedServices: readonly StoredService[] | undefined;
   /**
    * The snapshot shared by all containers that use no ConfigMaps or Secrets. It is discarded when a Service changes.
@@ -93,12 +93,12 @@ export function createRuntimeHelper(
     sharedSnapshot = undefined;
   };
   // Removes the folders of pods that were deleted while no kubelet ran. Source: kubelet_pods.go cleanupOrphanedPodDirs.
-  const orphaned = new Set(place.folders.pods());
+  const orphaned = new Set(environment.folders.pods());
   if (orphaned.size > 0) for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
-  for (const uid of orphaned) place.folders.remove("pod", uid);
-  const stops = [
+  for (const uid of orphaned) environment.folders.remove("pod", uid);
+  const cleanups = [
     services.handle({ add: invalidateServices, update: invalidateServices, delete: invalidateServices }, CHANGES_ONLY),
-    nodes.handle({ delete: ({ metadata }) => place.folders.remove("node", metadata.name ?? "") }),
+    nodes.handle({ delete: ({ metadata }) => environment.folders.remove("node", metadata.name ?? "") }),
   ];
 
   /** Adds the pod's addresses, which its status may not show yet. */
@@ -117,8 +117,8 @@ export function createRuntimeHelper(
     /** The pod as it was last read. */
     private last: Pod | undefined;
 
-    readonly dns = place.dns;
-    readonly folders = place.folders;
+    readonly dns = environment.dns;
+    readonly folders = environment.folders;
     readonly certificates = certificates;
 
     constructor(
@@ -166,7 +166,7 @@ export function createRuntimeHelper(
     deviceClaim = (name: string): ResourceClaim | undefined => deviceClaims.get(this.identity.namespace, name);
 
     token(audience: string | undefined, seconds: number): string | undefined {
-      return (place.renewsTokens ? place.token : tokens.of)?.(this.pod(), audience, seconds);
+      return (environment.renewsTokens ? environment.token : tokens.of)?.(this.pod(), audience, seconds);
     }
   }
 
@@ -187,11 +187,11 @@ export function createRuntimeHelper(
     launchConfigOf: (runtime, container, spec, snapshot) =>
       launchConfigOf(container, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
-      place.folders.remove("pod", uid);
+      environment.folders.remove("pod", uid);
       tokens.forget(uid);
     },
     stop() {
-      for (const stop of stops) stop();
+      for (const stop of cleanups) stop();
     },
   };
 }

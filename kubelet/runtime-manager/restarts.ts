@@ -83,10 +83,10 @@ export function rememberExit(container: ContainerRuntime): void {
 export function showCrashLoop(view: PodView, container: ContainerRuntime): void {
   rememberExit(container);
   const seconds = backOffMs(container) / 1000;
-  const shown = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
+  const delayText = seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
   container.state = {
     kind: "waiting",
     reason: "CrashLoopBackOff",
-    message: `back-off ${shown} restarting failed container=${container.spec.name} pod=${podName(view)}`,
+    message: `back-off ${delayText} restarting failed container=${container.spec.name} pod=${podName(view)}`,
   };
 }

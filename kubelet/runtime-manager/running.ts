@@ -11,10 +11,10 @@ import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
 
 /** How long it takes until a probe that always passes has passed. */
 const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
-  const p = container.spec[probe];
-  if (!p) return NO_DELAY;
-  const real = (p.initialDelaySeconds ?? 0) * 1000 + 500;
-  return hasLongInitialDelay(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
+  const probeSpec = container.spec[probe];
+  if (!probeSpec) return NO_DELAY;
+  const real = (probeSpec.initialDelaySeconds ?? 0) * 1000 + 500;
+  return hasLongInitialDelay(probeSpec) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
 
 /** Whether the container ends before the probe's first round, which faster paces would otherwise bring forward. */

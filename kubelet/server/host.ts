@@ -14,9 +14,9 @@ export interface KubeletHost {
   readonly pods: readonly Pod[];
   readonly clock: Pick<Clock, "now">;
   readonly usage: Usages;
-  readonly terminations: Pick<TerminationCounts, "of">;
+  readonly terminations: Pick<TerminationCounts, "samplesFor">;
   /** The size and the usage of a claim's volume in bytes; undefined if the volume has no size of its own. */
-  room(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
+  volumeUsage(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
   /** The bytes that pods have on the node's disk. */
   readonly disk: {
     emptyDir(pod: Pod, name: string): number;

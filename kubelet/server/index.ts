@@ -62,12 +62,13 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
     what === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
   configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
-  metrics(host, [what]) {
-    const render = what === undefined ? kubeletMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[what];
+  metrics(host, [endpoint]) {
+    const render =
+      endpoint === undefined ? kubeletMetrics : { cadvisor: cadvisorMetrics, resource: resourceMetrics }[endpoint];
     return render ? metrics(render(host)) : NOT_FOUND;
   },
-  async containerLogs(host, [namespace = "", pod = "", container = "", ...more], query) {
-    if (!container || more.length > 0) return text("404: Page Not Found", 404);
+  async containerLogs(host, [namespace = "", pod = "", container = "", ...extraParts], query) {
+    if (!container || extraParts.length > 0) return text("404: Page Not Found", 404);
     return { type: TEXT, body: await containerLog(host, namespace, pod, container, query) };
   },
 };

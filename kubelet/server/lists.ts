@@ -32,8 +32,8 @@ function toRunningPod(pod: Pod): object[] {
   const names = [...usageOfContainers(pod).keys()];
   if (names.length === 0) return [];
   const { name, namespace, uid } = pod.metadata;
-  const all = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
-  const containers = all
+  const allContainers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
+  const containers = allContainers
     .filter((container) => names.includes(container.name))
     .map((container) => ({ name: container.name, image: container.image, resources: {} }));
   return [{ metadata: { name, namespace, uid }, spec: { containers }, status: {} }];

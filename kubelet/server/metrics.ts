@@ -174,7 +174,7 @@ export function kubeletMetrics(host: KubeletHost): string {
     counter(
       "kubelet_terminated_containers_total",
       "[ALPHA] Cumulative number of container terminations.",
-      host.terminations.of(host.node.metadata.name ?? ""),
+      host.terminations.samplesFor(host.node.metadata.name ?? ""),
     ),
     volumeGauge("available_bytes", "Number of available bytes in the volume", ({ availableBytes }) => availableBytes),
     volumeGauge("capacity_bytes", "Capacity in bytes of the volume", ({ capacityBytes }) => capacityBytes),

@@ -58,7 +58,7 @@ function podStats(
   pod: Pod,
   usage: ReadonlyMap<string, ComputeUsage>,
   now: number,
-  room: KubeletHost["room"],
+  volumeUsage: KubeletHost["volumeUsage"],
 ): PodStats | undefined {
   if (usage.size === 0) return undefined;
   const { name = "", namespace = "", uid = "", creationTimestamp } = pod.metadata;
@@ -70,7 +70,7 @@ function podStats(
     const limit = specs.find((spec) => spec.name === container)?.resources?.limits?.memory;
     return { name: container, startTime: since, ...buildUsageStats(containerUsage, since, now, limit) };
   });
-  const volumes = collectVolumeStats(pod, formatTime(now), room);
+  const volumes = collectVolumeStats(pod, formatTime(now), volumeUsage);
   const totals = buildUsageStats(sumOfUsage(usage.values()), startTime, now, undefined);
   return {
     podRef: { name, namespace, uid },
@@ -86,8 +86,8 @@ export function buildSummary({
   pods,
   clock,
   usage,
-  room,
-}: Pick<KubeletHost, "node" | "pods" | "clock" | "usage" | "room">): Summary {
+  volumeUsage: room,
+}: Pick<KubeletHost, "node" | "pods" | "clock" | "usage" | "volumeUsage">): Summary {
   const now = clock.now();
   const startTime = node.metadata.creationTimestamp ?? formatTime(now);
   const used = new Map(pods.map((pod) => [pod, usage.containers(pod)]));

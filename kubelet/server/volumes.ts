@@ -15,11 +15,15 @@ export interface VolumeStats {
   readonly pvcRef: { readonly name: string; readonly namespace: string };
 }
 
-export function collectVolumeStats(pod: Pod, time: string, room: KubeletHost["room"]): readonly VolumeStats[] {
+export function collectVolumeStats(
+  pod: Pod,
+  time: string,
+  volumeUsage: KubeletHost["volumeUsage"],
+): readonly VolumeStats[] {
   const { namespace = "" } = pod.metadata;
   return (pod.spec.volumes ?? []).flatMap((volume) => {
     const claim = claimOf(pod, volume);
-    const usage = claim === undefined ? undefined : room(namespace, claim);
+    const usage = claim === undefined ? undefined : volumeUsage(namespace, claim);
     if (claim === undefined || !usage) return [];
     const { capacity, used } = usage;
     return [

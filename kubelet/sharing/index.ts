@@ -35,7 +35,7 @@ interface SharingOptions {
 
 export interface Sharing {
   /** Resolves when this process has taken its first nodes. */
-  readonly begun: Promise<void>;
+  readonly firstRun: Promise<void>;
   /** Gives all nodes back, so that other processes take them at once. */
   stop(): Promise<void>;
 }
@@ -151,11 +151,11 @@ export function shareByLeases({
   });
   const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", timing);
   const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", timing);
-  const sharing = membership.begun.then(() =>
+  const sharing = membership.firstRun.then(() =>
     repeat(rebalance, SHARING_MS, "cannot share the nodes with other processes", timing),
   );
   return {
-    begun: sharing.then(({ begun }) => begun),
+    firstRun: sharing.then(({ firstRun: begun }) => begun),
     async stop() {
       isStopping = true;
       await Promise.all([sharing.then(({ stop }) => stop()), membership.stop(), renewing.stop(), ...renewals.values()]);

@@ -74,16 +74,20 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
 const isSame = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group && a.resource === b.resource;
 
 /** Wraps the cluster-wide informers so that they expose only this process's nodes. */
-export function createOwnNodes(all: Informers): OwnNodes {
+export function createOwnNodes(clusterInformers: Informers): OwnNodes {
   const localNodes = new Set<string>();
-  const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", localNodes);
-  const pods = new OwnObjects<Pod>(all.informer(PODS), ({ spec }) => spec?.nodeName ?? "", localNodes);
+  const nodes = new OwnObjects<Node>(
+    clusterInformers.informer(NODES),
+    ({ metadata }) => metadata.name ?? "",
+    localNodes,
+  );
+  const pods = new OwnObjects<Pod>(clusterInformers.informer(PODS), ({ spec }) => spec?.nodeName ?? "", localNodes);
   const informerFor = (ref: ResourceRef): unknown => {
     if (isSame(ref, NODES)) return nodes;
-    return isSame(ref, PODS) ? pods : all.informer(ref);
+    return isSame(ref, PODS) ? pods : clusterInformers.informer(ref);
   };
   return {
-    informers: { informer: (ref) => informerFor(ref) as never, stop: () => all.stop() },
+    informers: { informer: (ref) => informerFor(ref) as never, stop: () => clusterInformers.stop() },
     has: (node) => localNodes.has(node),
     add(node) {
       if (localNodes.has(node)) return;

@@ -4,7 +4,7 @@ import { describeError } from "../../client/user-error.js";
 /** Periodic work whose runs never overlap. */
 export interface RepeatingWork {
   /** Resolves after the first run. */
-  readonly begun: Promise<void>;
+  readonly firstRun: Promise<void>;
   /** Stops repeating, and resolves when the current run has finished. */
   stop(): Promise<void>;
 }
@@ -24,13 +24,13 @@ export function repeat(
       .then(() => {
         if (!isStopped) timer = clock.setTimeout(runAgain, ms, "periodic");
       });
-  const begun = run();
-  let last = begun;
+  const firstRun = run();
+  let last = firstRun;
   const runAgain = (): void => {
     last = run();
   };
   return {
-    begun,
+    firstRun,
     async stop() {
       isStopped = true;
       clock.clearTimeout(timer);

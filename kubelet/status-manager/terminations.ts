@@ -41,7 +41,7 @@ export class TerminationCounts {
     }
   }
 
-  of(node: string): MetricFamily["samples"] {
+  samplesFor(node: string): MetricFamily["samples"] {
     return [...(this.nodes.get(node)?.values() ?? [])];
   }
 }

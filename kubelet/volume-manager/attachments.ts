@@ -114,13 +114,13 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     update(node, old) {
       const name = node.metadata.name ?? "";
       if (hasRecovered(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
-      const waits = waiting.get(name);
-      if (!waits || joinNames(node.status?.volumesAttached) === joinNames(old.status?.volumesAttached)) return;
+      const waiters = waiting.get(name);
+      if (!waiters || joinNames(node.status?.volumesAttached) === joinNames(old.status?.volumesAttached)) return;
       for (const { name: volume } of node.status?.volumesAttached ?? []) {
-        for (const key of waits.get(volume) ?? []) options.wake(key);
-        waits.delete(volume);
+        for (const key of waiters.get(volume) ?? []) options.wake(key);
+        waiters.delete(volume);
       }
-      if (waits.size === 0) waiting.delete(name);
+      if (waiters.size === 0) waiting.delete(name);
     },
     delete: (node) => void waiting.delete(node.metadata.name ?? ""),
   });
@@ -136,11 +136,11 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
       const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
       if (missing.length === 0) return [];
-      const waits = waiting.get(name) ?? new Map<string, Set<string>>();
-      waiting.set(name, waits);
+      const waiters = waiting.get(name) ?? new Map<string, Set<string>>();
+      waiting.set(name, waiters);
       for (const [, uniqueName] of missing) {
-        const keys = waits.get(uniqueName) ?? new Set<string>();
-        waits.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
+        const keys = waiters.get(uniqueName) ?? new Set<string>();
+        waiters.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
       }
       return missing.map(([volume]) => volume);
     },

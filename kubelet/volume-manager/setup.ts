@@ -45,8 +45,8 @@ function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpCont
     return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
   const modes = driver.spec.volumeLifecycleModes ?? ["Persistent"];
   if (modes.includes("Ephemeral")) return undefined;
-  const only = modes.map((mode) => JSON.stringify(mode)).join(" ");
-  return `kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver ${name} (only supports [${only}])`;
+  const supportedModes = modes.map((mode) => JSON.stringify(mode)).join(" ");
+  return `kubernetes.io/csi: mounter.SetupAt failed to check volume lifecycle mode: volume mode "Ephemeral" not supported by driver ${name} (only supports [${supportedModes}])`;
 }
 
 const hostPathOf = (volume: Volume, persistent: PersistentVolume | undefined): Volume["hostPath"] =>

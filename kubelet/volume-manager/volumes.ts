@@ -117,27 +117,27 @@ function validateBinding(
 /** Why a node cannot begin to mount a volume; undefined when it can. Source: createVolumeSpec. */
 function validateVolume(
   pod: Pod,
-  v: core.Volume,
+  podVolume: core.Volume,
   { mounts, devices }: VolumeUses,
   lookup: VolumeLookup,
 ): string | undefined {
-  const name = claimOf(pod, v);
+  const name = claimOf(pod, podVolume);
   if (name === undefined) return undefined;
   const { namespace, name: podName, uid } = pod.metadata;
   const claim = lookup.claim(name);
   const unbound = validateClaim(name, claim);
   if (!claim || unbound !== undefined) return `error processing PVC ${namespace}/${name}: ${unbound}`;
-  if (v.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
+  if (podVolume.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
     return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
   const volumeName = claim.spec?.volumeName ?? "";
   const volume = lookup.volume(volumeName);
   const unmatched = validateBinding(volumeName, volume, claim.metadata.uid);
   if (unmatched !== undefined) return `error processing PVC ${namespace}/${name}: ${unmatched}`;
   const mode = volume?.spec.volumeMode ?? "Filesystem";
-  if (mounts.has(v.name) && mode !== "Filesystem")
-    return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeMounts`;
-  if (devices.has(v.name) && mode !== "Block")
-    return `volume ${v.name} has volumeMode ${mode}, but is specified in volumeDevices`;
+  if (mounts.has(podVolume.name) && mode !== "Filesystem")
+    return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeMounts`;
+  if (devices.has(podVolume.name) && mode !== "Block")
+    return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeDevices`;
   return undefined;
 }
 
@@ -163,7 +163,7 @@ export function createFailedMountEvent(
   unattached: readonly string[],
 ): PodEvent {
   const failed = faults.map((failure) => failure.volume);
-  const why = [...new Set(faults.map((failure) => failure.message))].sort().join("; ");
+  const message = [...new Set(faults.map((failure) => failure.message))].sort().join("; ");
   const lists = `unmounted volumes=${formatNames([...failed, ...unmounted, ...unattached])}, unattached volumes=${formatNames(unattached)}, failed to process volumes=${formatNames(failed)}`;
-  return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${why}` };
+  return { type: "Warning", reason: "FailedMount", message: `Unable to attach or mount volumes: ${lists}: ${message}` };
 }

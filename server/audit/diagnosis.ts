@@ -13,8 +13,8 @@ const MAX_LENGTH = 500;
 
 function annotatePaths(ctx: RequestContext, key: string, paths: readonly string[]): void {
   if (paths.length === 0 || ctx.dryRun) return;
-  const more = paths.length > MAX_PATHS ? ` and ${paths.length - MAX_PATHS} more` : "";
-  ctx.annotate?.(key, paths.slice(0, MAX_PATHS).join(", ").slice(0, MAX_LENGTH) + more);
+  const omittedSuffix = paths.length > MAX_PATHS ? ` and ${paths.length - MAX_PATHS} more` : "";
+  ctx.annotate?.(key, paths.slice(0, MAX_PATHS).join(", ").slice(0, MAX_LENGTH) + omittedSuffix);
 }
 
 /** Notes the unknown fields among the errors of strict decoding. */

@@ -99,9 +99,9 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   };
 }
 
-function backupName(file: string, at: Date): string {
+function backupName(file: string, time: Date): string {
   const { dir, name, ext } = path.parse(file);
-  return path.join(dir, `${name}-${at.toISOString().slice(0, -1).replaceAll(":", "-")}${ext}`);
+  return path.join(dir, `${name}-${time.toISOString().slice(0, -1).replaceAll(":", "-")}${ext}`);
 }
 
 async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {

@@ -165,11 +165,11 @@ export class AuditRecorder implements AuditRecord {
     return text !== undefined && this.config?.omitManagedFields ? withoutManagedFields(text) : text;
   }
 
-  private emit(stage: AuditStage, at = this.sink.now()): void {
+  private emit(stage: AuditStage, time = this.sink.now()): void {
     const config = this.config ?? this.evaluatePolicy(undefined);
     if (config.level === "None" || config.omitStages.includes(stage)) return;
     this.stage = stage;
-    this.stageTime = at;
+    this.stageTime = time;
     this.sink.emit(this.sink.readsLazily ? this : this.snapshot);
   }
 

@@ -32,7 +32,7 @@ export function readAuthorities(text: string): ClientCaBundle {
 /** The client certificate of a connection, the intermediate ones, and the cached result. */
 interface ClientCertificate {
   readonly certificate: Certificate;
-  readonly others: readonly Certificate[];
+  readonly intermediates: readonly Certificate[];
   verification?: CertificateVerification;
 }
 
@@ -79,13 +79,13 @@ export function clientCertificateAuthenticator(
 }
 
 function verifyClientCertificate(
-  { certificate, others }: ClientCertificate,
+  { certificate, intermediates: others }: ClientCertificate,
   authorities: ClientCaBundle,
   now: number,
 ): CertificateVerification {
   const verdict = verifyChain({
     certificate,
-    others,
+    intermediates: others,
     authorities: authorities.certificates,
     purpose: CLIENT_AUTH,
     now,
@@ -119,9 +119,9 @@ function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undef
   };
 }
 
-function parsePeerCertificates([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {
+function parsePeerCertificates([certificate, ...intermediates]: readonly X509Certificate[]): ClientCertificate {
   try {
-    return { certificate: readCertificate(certificate), others: others.map(readCertificate) };
+    return { certificate: readCertificate(certificate), intermediates: intermediates.map(readCertificate) };
   } catch (error) {
     throw error instanceof DerError ? new InvalidCredentialsError(error.message) : error;
   }

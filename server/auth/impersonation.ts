@@ -146,7 +146,11 @@ function authorizeImpersonation(
     if (!allowed) throw forbiddenStatusError(attributes, reason);
   };
   if (mode) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
-  const permission = (resource: string, name: string, more: Partial<ResourceAttributes> = {}): ResourceAttributes => ({
+  const permission = (
+    resource: string,
+    name: string,
+    overrides: Partial<ResourceAttributes> = {},
+  ): ResourceAttributes => ({
     user: attributes.user,
     verb: mode ? `impersonate:${mode}` : "impersonate",
     group: "authentication.k8s.io",
@@ -154,7 +158,7 @@ function authorizeImpersonation(
     subresource: "",
     namespace: "",
     name,
-    ...more,
+    ...overrides,
   });
   // legacy impersonation looks up users, groups and service accounts in the core API group
   const legacy = mode ? {} : { group: "" };
@@ -222,10 +226,10 @@ function checkExtra(
   if (constrained && entries.length) {
     const error = validateExtra(entries);
     if (error) throw forbiddenStatusError(permission("", ""), error);
-    const many =
+    const triesWildcard =
       entries.length >= WILDCARD_CHECK_THRESHOLD ||
       entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
-    if (many && allowed(check, permission("*", "*"))) return;
+    if (triesWildcard && allowed(check, permission("*", "*"))) return;
   }
   for (const [key, values] of entries) for (const value of values) check(permission(value, key));
 }

@@ -17,11 +17,13 @@ export function protocolToken(header: string | undefined): ProtocolToken | "malf
   const protocols = (header ?? "").split(",").map((protocol) => protocol.trim());
   const tokenProtocols = protocols.filter((protocol) => protocol.startsWith(PREFIX));
   if (tokenProtocols.length === 0) return undefined;
-  const others = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
+  const otherProtocols = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
   const encoded = tokenProtocols[0].slice(PREFIX.length);
   if (tokenProtocols.length > 1 || !/^[\w-]*$/.test(encoded)) return "malformed";
   const bytes = Buffer.from(encoded, "base64url");
   if (!isUtf8(bytes)) return "malformed";
   if (bytes.length === 0) return undefined;
-  return others.length === 0 ? "malformed" : { token: bytes.toString("utf8"), protocols: others.join(",") };
+  return otherProtocols.length === 0
+    ? "malformed"
+    : { token: bytes.toString("utf8"), protocols: otherProtocols.join(",") };
 }

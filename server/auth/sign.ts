@@ -94,9 +94,9 @@ export interface CertificateHolder {
 export function issueCertificate(
   ca: KeyAndCert,
   holder: CertificateHolder,
-  { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: known }: CertificateTemplate,
+  { usages, seconds, now, backdateMs = BACKDATE_MS, issuer: explicitIssuer }: CertificateTemplate,
 ): string {
-  const issuer = known ?? parseIssuer(ca);
+  const issuer = explicitIssuer ?? parseIssuer(ca);
   if (issuer.notAfter.getTime() <= now)
     throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
   const end = now + seconds * 1000 - (seconds < SHORT_SECONDS ? 0 : BACKDATE_MS);

@@ -75,8 +75,8 @@ export function registerCustomKinds(
 
 /** Splits at the first separator. */
 function splitOnce(text: string, separator: string): [string, string] {
-  const at = text.indexOf(separator);
-  return [text.slice(0, at), text.slice(at + 1)];
+  const index = text.indexOf(separator);
+  return [text.slice(0, index), text.slice(index + 1)];
 }
 
 async function syncAPIService(services: Services, group: string, version: string): Promise<void> {

@@ -238,8 +238,8 @@ export async function yamlSource(body: Buffer): Promise<BodySource> {
 function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchema {
   if (gvk.group === expected.group && gvk.version === expected.version && gvk.kind === expected.kind)
     return expected.schema;
-  const known = schemaOfKind(gvk.group, gvk.version, gvk.kind);
-  if (known) return known;
+  const bodySchema = schemaOfKind(gvk.group, gvk.version, gvk.kind);
+  if (bodySchema) return bodySchema;
   if (isRetiredVersion(apiVersionText(gvk)) && expected.schema.builtIn) return expected.schema;
   const scheme = SCHEMES[expected.group] ?? "pkg/api/legacyscheme/scheme.go:30";
   throw new DecodeError(
@@ -254,10 +254,10 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const from = internalPackage(gvk.group);
   // each group once had a Scale of its own
-  const same =
+  const isExpectedKind =
     gvk.kind === expected.kind &&
     (from === internalPackage(expected.group) || from === "extensions" || (gvk.kind === "Scale" && from === "apps"));
-  if (!same)
+  if (!isExpectedKind)
     throw new DecodeError(
       `converting (${gvk.version}.${gvk.kind}) to (${internalPackage(expected.group)}.${expected.kind}): unknown conversion`,
     );

@@ -178,11 +178,13 @@ export class IncrementalJsonParser {
   /** Interns ASCII strings, because times, addresses and volume names repeat within a pod. */
   #internAscii(start: number, end: number, slot: number): string {
     const bytes = this.#bytes;
-    const known = this.#recent[slot];
-    let same = 0;
-    if (known.length === end - start)
-      while (same < known.length && known.charCodeAt(same) === bytes[start + same]) same++;
-    if (same !== known.length || same !== end - start) this.#recent[slot] = bytes.toString("latin1", start, end);
+    const cached = this.#recent[slot];
+    let commonLength = 0;
+    if (cached.length === end - start)
+      while (commonLength < cached.length && cached.charCodeAt(commonLength) === bytes[start + commonLength])
+        commonLength++;
+    if (commonLength !== cached.length || commonLength !== end - start)
+      this.#recent[slot] = bytes.toString("latin1", start, end);
     return this.#recent[slot];
   }
 

@@ -37,11 +37,11 @@ const isDigit = (c: number): boolean => c >= 48 && c <= 57;
 
 /** Returns the index of the closing quote of a string that begins at `i`. The text is valid. */
 function endOfString(text: string, i: number): number {
-  for (let at = i; ; ) {
-    at = text.indexOf('"', at + 1);
-    let back = at - 1;
+  for (let index = i; ; ) {
+    index = text.indexOf('"', index + 1);
+    let back = index - 1;
     while (text.charCodeAt(back) === 92) back--;
-    if ((at - back) % 2 === 1) return at;
+    if ((index - back) % 2 === 1) return index;
   }
 }
 
@@ -52,19 +52,19 @@ function endOfString(text: string, i: number): number {
 export function countJsonKeys(text: string): number {
   let keys = 0;
   let depth = 0;
-  const n = text.length;
-  for (let i = 0; i < n; i++) {
-    const c = text.charCodeAt(i);
-    if (c === 34) {
+  const length = text.length;
+  for (let i = 0; i < length; i++) {
+    const code = text.charCodeAt(i);
+    if (code === 34) {
       const start = i + 1;
       i = endOfString(text, i);
       // JavaScript objects move keys that look like indexes to the front
       if (isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24))) return -1;
-    } else if (c === 58) keys++;
-    else if (c === 123 || c === 91) {
+    } else if (code === 58) keys++;
+    else if (code === 123 || code === 91) {
       if (++depth > MAX_PARSED_DEPTH) return -1;
-    } else if (c === 125 || c === 93) depth--;
-    else if (isDigit(c)) {
+    } else if (code === 125 || code === 93) depth--;
+    else if (isDigit(code)) {
       const start = i;
       while (isDigit(text.charCodeAt(i + 1))) i++;
       const next = text.charCodeAt(i + 1);
@@ -79,7 +79,7 @@ export function countJsonKeys(text: string): number {
 function quoteByte(byte: number): string {
   if (byte === 0x27) return "'\\''";
   if (byte === 0x22) return "'\"'";
-  const named: Record<number, string> = {
+  const escapes: Record<number, string> = {
     7: "\\a",
     8: "\\b",
     9: "\\t",
@@ -89,7 +89,7 @@ function quoteByte(byte: number): string {
     13: "\\r",
     92: "\\\\",
   };
-  if (named[byte]) return `'${named[byte]}'`;
+  if (escapes[byte]) return `'${escapes[byte]}'`;
   if (byte < 0x20 || byte === 0x7f) return `'\\x${byte.toString(16).padStart(2, "0")}'`;
   if ((byte >= 0x80 && byte <= 0xa0) || byte === 0xad) return `'\\u${byte.toString(16).padStart(4, "0")}'`;
   return `'${String.fromCharCode(byte)}'`;
@@ -119,23 +119,23 @@ class JsonScanner {
   constructor(readonly text: string) {}
 
   syntaxError(context: string): DecodeError {
-    const { text, offset: at } = this;
+    const { text, offset: index } = this;
     // Go's scanner adds a space at the end of the text, and reports an unfinished token there (scanner.eof)
-    if (at >= text.length)
+    if (index >= text.length)
       return new DecodeError(
         /^in |decimal/.test(context) ? `invalid character ' ' ${context}` : "unexpected end of JSON input",
       );
     // Go reads bytes, so its error shows the first byte of a character beyond ASCII.
-    const byte = Buffer.from(String.fromCodePoint(text.codePointAt(at) as number))[0];
+    const byte = Buffer.from(String.fromCodePoint(text.codePointAt(index) as number))[0];
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
   }
 
   skipWhitespace(): void {
     const { text } = this;
     for (
-      let c = text.charCodeAt(this.offset);
-      c === 32 || c === 10 || c === 13 || c === 9;
-      c = text.charCodeAt(this.offset)
+      let code = text.charCodeAt(this.offset);
+      code === 32 || code === 10 || code === 13 || code === 9;
+      code = text.charCodeAt(this.offset)
     )
       this.offset++;
   }
@@ -153,9 +153,9 @@ class JsonScanner {
     let escaped = false;
     for (; text[this.offset] !== '"'; this.offset++) {
       if (this.offset >= text.length) throw this.syntaxError("");
-      const c = text[this.offset];
-      if (c < " ") throw this.syntaxError("in string literal");
-      if (c !== "\\") continue;
+      const char = text[this.offset];
+      if (char < " ") throw this.syntaxError("in string literal");
+      if (char !== "\\") continue;
       escaped = true;
       this.offset++;
       if (this.offset >= text.length || !'bfnrt\\/"u'.includes(text[this.offset]))
@@ -199,10 +199,10 @@ class JsonScanner {
 
   /** A string, number, boolean or null. */
   readScalar(): ExactJson {
-    const c = this.text[this.offset];
-    if (c === '"') return this.readString();
-    if (c === "-" || isDigit(this.text.charCodeAt(this.offset))) return this.readNumber();
-    const literal = c === undefined ? undefined : LITERALS[c];
+    const char = this.text[this.offset];
+    if (char === '"') return this.readString();
+    if (char === "-" || isDigit(this.text.charCodeAt(this.offset))) return this.readNumber();
+    const literal = char === undefined ? undefined : LITERALS[char];
     if (!literal) throw this.syntaxError("looking for beginning of value");
     const [word, value] = literal;
     for (let i = 1; i < word.length; i++) {
@@ -254,14 +254,14 @@ export function parseExactly(text: string): ExactJson {
 
   for (;;) {
     scan.skipWhitespace();
-    const c = text[scan.offset];
-    if (c === "{" || c === "[") {
+    const char = text[scan.offset];
+    if (char === "{" || char === "[") {
       if (stack.length >= MAX_DEPTH) throw scan.syntaxError("exceeded max depth");
-      const top: JsonContainer = { start: scan.offset++, entries: c === "{" ? [] : undefined, items: [], key: "" };
+      const top: JsonContainer = { start: scan.offset++, entries: char === "{" ? [] : undefined, items: [], key: "" };
       stack.push(top);
       scan.skipWhitespace();
-      if (text[scan.offset] !== (c === "{" ? "}" : "]")) {
-        if (c === "{") key(top);
+      if (text[scan.offset] !== (char === "{" ? "}" : "]")) {
+        if (char === "{") key(top);
         continue;
       }
       close();
@@ -344,11 +344,11 @@ function tooDeep(text: string): boolean {
   if (text.length <= 2 * MAX_PARSED_DEPTH) return false;
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
-    const c = text.charCodeAt(i);
-    if (c === 34) i = endOfString(text, i);
-    else if (c === 123 || c === 91) {
+    const code = text.charCodeAt(i);
+    if (code === 34) i = endOfString(text, i);
+    else if (code === 123 || code === 91) {
       if (++depth > MAX_PARSED_DEPTH) return true;
-    } else if (c === 125 || c === 93) depth--;
+    } else if (code === 125 || code === 93) depth--;
   }
   return false;
 }
@@ -400,10 +400,10 @@ export function duplicateFields(text: string, value?: unknown): string[] {
     }
     const seen = new Set<string>();
     for (const [key, item] of value instanceof JsonEntries ? value.list : Object.entries(value)) {
-      const at = path ? `${path}.${key}` : key;
-      if (seen.has(key)) found.add(`duplicate field ${quote(at)}`);
+      const fieldPath = path ? `${path}.${key}` : key;
+      if (seen.has(key)) found.add(`duplicate field ${quote(fieldPath)}`);
       seen.add(key);
-      walk(item, at);
+      walk(item, fieldPath);
     }
   };
   walk(parseExactly(text), "");

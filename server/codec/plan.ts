@@ -200,26 +200,26 @@ const RANGES: Readonly<Record<string, readonly [bigint, bigint]>> = {
 };
 
 function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
-  const go = goType(type);
+  const goTypeName = goType(type);
   switch (type.name) {
     case "string":
       return (value, tracker) => {
         if (typeof value === "string") return value;
-        return value === null ? undefined : typeMismatch(value, go, tracker);
+        return value === null ? undefined : typeMismatch(value, goTypeName, tracker);
       };
     case "bool":
       return (value, tracker) => {
         if (typeof value === "boolean") return value;
-        return value === null ? undefined : typeMismatch(value, go, tracker);
+        return value === null ? undefined : typeMismatch(value, goTypeName, tracker);
       };
     case "float64":
       return (value, tracker) => {
         if (typeof value === "number" || typeof value === "bigint") return Number(value);
         if (value instanceof NumberText && Number.isFinite(value.value)) return value.value;
-        return value === null ? undefined : typeMismatch(value, go, tracker, true);
+        return value === null ? undefined : typeMismatch(value, goTypeName, tracker, true);
       };
     case "bytes":
-      return bytesDecoder(go);
+      return bytesDecoder(goTypeName);
     default: {
       const [low, high] = RANGES[type.name];
       const min = Number(low);
@@ -232,13 +232,13 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
         if (typeof exact === "bigint") {
           if (exact >= low && exact <= high) return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
         }
-        return typeMismatch(value, go, tracker, true);
+        return typeMismatch(value, goTypeName, tracker, true);
       };
     }
   }
 }
 
-function bytesDecoder(go: string): Decoder {
+function bytesDecoder(goTypeName: string): Decoder {
   const byte = scalarDecoder({ k: "scalar", name: "uint8" });
   return (value, tracker) => {
     if (typeof value === "string") {
@@ -252,21 +252,21 @@ function bytesDecoder(go: string): Decoder {
     // Go reads a list of numbers as bytes
     if (Array.isArray(value))
       return Buffer.from(value.map((item) => (byte(item, tracker) as number | undefined) ?? 0)).toString("base64");
-    return typeMismatch(value, go, tracker);
+    return typeMismatch(value, goTypeName, tracker);
   };
 }
 
 function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decoder {
   const item = compileDecoder(type.of, false);
   const zero = zeroValueFactory(type.of);
-  const go = goType(type);
+  const goTypeName = goType(type);
   return (value, tracker) => {
-    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, go, tracker);
-    const n = value.length;
-    if (n === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
-    const result: unknown[] = new Array(n);
+    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, goTypeName, tracker);
+    const length = value.length;
+    if (length === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
+    const result: unknown[] = new Array(length);
     const path = tracker?.path;
-    for (let i = 0; i < n; i++) {
+    for (let i = 0; i < length; i++) {
       if (tracker) tracker.path = `${path}[${i}]`;
       const read = value[i] === undefined ? undefined : item(value[i], tracker);
       result[i] = read === undefined ? zero() : read;
@@ -280,10 +280,10 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
   const item = compileDecoder(type.of, false);
   // a protobuf map entry without bytes is read as empty bytes, not as missing
   const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroValueFactory(type.of);
-  const go = goType(type);
+  const goTypeName = goType(type);
   return (value, tracker) => {
     if (value === null) return undefined;
-    if (isNonObject(value)) return typeMismatch(value, go, tracker);
+    if (isNonObject(value)) return typeMismatch(value, goTypeName, tracker);
     if (value instanceof JsonEntries && !tracker) throw RETRY;
     const entries = value instanceof JsonEntries ? value.list : undefined;
     const entryMap = entries ? new Map(entries) : undefined;
@@ -295,10 +295,10 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
       // Errors are reported in input order, while the entries are sorted by key.
       const path = tracker.path;
       const read = new Map<string, unknown>();
-      for (const [key, each] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
+      for (const [key, member] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
         if (read.has(key)) tracker.addStrictError("duplicate field", key);
         tracker.path = tracker.path ? `${path}.${key}` : key;
-        read.set(key, item(each, tracker));
+        read.set(key, item(member, tracker));
         tracker.path = path;
       }
       for (const key of keys.sort(byBytes)) setOwnProperty(result, key, read.get(key) ?? zero());
@@ -306,8 +306,8 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     }
     if (!ascending(keys)) keys.sort(byBytes);
     for (const key of keys) {
-      const each = (value as Record<string, ExactJson>)[key];
-      const read = each === undefined ? undefined : item(each, undefined);
+      const member = (value as Record<string, ExactJson>)[key];
+      const read = member === undefined ? undefined : item(member, undefined);
       setOwnProperty(result, key, read === undefined ? zero() : read);
     }
     return result;

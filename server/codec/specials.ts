@@ -47,8 +47,9 @@ function quantity(value: ExactJson): unknown {
 
 function intOrString(value: ExactJson): unknown {
   if (typeof value === "string") return value;
-  const n = value instanceof NumberText ? Number.NaN : value;
-  if (typeof n === "number" && Number.isInteger(n) && n >= -2147483648 && n <= 2147483647) return n;
+  const number = value instanceof NumberText ? Number.NaN : value;
+  if (typeof number === "number" && Number.isInteger(number) && number >= -2147483648 && number <= 2147483647)
+    return number;
   return typeMismatch(value, "int32", true);
 }
 

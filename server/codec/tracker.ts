@@ -40,9 +40,9 @@ export class DecodeTracker {
     return this.path ? `${this.path}.${name}` : name;
   }
 
-  addStrictError(what: "unknown field" | "duplicate field", name: string): void {
+  addStrictError(problem: "unknown field" | "duplicate field", name: string): void {
     if (this.strict.length >= MAX_STRICT) return;
-    const text = `${what} ${quote(this.key(name))}`;
+    const text = `${problem} ${quote(this.key(name))}`;
     if (this.#seen.has(text)) return;
     this.#seen.add(text);
     this.strict.push(text);

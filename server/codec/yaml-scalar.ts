@@ -64,16 +64,17 @@ export function needsQuoting(text: string): boolean {
 export function goFloat(value: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [mantissa = "", exponent = "0"] = value.toExponential().split("e");
-  const e = Number(exponent);
+  const power = Number(exponent);
   const digits = mantissa.replace(/[-.]/g, "");
-  if (e < -4 || e >= 6) return `${mantissa}e${e < 0 ? "-" : "+"}${String(Math.abs(e)).padStart(2, "0")}`;
-  return plainDecimal(value < 0, digits, e);
+  if (power < -4 || power >= 6)
+    return `${mantissa}e${power < 0 ? "-" : "+"}${String(Math.abs(power)).padStart(2, "0")}`;
+  return plainDecimal(value < 0, digits, power);
 }
 
-function plainDecimal(negative: boolean, digits: string, e: number): string {
+function plainDecimal(negative: boolean, digits: string, power: number): string {
   const sign = negative ? "-" : "";
-  if (e < 0) return `${sign}0.${"0".repeat(-e - 1)}${digits}`;
-  const whole = digits.slice(0, e + 1).padEnd(e + 1, "0");
-  const rest = digits.slice(e + 1);
-  return sign + whole + (rest ? `.${rest}` : "");
+  if (power < 0) return `${sign}0.${"0".repeat(-power - 1)}${digits}`;
+  const integerPart = digits.slice(0, power + 1).padEnd(power + 1, "0");
+  const rest = digits.slice(power + 1);
+  return sign + integerPart + (rest ? `.${rest}` : "");
 }

@@ -62,9 +62,9 @@ function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatch
 export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
   const [word, subresourceName] = splitSubresource(text);
   const byPlural = matchPlural(word);
-  const meant = word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds);
+  const matchesAlias = word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds);
   const subresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
-  return (request) => subresource(request.subresource) && (byPlural(request) || meant(request));
+  return (request) => subresource(request.subresource) && (byPlural(request) || matchesAlias(request));
 }
 
 const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): string[] => [
@@ -77,8 +77,8 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
  * Suggests the built-in kind that a misspelt name refers to. Returns undefined if the name could be a custom kind that
  * is defined later.
  */
-function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
-  const builtInKinds = all.filter(({ schema }) => schema.builtIn);
+function suggestBuiltIn(kinds: readonly Kind[], word: string): string | undefined {
+  const builtInKinds = kinds.filter(({ schema }) => schema.builtIn);
   const [first, qualifier] = splitGroup(word.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
@@ -96,14 +96,14 @@ function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined 
   return similar && withGroup(name, similar.group);
 }
 
-function checkResourceName(word: string, all: readonly Kind[]): void {
+function checkResourceName(word: string, kinds: readonly Kind[]): void {
   if (word === "") throw invalidFault("resource must name a resource, such as pods");
-  if (word.endsWith("*") || kindNamed(all, word)) return;
-  const meant = suggestBuiltIn(all, word);
-  if (meant === undefined) return;
+  if (word.endsWith("*") || kindNamed(kinds, word)) return;
+  const suggestion = suggestBuiltIn(kinds, word);
+  if (suggestion === undefined) return;
   const custom = word.includes(".") ? "" : ` A kind that is defined later is named with its group: ${word}.example.com`;
   throw invalidFault(
-    `the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(meant)}?${custom}`,
+    `the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(suggestion)}?${custom}`,
   );
 }
 
@@ -132,7 +132,7 @@ export function checkResource(text: string, { all }: ServedKinds): void {
 /** Throws a 400 for a misspelled subresource. Aggregated APIs may have any other subresource. */
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
-  const meant = text === "" || text.endsWith("*") || names.has(text) ? undefined : correctTypo(text, names);
-  if (meant !== undefined)
-    throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
+  const suggestion = text === "" || text.endsWith("*") || names.has(text) ? undefined : correctTypo(text, names);
+  if (suggestion !== undefined)
+    throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(suggestion)}?`);
 }

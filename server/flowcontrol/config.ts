@@ -103,9 +103,9 @@ const configCache = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {
   const entries = [...schemas, ...levels];
   const [first] = entries;
-  const known = first && configCache.get(first);
-  if (known?.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
-    return known.config;
+  const cached = first && configCache.get(first);
+  if (cached?.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))
+    return cached.config;
   const config = compileFlowConfig(schemas, levels);
   if (first) configCache.set(first, { entries, config });
   return config;

@@ -55,9 +55,9 @@ function incrementCount(counts: Map<string, number>, schema: string): void {
   counts.set(schema, (counts.get(schema) ?? 0) + 1);
 }
 
-function bySchema(all: readonly FlowRequest[]): ReadonlyMap<string, number> {
+function bySchema(requests: readonly FlowRequest[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const { flow } of all) incrementCount(counts, flow.schema);
+  for (const { flow } of requests) incrementCount(counts, flow.schema);
   return counts;
 }
 

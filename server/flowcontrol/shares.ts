@@ -72,12 +72,12 @@ interface Bounded {
 }
 
 /** Divides `sum` among the levels in proportion to their targets, within their bounds. */
-function fairShares(sum: number, all: readonly Bounded[]): number[] {
+function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const share = (multiple: number): number[] =>
-    all.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
+    levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
   // between two of these marks, the total grows linearly
-  const marks = all.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
+  const marks = levels.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
   const next = marks.findIndex((mark) => total(mark) >= sum);
   if (next < 0) return share(marks.at(-1) ?? 0);
   const from = marks[next - 1] ?? 0;

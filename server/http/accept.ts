@@ -11,9 +11,9 @@ const trim = (text: string): string => text.replace(/^ +| +$/g, "");
 
 function parseClause(part: string): AcceptClause | undefined {
   const [range = "", ...raw] = trim(part).split(";");
-  const [first = "", subtype = "", ...more] = range.split("/");
+  const [first = "", subtype = "", ...extraParts] = range.split("/");
   const type = trim(first);
-  if (more.join("/") !== "" || (subtype === "" && type !== "*")) return undefined;
+  if (extraParts.join("/") !== "" || (subtype === "" && type !== "*")) return undefined;
   const params: Record<string, string> = Object.create(null);
   let q = 1;
   for (const param of raw) {

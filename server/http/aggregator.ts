@@ -25,8 +25,8 @@ const priorityOf = ({ release }: KindCatalogue, group: string, version: string):
 export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plain" | "aggregated"): ApiGroup[] {
   const groups = new Map<string, RegisteredVersion[]>();
   const add = (group: string, version: string, priority: Priority): void => {
-    const known = groups.get(group);
-    if (known) known.push({ version, priority });
+    const existing = groups.get(group);
+    if (existing) existing.push({ version, priority });
     else groups.set(group, [{ version, priority }]);
   };
   for (const { name, versions } of kinds.groups)

@@ -132,9 +132,9 @@ export async function decodeApply(
   try {
     const { value, duplicates } = await yamlToJson(bodyBytes(request));
     if (value !== null && (typeof value !== "object" || Array.isArray(value))) {
-      const what = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
+      const description = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
       throw new DecodeError(
-        `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${what} into Go value of type map[string]interface {}`,
+        `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${description} into Go value of type map[string]interface {}`,
       );
     }
     return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };

@@ -136,13 +136,13 @@ export function registerWatch(
     },
     applyFault(chosen) {
       annotateFault(request, chosen);
-      const { watch: how, stale } = chosen.effect.fault;
+      const { watch: watchFault, stale } = chosen.effect.fault;
       if (stale !== undefined) {
         silencedBy = chosen.id;
         return;
       }
-      if (how === "cut") resetConnection(request.raw.socket);
-      else if (how === "gone") onGone();
+      if (watchFault === "cut") resetConnection(request.raw.socket);
+      else if (watchFault === "gone") onGone();
       else {
         silencedBy ??= chosen.id;
         output.hold();

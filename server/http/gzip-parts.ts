@@ -70,7 +70,7 @@ const POWERS: number[] = [];
 {
   // x^8, for one byte: in this representation x^0 is the highest bit
   let power = 0x00800000;
-  for (let k = 0; k < 32; k++) {
+  for (let bit = 0; bit < 32; bit++) {
     POWERS.push(power);
     power = multiply(power, power);
   }

@@ -9,8 +9,8 @@ import { plainNotFound } from "./plain-text.js";
 
 /** The v2 document, including aggregated APIs. */
 interface MergedOpenApi {
-  readonly own: RenderedDocument;
-  readonly others: readonly AggregatedOpenApi[];
+  readonly local: RenderedDocument;
+  readonly aggregated: readonly AggregatedOpenApi[];
   readonly document: Promise<RenderedDocument>;
 }
 
@@ -27,13 +27,13 @@ export function openApiHandler(
 ): NonResourceHandler {
   let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
-  const withOthers = (own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
-    if (others.length === 0) return Promise.resolve(own);
+  const withOthers = (local: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
+    if (others.length === 0) return Promise.resolve(local);
     const isSame =
-      merged?.own === own &&
-      merged.others.length === others.length &&
-      others.every((other, i) => merged?.others[i] === other);
-    if (!merged || !isSame) merged = { own, others, document: merge(own, others) };
+      merged?.local === local &&
+      merged.aggregated.length === others.length &&
+      others.every((other, i) => merged?.aggregated[i] === other);
+    if (!merged || !isSame) merged = { local, aggregated: others, document: merge(local, others) };
     return merged.document;
   };
   return async (call) => {
@@ -44,7 +44,7 @@ export function openApiHandler(
       import("./openapi/documents.js"),
       import("./openapi/serve.js"),
     ]);
-    const others = await Promise.all(aggregator?.openApiDocuments() ?? []);
+    const aggregated = await Promise.all(aggregator?.openApiDocuments() ?? []);
     if (cached?.kinds !== kinds.all) {
       const documents =
         documentsByKinds.get(kinds.all) ??
@@ -53,22 +53,22 @@ export function openApiHandler(
       cached = { kinds: kinds.all, documents };
     }
     const { documents } = cached;
-    if (version === "v2") return serveV2(() => withOthers(documents.v2(), others), call);
+    if (version === "v2") return serveV2(() => withOthers(documents.v2(), aggregated), call);
     if (pathname === "/openapi/v3")
-      return serveIndex(documents, new Map(others.flatMap(({ urls }) => [...urls])), call);
+      return serveIndex(documents, new Map(aggregated.flatMap(({ urls }) => [...urls])), call);
     const name = pathname.slice("/openapi/v3/".length);
-    const other = documents.v3(name) ? undefined : others.find(({ urls }) => urls.has(name));
+    const other = documents.v3(name) ? undefined : aggregated.find(({ urls }) => urls.has(name));
     if (other) return aggregator?.serve(other.group, other.version, call);
     serveV3(documents, name, call);
   };
 }
 
-async function merge(own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> {
+async function merge(local: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> {
   const [{ mergeDocuments }, { renderV2 }] = await Promise.all([
     import("./openapi/merge.js"),
     import("./openapi/documents.js"),
   ]);
-  let document = JSON.parse(own.json.toString()) as Record<string, unknown>;
+  let document = JSON.parse(local.json.toString()) as Record<string, unknown>;
   for (const { group, version, v2 } of others) {
     const other = await v2();
     if (other) document = mergeDocuments(document, other, `/apis/${group}/${version}/`);

@@ -37,9 +37,9 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
-  const bad = (reason: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${reason}`);
-  if (!/^[+-]?\d+$/.test(text)) throw bad("invalid syntax");
-  if (text.length > 18 && BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw bad("value out of range");
+  const parseError = (reason: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${reason}`);
+  if (!/^[+-]?\d+$/.test(text)) throw parseError("invalid syntax");
+  if (text.length > 18 && BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw parseError("value out of range");
   return Number(text);
 }
 

@@ -52,6 +52,6 @@ export function parsePath(pathname: string): ParsedPath {
 
 /** A URL without its query. */
 export function stripQuery(url: string): string {
-  const at = url.indexOf("?");
-  return at < 0 ? url : url.slice(0, at);
+  const index = url.indexOf("?");
+  return index < 0 ? url : url.slice(0, index);
 }

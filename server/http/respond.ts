@@ -48,8 +48,8 @@ interface ResponseBody {
 
 /** Whether JSON is indented: on request, and for command line tools and browsers. Source: negotiation.isPrettyPrint. */
 function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
-  const at = url.indexOf("pretty");
-  const value = at < 0 ? "" : (new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") ?? "");
+  const index = url.indexOf("pretty");
+  const value = index < 0 ? "" : (new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") ?? "");
   // Source: strconv.ParseBool
   if (value) return /^(1|t|T|TRUE|true|True)$/.test(value);
   return /^(curl|Wget|Mozilla\/5\.0)/.test(headers["user-agent"] ?? "");

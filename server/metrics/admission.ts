@@ -74,12 +74,12 @@ export class AdmissionMetrics {
     operation: string,
     plugins: readonly AdmissionPlugin[],
     rejectedIndex: number | undefined,
-    times?: readonly number[],
+    timestamps?: readonly number[],
   ): void {
     const metrics = this.metricsFor(step, operation);
     if (metrics.plugins.length === 0)
       metrics.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
-    if (times) metrics.seconds = plugins.map((_, i) => (times[i + 1] - times[i]) / 1000);
+    if (timestamps) metrics.seconds = plugins.map((_, i) => (timestamps[i + 1] - timestamps[i]) / 1000);
     let sum = 0;
     for (let i = 0; i < (rejectedIndex ?? plugins.length); i++) {
       const seconds = metrics.seconds[i] ?? 0;

@@ -178,13 +178,13 @@ export class RequestMetrics {
 
   families(): readonly MetricFamily[] {
     const resources = [...this.resources.values()];
-    const all = resources.flatMap(({ series }) => series);
+    const allSeries = resources.flatMap(({ series }) => series);
     const histograms = (resourceSeries: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
-      all.flatMap((series) => {
+      allSeries.flatMap((series) => {
         const value = resourceSeries(series);
         return value ? [{ labels: series.labels, value }] : [];
       });
-    const durations = all.map(({ labels, dryRun, durations: value }) => ({
+    const durations = allSeries.map(({ labels, dryRun, durations: value }) => ({
       labels: { ...labels, dry_run: dryRun },
       value,
     }));
@@ -194,7 +194,7 @@ export class RequestMetrics {
         name: "apiserver_request_total",
         help: "[STABLE] Counter of apiserver requests broken out for each verb, dry run value, group, version, resource, scope, component, and HTTP response code.",
         type: "counter",
-        samples: all.flatMap(({ labels, dryRun, codes }) =>
+        samples: allSeries.flatMap(({ labels, dryRun, codes }) =>
           [...codes].map(([code, value]) => ({ labels: { ...labels, dry_run: dryRun, code: String(code) }, value })),
         ),
       },
@@ -222,7 +222,7 @@ export class RequestMetrics {
         name: "apiserver_longrunning_requests",
         help: "[STABLE] Gauge of all active long-running apiserver requests broken out by verb, group, version, resource, scope and component. Not all requests are tracked this way.",
         type: "gauge",
-        samples: all
+        samples: allSeries
           .filter(({ labels: { verb } }) => verb === "WATCH" || verb === "CONNECT")
           .map(({ labels, open }) => ({ labels, value: open })),
       },
@@ -230,7 +230,7 @@ export class RequestMetrics {
         name: "apiserver_request_terminations_total",
         help: "[ALPHA] Number of requests which apiserver terminated in self-defense.",
         type: "counter",
-        samples: all
+        samples: allSeries
           .filter(({ dropped }) => dropped > 0)
           .map(({ labels, dropped }) => ({ labels: { ...labels, code: "429" }, value: dropped })),
       },

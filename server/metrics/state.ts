@@ -60,12 +60,12 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
 function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
   const levels = flows.all;
   const bySchema = (
-    of: (level: PriorityLevel) => ReadonlyMap<string, number>,
-    more: MetricLabels = {},
+    getCounts: (level: PriorityLevel) => ReadonlyMap<string, number>,
+    extraLabels: MetricLabels = {},
   ): readonly MetricSample[] =>
     levels.flatMap((level) =>
-      [...of(level)].map(([schema, value]) => ({
-        labels: { priority_level: level.name, flow_schema: schema, ...more },
+      [...getCounts(level)].map(([schema, value]) => ({
+        labels: { priority_level: level.name, flow_schema: schema, ...extraLabels },
         value,
       })),
     );

@@ -200,9 +200,9 @@ export function checkPreconditions(
   { preconditions }: DeleteParameters,
 ): void {
   if (!preconditions) return;
-  const check = (what: string, expected: string | undefined, reason: string, actual = ""): void => {
+  const check = (description: string, expected: string | undefined, reason: string, actual = ""): void => {
     if (expected === undefined || expected === actual) return;
-    const text = `the ${what} in the precondition (${expected}) does not match the ${what} in record (${actual}). The object might have been ${reason}`;
+    const text = `the ${description} in the precondition (${expected}) does not match the ${description} in record (${actual}). The object might have been ${reason}`;
     throw conflict({ group, resource: kind }, metadata.name ?? "", text);
   };
   check("UID", preconditions.uid, "deleted and then recreated", metadata.uid);
@@ -271,8 +271,8 @@ export function deletionFinalizers(
   const rest = existing.filter((f) => f !== ORPHAN && f !== FOREGROUND);
   if (orphan) rest.push(ORPHAN);
   if (foreground) rest.push(FOREGROUND);
-  const same = rest.length === existing.length && rest.every((f) => contains(existing, f));
-  return same ? meta.finalizers : rest;
+  const isUnchanged = rest.length === existing.length && rest.every((f) => contains(existing, f));
+  return isUnchanged ? meta.finalizers : rest;
 }
 
 /**

@@ -56,14 +56,14 @@ export function list(
   // from the watch cache (version 0) a limit is not honoured
   const limit = parameters.limit > 0 && (kind.uncached || parameters.resourceVersion !== "0") ? parameters.limit : 0;
   const single = parameters.continue === "" ? singleKey(kind, namespace, selection.name) : undefined;
-  let at: number | undefined;
+  let readRevision: number | undefined;
   let from: string | undefined;
   if (parameters.continue) {
     const token = decodeContinue(parameters.continue);
     if (parameters.resourceVersion !== "" && parameters.resourceVersion !== "0")
       throw badRequest("specifying resource version is not allowed when using continue");
     from = prefix + token.start;
-    at = token.rv > 0 ? token.rv : undefined;
+    readRevision = token.rv > 0 ? token.rv : undefined;
   }
   const version = parseResourceVersion(parameters.resourceVersion, (reason) =>
     badRequest(`invalid resource version: ${reason}`),
@@ -73,12 +73,12 @@ export function list(
     const exact =
       parameters.resourceVersionMatch === "Exact" ||
       (parameters.resourceVersionMatch === "" && limit > 0 && single === undefined);
-    if (exact) at = version;
+    if (exact) readRevision = version;
   }
   try {
     return single === undefined
-      ? listPage(services, kind, prefix, { from, limit, at }, selection)
-      : listSingle(services, kind, single, at, selection);
+      ? listPage(services, kind, prefix, { from, limit, at: readRevision }, selection)
+      : listSingle(services, kind, single, readRevision, selection);
   } catch (error) {
     if (error instanceof FutureRevisionError) throw tooLargeResourceVersion(error.requested, error.current);
     if (!(error instanceof CompactedError)) throw error;
@@ -108,10 +108,10 @@ function listSingle(
   { store }: Services,
   kind: Kind,
   key: string,
-  at: number | undefined,
+  readRevision: number | undefined,
   selection: Selection,
 ): ListPage {
-  const result = store.list(key, { at, limit: 1 });
+  const result = store.list(key, { at: readRevision, limit: 1 });
   const entries = result.entries.filter((entry) => entry.key === key && selection.matches(decodeEntry(entry, kind)));
   return {
     kind,
@@ -214,8 +214,10 @@ function decodeContinue(token: string): { rv: number; start: string } {
     const part: unknown = value[name];
     if (part === undefined || part === null || (type === "int64" ? Number.isInteger(part) : typeof part === type))
       continue;
-    const what = typeof part === "number" && type === "int64" ? `number ${part}` : jsonKind(part);
-    throw badContinue(`json: cannot unmarshal ${what} into Go struct field continueToken.${name} of type ${type}`);
+    const description = typeof part === "number" && type === "int64" ? `number ${part}` : jsonKind(part);
+    throw badContinue(
+      `json: cannot unmarshal ${description} into Go struct field continueToken.${name} of type ${type}`,
+    );
   }
   if (value.v !== "meta.k8s.io/v1")
     throw badContinue(`server does not recognize this encoded version ${String(value.v ?? "")}`);

@@ -38,7 +38,7 @@ export interface ObjectChange {
    * Set if admission sees another type than the object's, such as Scale. `transform` must then run mutating admission
    * itself.
    */
-  readonly admissionView?: { readonly type: ObjectType; of(object: ApiObject): ApiObject };
+  readonly admissionView?: { readonly type: ObjectType; convert(object: ApiObject): ApiObject };
 }
 
 /**
@@ -116,7 +116,7 @@ function planUpdate(
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
   const viewAttributes = admissionView
-    ? { type: admissionView.type, object: admissionView.of(next), old: admissionView.of(current) }
+    ? { type: admissionView.type, object: admissionView.convert(next), old: admissionView.convert(current) }
     : { object: next };
   services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 

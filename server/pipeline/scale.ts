@@ -84,7 +84,7 @@ export async function writeScale(
   const response = await mutate(services, ctx, target, {
     allowCreate: false,
     uid: change.uid,
-    admissionView: { type: SCALE_KIND, of: (object) => toScale(kind, object) },
+    admissionView: { type: SCALE_KIND, convert: (object) => toScale(kind, object) },
     transform(current, attempt) {
       const live = current as ApiObject;
       const before = toScale(kind, live);

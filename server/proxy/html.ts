@@ -134,9 +134,9 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
   const parts = input.split(ENTITY).map((part, i) => {
     if (i % 3 === 0 || part === undefined) return part ?? "";
     if (i % 3 === 1) return decodeCharacterReference(part);
-    const known = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
-    isPlain &&= known !== undefined;
-    return known ?? `&${part};`;
+    const entity = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
+    isPlain &&= entity !== undefined;
+    return entity ?? `&${part};`;
   });
   const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
   if (!isPlain) return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
@@ -146,10 +146,10 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
 
 function formatTag({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string) => string): string {
   const links = Object.hasOwn(LINKS, name) ? LINKS[name] : undefined;
-  const written = attributes.map(
+  const serializedAttributes = attributes.map(
     ([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`,
   );
-  return `<${name}${written.join("")}${isClosed ? "/" : ""}>`;
+  return `<${name}${serializedAttributes.join("")}${isClosed ? "/" : ""}>`;
 }
 
 const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
@@ -186,8 +186,8 @@ const COMMENT_END = /--!?>/g;
 /** Finds the end of text that begins with `<!`, `<?` or `</` and is not a tag. */
 function commentEnd(text: string, start: number): number {
   if (text.startsWith("<!--", start)) {
-    const short = /^<!---?>/.exec(text.slice(start, start + 6));
-    if (short) return start + short[0].length;
+    const emptyComment = /^<!---?>/.exec(text.slice(start, start + 6));
+    if (emptyComment) return start + emptyComment[0].length;
     const end = matchAt(COMMENT_END, text, start + 4);
     return end ? end.index + end[0].length : text.length;
   }

@@ -34,7 +34,7 @@ export interface ProxyLocation {
 }
 
 /** Finds the target of a request in the cluster. Throws ApiErrors. */
-type Locate = (services: Services, namespace: string, named: SchemeNamePort, id: string) => ProxyLocation;
+type Locate = (services: Services, namespace: string, target: SchemeNamePort, id: string) => ProxyLocation;
 
 export const serviceUnavailable = (message: string): ApiError => customError(503, "ServiceUnavailable", message);
 
@@ -60,9 +60,9 @@ function isValidPodEndpoint(services: Services, namespace: string, { ip, targetR
 }
 
 /** Rotates a list by a random offset. */
-function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[] {
-  const first = all.length > 1 ? Math.floor(random() * all.length) : 0;
-  return [...all.slice(first), ...all.slice(0, first)];
+function rotateRandomly<T>(items: readonly T[], random: () => number): readonly T[] {
+  const first = items.length > 1 ? Math.floor(random() * items.length) : 0;
+  return [...items.slice(first), ...items.slice(0, first)];
 }
 
 /** Lists the ready endpoints in a Service's EndpointSlices, in the format of Endpoints. */
@@ -120,7 +120,7 @@ const LOCATORS: Readonly<Record<string, Locate>> = { pods, services, nodes };
 
 /** Resolves a proxy target. `id` is the `[scheme:]name[:port]` path segment. */
 export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
-  const named = splitSchemeNamePort(id);
-  if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
-  return LOCATORS[resource](server, namespace, named, id);
+  const target = splitSchemeNamePort(id);
+  if (!target) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
+  return LOCATORS[resource](server, namespace, target, id);
 }

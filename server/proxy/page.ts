@@ -39,9 +39,9 @@ export const canRewrite = (type: string, encoding: string): boolean =>
 
 async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
   const [decode, encode] = CODECS[encoding];
-  const plain = await decode(page).catch(() => undefined);
-  return plain
-    ? encode(Buffer.from(rewritePage(plain.toString("latin1"), createLinkRewriter(origin)), "latin1"))
+  const decoded = await decode(page).catch(() => undefined);
+  return decoded
+    ? encode(Buffer.from(rewritePage(decoded.toString("latin1"), createLinkRewriter(origin)), "latin1"))
     : page;
 }
 

@@ -76,10 +76,10 @@ export interface ReplicaWrite {
 /** The calls that a replica can make to the main server. */
 export interface ReplicaOrigin {
   revisions(): { readonly revision: number; readonly compacted: number };
-  /** Reads an entry. Returns "known" if its revision equals `known`. */
-  get(key: string, known?: number): SerializedEntry | "known" | undefined;
-  /** Lists entries. Returns "known" if the list's fingerprint equals `known`. */
-  list(prefix: string, known?: string): readonly SerializedEntry[] | "known";
+  /** Reads an entry. Returns "known" if its revision equals `cachedRevision`. */
+  get(key: string, cachedRevision?: number): SerializedEntry | "known" | undefined;
+  /** Lists entries. Returns "known" if the list's fingerprint equals `cachedFingerprint`. */
+  list(prefix: string, cachedFingerprint?: string): readonly SerializedEntry[] | "known";
   page(
     prefix: string,
     options: StoreListOptions,

@@ -46,13 +46,15 @@ export function createOrigin(
   const watchers = new Map<number, Watcher>();
   return {
     revisions: () => ({ revision: store.revision, compacted: store.compacted }),
-    get(key, known) {
+    get(key, cachedRevision) {
       const entry = store.get(key);
-      return entry && (entry.revision === known ? "known" : serializeEntry(entry));
+      return entry && (entry.revision === cachedRevision ? "known" : serializeEntry(entry));
     },
-    list(prefix, known) {
+    list(prefix, cachedFingerprint) {
       const { entries } = store.list(prefix);
-      return known !== undefined && listFingerprint(entries) === known ? "known" : entries.map(serializeEntry);
+      return cachedFingerprint !== undefined && listFingerprint(entries) === cachedFingerprint
+        ? "known"
+        : entries.map(serializeEntry);
     },
     page(prefix, options) {
       const page = store.list(prefix, options);
@@ -61,16 +63,16 @@ export function createOrigin(
     count: (prefix) => store.count(prefix),
     commit: (proposal) => commit(services, proposal),
     watch(id, prefix, after) {
-      const past: SerializedEvent[] = [];
+      const missedEvents: SerializedEvent[] = [];
       let isPast = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
         const sent = events.map(serializeEvent);
-        if (isPast) past.push(...sent);
+        if (isPast) missedEvents.push(...sent);
         else onWatchMessage({ watch: id, events: sent });
       };
       watchers.set(id, store.watch({ prefix, after, onEvents }));
       isPast = false;
-      return past;
+      return missedEvents;
     },
     unwatch(id) {
       watchers.get(id)?.stop();

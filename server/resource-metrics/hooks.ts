@@ -29,13 +29,15 @@ function selectObjects<T extends ApiObject>(
   { services, namespace, name, selection }: ComputedQuery,
 ): T[] {
   const { store } = services;
-  const all = (entries: readonly KeyValue[]): T[] => entries.map((entry) => decodeEntry(entry, kind));
+  const decodeAll = (entries: readonly KeyValue[]): T[] => entries.map((entry) => decodeEntry(entry, kind));
   if (name !== undefined) {
     const entry = store.get(storageKey(kind, namespace, name));
     if (!entry) throw notFound({ group: "", resource: kind.resource }, name);
-    return all([entry]);
+    return decodeAll([entry]);
   }
-  const objects = all(store.list(storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "")).entries);
+  const objects = decodeAll(
+    store.list(storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "")).entries,
+  );
   return selection.everything ? objects : objects.filter((object) => selection.matches(object));
 }
 

@@ -66,9 +66,11 @@ const buildCommonFields = (
 
 /** Returns the start times of running containers, by name. */
 function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> {
-  const all: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
+  const statuses: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   return new Map(
-    all.flatMap(({ name, state }) => (state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [])),
+    statuses.flatMap(({ name, state }) =>
+      state?.running ? [[name, Date.parse(state.running.startedAt ?? "") || 0]] : [],
+    ),
   );
 }
 
@@ -76,9 +78,9 @@ function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> 
 export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
   const { every } = source;
   const scrapeTime = lastScrapeTime(every, now);
-  const starts = containerStartTimes(pod);
-  const sampledContainers = [...source.containers(pod)].filter(([name]) => (starts.get(name) ?? 0) <= scrapeTime);
-  const youngest = Math.max(...sampledContainers.map(([name]) => starts.get(name) ?? 0));
+  const startTimes = containerStartTimes(pod);
+  const sampledContainers = [...source.containers(pod)].filter(([name]) => (startTimes.get(name) ?? 0) <= scrapeTime);
+  const youngest = Math.max(...sampledContainers.map(([name]) => startTimes.get(name) ?? 0));
   if (sampledContainers.length === 0 || scrapeTime - youngest < every * FRESH) return undefined;
   return {
     ...buildCommonFields(pod.metadata, now, scrapeTime, Math.max(scrapeTime - every, youngest)),

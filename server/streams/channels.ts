@@ -17,7 +17,7 @@ const HIGH_WATER_MARK = 256 * 1024;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 export class Channels {
-  private readonly readers = new Map<number, { take(bytes: Buffer): void; end(): void }>();
+  private readonly readers = new Map<number, { onData(bytes: Buffer): void; end(): void }>();
   private readonly streams: Readable[] = [];
   private readonly messages: MessageWriter;
   private readonly backpressure: Backpressure;
@@ -59,9 +59,9 @@ export class Channels {
     return stream;
   }
 
-  /** Calls `take` for every message on a channel. */
-  listen(channel: number, take: (bytes: Buffer) => void, end: () => void = () => {}): void {
-    this.readers.set(channel, { take, end });
+  /** Calls `onData` for every message on a channel. */
+  listen(channel: number, onData: (bytes: Buffer) => void, end: () => void = () => {}): void {
+    this.readers.set(channel, { onData, end });
   }
 
   writer(channel: number): Writable {
@@ -85,7 +85,7 @@ export class Channels {
     else if (message.length > 1)
       this.readers
         .get(this.isBase64 ? first - ZERO : first)
-        ?.take(this.isBase64 ? decodeBase64(message) : message.subarray(1));
+        ?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 
   /** Closes a channel; closes the connection when the message is invalid. */

@@ -70,8 +70,12 @@ export function attachTo(
     : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
   // the container's spec decides whether there is a terminal
   const { spec } = pod;
-  const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])];
-  const tty = all.find(({ name }) => name === container)?.tty === true;
+  const allContainers = [
+    ...(spec?.initContainers ?? []),
+    ...(spec?.containers ?? []),
+    ...(spec?.ephemeralContainers ?? []),
+  ];
+  const tty = allContainers.find(({ name }) => name === container)?.tty === true;
   const ttyError =
     tty && streamOptions.stderr && !streamOptions.tty
       ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"
@@ -88,9 +92,9 @@ export function attachTo(
   });
 }
 
-function resolveTarget(call: PodCall, named: string): { pod: Pod; target: ContainerReference } {
+function resolveTarget(call: PodCall, containerName: string): { pod: Pod; target: ContainerReference } {
   const pod = getPod(call.services, call.namespace, call.name);
-  const container = resolveContainer(pod, named);
+  const container = resolveContainer(pod, containerName);
   checkPodHost(call, pod);
   return { pod, target: { namespace: call.namespace, pod: call.name, uid: pod.metadata?.uid ?? "", container } };
 }

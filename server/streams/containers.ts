@@ -26,15 +26,15 @@ const WAITING: Readonly<Record<string, string>> = {
 
 /** Returns an error message if a container's log is unavailable. Source: pkg/kubelet validateContainerLogStatus. */
 export function validateContainerLogStatus(pod: Pod, container: string, previous: boolean): string | undefined {
-  const what = `container ${JSON.stringify(container)} in pod ${JSON.stringify(pod.metadata?.name)}`;
+  const description = `container ${JSON.stringify(container)} in pod ${JSON.stringify(pod.metadata?.name)}`;
   const status = findContainerStatus(pod.status ?? {}, container);
-  if (!status) return `${what} is not available`;
+  if (!status) return `${description} is not available`;
   const { waiting, running, terminated } = status.state ?? {};
   const last = status.lastState?.terminated;
-  if (previous) return last?.containerID ? undefined : `previous terminated ${what} not found`;
+  if (previous) return last?.containerID ? undefined : `previous terminated ${description} not found`;
   if (running || terminated?.containerID || last?.containerID) return undefined;
-  if (terminated || last) return `${what} is terminated`;
+  if (terminated || last) return `${description} is terminated`;
   return waiting
-    ? `${what} is waiting to start: ${WAITING[waiting.reason ?? ""] ?? waiting.reason ?? ""}`
-    : `${what} is waiting to start - no logs yet`;
+    ? `${description} is waiting to start: ${WAITING[waiting.reason ?? ""] ?? waiting.reason ?? ""}`
+    : `${description} is waiting to start - no logs yet`;
 }

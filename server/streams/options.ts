@@ -74,10 +74,10 @@ export const execOptions = (query: URLSearchParams): ExecParameters => ({
 export function parsePorts(query: URLSearchParams): number[] {
   return query.getAll("ports").flatMap((text) =>
     text.split(",").map((port) => {
-      const bad = (reason: string) =>
+      const parseError = (reason: string) =>
         badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${reason}`);
-      if (!/^\d+$/.test(port)) throw bad("invalid syntax");
-      if (Number(port) > 65_535) throw bad("value out of range");
+      if (!/^\d+$/.test(port)) throw parseError("invalid syntax");
+      if (Number(port) > 65_535) throw parseError("value out of range");
       return Number(port);
     }),
   );

@@ -14,8 +14,8 @@ const library = loadOnce(() => import("ws"));
 
 /** Returns the client's protocols, best first. */
 export const requestedProtocols = (response: ServerResponse): string[] => {
-  const named = response.req.headers["sec-websocket-protocol"]?.trim();
-  return named ? named.split(",").map((protocol) => protocol.trim()) : [];
+  const header = response.req.headers["sec-websocket-protocol"]?.trim();
+  return header ? header.split(",").map((protocol) => protocol.trim()) : [];
 };
 
 export interface NegotiatedWebSocket {
@@ -32,11 +32,11 @@ export interface NegotiatedWebSocket {
 export async function openWebSocket(
   response: ServerResponse,
   { socket, head }: UpgradeConnection,
-  ours: readonly string[],
+  supported: readonly string[],
 ): Promise<NegotiatedWebSocket | undefined> {
   const { WebSocketServer } = await library();
-  const theirs = requestedProtocols(response);
-  const protocol = (theirs.length > 0 ? theirs : [""]).find((name) => ours.includes(name));
+  const offered = requestedProtocols(response);
+  const protocol = (offered.length > 0 ? offered : [""]).find((name) => supported.includes(name));
   response.detachSocket(socket);
   if (protocol === undefined) {
     socket.end("HTTP/1.1 403 Forbidden\r\n\r\n");

@@ -68,7 +68,7 @@ export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: b
 
 /** Sends a request, retrying if a reused idle connection was closed. Errors use Go's wording. */
 export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
-  const { method, host, path, body, peer, headers: more } = call;
+  const { method, host, path, body, peer, headers: extraHeaders } = call;
   return new Promise((resolve, reject) => {
     let hasResponse = false;
     let socketAddresses = "";
@@ -94,7 +94,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
       headers: {
         host,
         ...HEADERS,
-        ...more,
+        ...extraHeaders,
         "accept-encoding": "gzip",
         ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
       },
@@ -148,9 +148,9 @@ const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byt
 
 /** Returns the offset of the first byte that is not white space. */
 function skipWhitespace(bytes: Buffer): number {
-  let at = 0;
-  while (at < bytes.length && isSpace(bytes[at])) at++;
-  return at;
+  let index = 0;
+  while (index < bytes.length && isSpace(bytes[index])) index++;
+  return index;
 }
 
 /** Reads a response body without leading whitespace. An oversized body is truncated if it is invalid anyway. */

@@ -46,8 +46,8 @@ function generalText(code: number, type: string | undefined, body: string): stri
     return bodyText === "" || bodyText === "unknown"
       ? "the server was unable to respond with a content type that the client supports"
       : bodyText;
-  const known = TEXTS[code];
-  if (known) return known;
+  const standardText = TEXTS[code];
+  if (standardText) return standardText;
   return code >= 500
     ? `an error on the server (${quote(bodyText)}) has prevented the request from succeeding`
     : `the server responded with the status code ${code} but did not return more information`;

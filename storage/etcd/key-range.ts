@@ -47,14 +47,14 @@ export function rangeContains({ key, rangeEnd }: KeyRange, candidate: string): b
 }
 
 /** The entries of a range, sorted by key. Throws the store's error for a revision that it does not have. */
-export function readRange(from: RangeSource, range: KeyRange, at?: number): readonly KeyValue[] {
+export function readRange(from: RangeSource, range: KeyRange, atRevision?: number): readonly KeyValue[] {
   const { key, rangeEnd } = range;
   if (rangeEnd.length === 0) {
     const name = decodeKey(key);
     // the key itself comes first among all keys that begin with it
-    const found = at === undefined ? from.get(name) : from.list(name, { at, limit: 1 }).entries[0];
+    const found = atRevision === undefined ? from.get(name) : from.list(name, { at: atRevision, limit: 1 }).entries[0];
     return found?.key === name ? [found] : [];
   }
-  const { entries } = from.list(rangePrefix(range), { at });
+  const { entries } = from.list(rangePrefix(range), { at: atRevision });
   return isPrefix(range) ? entries : entries.filter((entry) => rangeContains(range, entry.key));
 }

@@ -72,10 +72,10 @@ export class MemoryLog implements RevisionLog {
     }
   }
 
-  /** Lists entries as of revision `at`, by undoing later changes to the live state. */
-  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
+  /** Lists entries as of revision `atRevision`, by undoing later changes to the live state. */
+  listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const before = new Map<string, KeyValue | undefined>();
-    for (let revision = this.#revision; revision > at && revision >= this.#start; revision--) {
+    for (let revision = this.#revision; revision > atRevision && revision >= this.#start; revision--) {
       const { entry, previous } = this.#changeAt(revision);
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
         before.set(entry.key, previous);

@@ -80,9 +80,9 @@ function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
   const readWord = (at: number): number => (isBigEndian ? summed.readUInt32BE(at) : summed.readUInt32LE(at));
   let first = 0;
   let second = 0;
-  for (let at = 0; at + 8 <= summed.length; at += 8) {
-    first = (first + readWord(at) + second) >>> 0;
-    second = (second + readWord(at + 4) + first) >>> 0;
+  for (let offset = 0; offset + 8 <= summed.length; offset += 8) {
+    first = (first + readWord(offset) + second) >>> 0;
+    second = (second + readWord(offset + 4) + first) >>> 0;
   }
   return first === head.readUInt32BE(FRAME_CHECKSUM_AT) && second === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }
@@ -114,9 +114,9 @@ function withOpenFile<T>(file: string, work: (descriptor: number) => T): T | und
   }
 }
 
-function read(descriptor: number, at: number, length: number): Buffer {
+function read(descriptor: number, offset: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
-  return bytes.subarray(0, readSync(descriptor, bytes, 0, length, at));
+  return bytes.subarray(0, readSync(descriptor, bytes, 0, length, offset));
 }
 
 function unusedFileName(name: string): string {

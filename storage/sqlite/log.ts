@@ -131,9 +131,9 @@ export class SqliteLog implements RevisionLog {
     this.#inserts[events.length].run(...values);
   }
 
-  listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
+  listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
-    const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, at];
+    const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, atRevision];
     const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [
       revision: number,
       key: string,
@@ -145,7 +145,7 @@ export class SqliteLog implements RevisionLog {
         : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
-    const pageAt = (first: string): string => JSON.stringify([at, prefix, first]);
+    const pageAt = (first: string): string => JSON.stringify([atRevision, prefix, first]);
     const remaining =
       (this.#nextPage?.page === pageAt(start) ? this.#nextPage.keys : (this.#countAt.get(...range) as number)) -
       rows.length;

@@ -23,9 +23,11 @@ it("a Corefile whose plugin cannot start leaves the previous plugins running", a
     stop: async () => void running.delete(name),
   });
   const server = new CorefileServer(contextOf(), false, { ready: async () => setup, health: async () => setup });
-  await server.use(parseCorefile(". {\nready old\n}"));
+  await server.applyBlocks(parseCorefile(". {\nready old\n}"));
   const { blocks } = server;
-  await expect(server.use(parseCorefile(". {\nready new\nhealth taken\n}"))).rejects.toThrow("address already in use");
+  await expect(server.applyBlocks(parseCorefile(". {\nready new\nhealth taken\n}"))).rejects.toThrow(
+    "address already in use",
+  );
   expect([...running]).toEqual(["old"]);
   expect(server.blocks).toBe(blocks);
 });

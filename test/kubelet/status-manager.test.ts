@@ -105,13 +105,13 @@ describe("the status manager", () => {
     };
     const { manager, writes } = managerOf(pod, undefined, counts);
     await manager.sync(pod, dirty(started));
-    expect(counts.of("n")).toEqual([]);
+    expect(counts.samplesFor("n")).toEqual([]);
     await manager.sync(pod, dirty(ended));
     const countedOnce = [{ labels: { container_type: "container", exit_code: "139", reason: "Error" }, value: 1 }];
-    expect(counts.of("n")).toEqual(countedOnce);
+    expect(counts.samplesFor("n")).toEqual(countedOnce);
     // the API has that status already
     await managerOf({ ...pod, status: writes[1] }, undefined, counts).manager.sync(pod, dirty(ended));
-    expect([counts.of("n"), counts.of("other")]).toEqual([countedOnce, []]);
+    expect([counts.samplesFor("n"), counts.samplesFor("other")]).toEqual([countedOnce, []]);
   });
   it("writes the reason for a rejected pod", async () => {
     const { manager, writes } = managerOf(pod);

@@ -34,10 +34,12 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
   const flags = new Map<string, string[]>();
   const positionals: string[] = [];
   const rest = [...args];
-  const setFlag = (name: string, value: string, shown = `--${name}`): void => {
+  const setFlag = (name: string, value: string, displayName = `--${name}`): void => {
     const cause = validateValue(name, value);
     if (cause)
-      throw new ArgumentError(`invalid argument ${JSON.stringify(value)} for ${JSON.stringify(shown)} flag: ${cause}`);
+      throw new ArgumentError(
+        `invalid argument ${JSON.stringify(value)} for ${JSON.stringify(displayName)} flag: ${cause}`,
+      );
     flags.set(name, [...(flags.get(name) ?? []), value]);
   };
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
@@ -69,7 +71,7 @@ const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS
 function parseShortFlags(
   letters: string,
   rest: string[],
-  setFlag: (name: string, value: string, shown?: string) => void,
+  setFlag: (name: string, value: string, displayName?: string) => void,
 ): void {
   if (letters.startsWith("h")) {
     setFlag("help", "true");

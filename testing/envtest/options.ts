@@ -104,8 +104,8 @@ function chooseAuthorizationMode(modes: readonly string[]): AuthorizationMode {
 /** Picks the IPv4 range, because mockube's Services support only IPv4. */
 function chooseServiceRange(cidrs: readonly string[]): string {
   const parsed = cidrs.map(parseCIDRSloppy);
-  const bad = parsed.indexOf(undefined);
-  if (bad >= 0) throw new Error(`service-cluster-ip-range[${bad}] is not a valid cidr`);
+  const invalidIndex = parsed.indexOf(undefined);
+  if (invalidIndex >= 0) throw new Error(`service-cluster-ip-range[${invalidIndex}] is not a valid cidr`);
   const range = cidrs.find((_, index) => parsed[index]?.bits === 32);
   if (!range) throw new Error("mockube does not support service-cluster-ip-range without an IPv4 network");
   return range;

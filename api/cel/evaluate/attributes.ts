@@ -45,10 +45,10 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
 
 const PLAIN = Object.prototype;
 
-/** Compiles a constant field selection, such as `a.b`, `a["b"]` or `a.?b`. `written` is the name shown in errors. */
-export function fieldStep(root: CelStep, name: string, optional: boolean, written = name): CelStep {
+/** Compiles a constant field selection, such as `a.b`, `a["b"]` or `a.?b`. `sourceName` is the name shown in errors. */
+export function fieldStep(root: CelStep, name: string, optional: boolean, sourceName = name): CelStep {
   if (optional || name in PLAIN) return (frame) => qualify(frame, root(frame), name, optional);
-  const error = new CelError(`no such key: ${written}`);
+  const error = new CelError(`no such key: ${sourceName}`);
   return (frame) => {
     const target = root(frame);
     // The target is nearly always a plain object from JSON.parse.

@@ -56,16 +56,17 @@ function parseFloat64(text: string): number | undefined {
   }
   // An underscore may appear only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
-  const plain = text.replaceAll("_", "");
-  const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(plain);
+  const digits = text.replaceAll("_", "");
+  const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(digits);
   let value: number;
   if (hex) {
-    const [, sign, whole = "", fraction = "", power] = hex;
-    if (whole + fraction === "") return undefined;
-    value = Number(`0x${whole}${fraction}`) * 2 ** (Number(power) - 4 * fraction.length) * (sign === "-" ? -1 : 1);
+    const [, sign, integerPart = "", fraction = "", power] = hex;
+    if (integerPart + fraction === "") return undefined;
+    value =
+      Number(`0x${integerPart}${fraction}`) * 2 ** (Number(power) - 4 * fraction.length) * (sign === "-" ? -1 : 1);
   } else {
-    if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(plain)) return undefined;
-    value = Number(plain);
+    if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(digits)) return undefined;
+    value = Number(digits);
   }
   return Number.isFinite(value) ? value : undefined;
 }

@@ -10,22 +10,22 @@ import { timestampText } from "./time.js";
 import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } from "./values.js";
 
 /**
- * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. `known` is a value
+ * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. `previous` is a value
  * that can skip conversion.
  */
-export function celValue(json: unknown, known?: unknown): CelValue {
+export function celValue(json: unknown, previous?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);
-  if (typeof json !== "object" || json === null || json === known) return json as CelValue;
+  if (typeof json !== "object" || json === null || json === previous) return json as CelValue;
   if (json instanceof NumberText)
     return /^-?\d{1,40}$/.test(json.text) ? int64(BigInt(json.text)) : new Double(json.value);
   if (json instanceof RawText) return celValue(JSON.parse(json.text));
-  return Array.isArray(json) ? listValue(json, known) : mapValue(json as Record<string, unknown>, known);
+  return Array.isArray(json) ? listValue(json, previous) : mapValue(json as Record<string, unknown>, previous);
 }
 
-function listValue(list: readonly unknown[], known: unknown): CelValue {
+function listValue(list: readonly unknown[], previous: unknown): CelValue {
   let copy: CelValue[] | undefined;
   for (let i = 0; i < list.length; i++) {
-    const value = celValue(list[i], known);
+    const value = celValue(list[i], previous);
     if (value === list[i]) continue;
     copy ??= list.slice() as CelValue[];
     copy[i] = value;
@@ -33,10 +33,10 @@ function listValue(list: readonly unknown[], known: unknown): CelValue {
   return copy ?? (list as CelValue[]);
 }
 
-function mapValue(map: Readonly<Record<string, unknown>>, known: unknown): CelValue {
+function mapValue(map: Readonly<Record<string, unknown>>, previous: unknown): CelValue {
   let copy: Record<string, CelValue> | undefined;
   for (const key in map) {
-    const value = celValue(map[key], known);
+    const value = celValue(map[key], previous);
     if (value === map[key] && value !== undefined) continue;
     copy ??= { ...map } as Record<string, CelValue>;
     if (value === undefined) delete copy[key];

@@ -162,8 +162,8 @@ export class Planner {
     if (callee.member && (name === "or" || name === "orValue"))
       return PlanNode.step(alternativeStep(name === "orValue", first.run, second.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
-      const known = planMembership(first.run, second.constant);
-      if (known) return known;
+      const membershipTest = planMembership(first.run, second.constant);
+      if (membershipTest) return membershipTest;
     }
     const pattern = REGEX_FUNCTIONS.has(name) ? second?.constant : undefined;
     const error = typeof pattern === "string" ? regExpError(pattern) : undefined;
@@ -183,7 +183,7 @@ export class Planner {
   private list(expr: Expr & { kind: "list" }, scope: CelScope): PlanNode {
     const elements = expr.elements.map((element) => this.plan(element, scope));
     const steps = elements.map((element) => element.run);
-    const make = (frame: EvaluationFrame): CelResult => {
+    const build = (frame: EvaluationFrame): CelResult => {
       const list: CelValue[] = [];
       for (let i = 0; i < steps.length; i++) {
         const value = steps[i](frame);
@@ -195,7 +195,7 @@ export class Planner {
       }
       return list;
     };
-    return planCollection(elements, make, LIST_COST);
+    return planCollection(elements, build, LIST_COST);
   }
 
   private map(expr: Expr & { kind: "map" }, scope: CelScope): PlanNode {
@@ -203,7 +203,7 @@ export class Planner {
       (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
     );
     const steps = entries.map(([key, value, optional]) => [key.run, value.run, optional] as const);
-    const make = (frame: EvaluationFrame): CelResult => {
+    const build = (frame: EvaluationFrame): CelResult => {
       const map = new CelMap();
       for (const [keyStep, valueStep, optional] of steps) {
         const key = keyStep(frame);
@@ -221,7 +221,7 @@ export class Planner {
       return map;
     };
     const parts = [...entries.map(([key]) => key), ...entries.map(([, value]) => value)];
-    return planCollection(parts, make, MAP_COST);
+    return planCollection(parts, build, MAP_COST);
   }
 
   private struct(expr: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
@@ -316,9 +316,9 @@ function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
 }
 
 /** Compiles `a ? b : c`. The operator itself is free. */
-function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
-  const then = yes.asIndexOrBranch;
-  const otherwise = no.asIndexOrBranch;
+function conditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode): PlanNode {
+  const then = whenTrue.asIndexOrBranch;
+  const otherwise = whenFalse.asIndexOrBranch;
   return PlanNode.attribute(() => (frame) => {
     const value = test(frame);
     if (value === true) return then(frame);
@@ -341,15 +341,15 @@ function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
 /** Compiles a list or map literal, and folds it to a constant if all its parts are constant. */
 function planCollection(
   parts: readonly PlanNode[],
-  make: (frame: EvaluationFrame) => CelResult,
+  build: (frame: EvaluationFrame) => CelResult,
   cost: number,
 ): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
-    const value = make(new EvaluationFrame([], Number.POSITIVE_INFINITY));
+    const value = build(new EvaluationFrame([], Number.POSITIVE_INFINITY));
     if (!isFailed(value)) return PlanNode.constant(value);
   }
   return PlanNode.step((frame) => {
-    const value = make(frame);
+    const value = build(frame);
     frame.cost += cost;
     return value;
   });
@@ -363,10 +363,10 @@ function planMembership(value: CelStep, list: CelValue | undefined): PlanNode | 
   if (list.length === 0) return PlanNode.constant(false);
   if (!list.every((item) => typeof item !== "object" || item instanceof Uint || item instanceof Double))
     return undefined;
-  const known = new Set(list.map(lookupKey));
+  const keys = new Set(list.map(lookupKey));
   return PlanNode.step((frame) => {
     const found = value(frame);
     if (isFailed(found)) return found;
-    return known.has(lookupKey(found));
+    return keys.has(lookupKey(found));
   });
 }

@@ -39,14 +39,14 @@ export class CelProgram {
       return isFailed(value)
         ? { error: value.message, cost: frame.cost, exceeded: false }
         : { value, cost: frame.cost };
-    } catch (e) {
+    } catch (error) {
       // Comparing some values throws a CelError, which bypasses the operators that absorb errors.
-      if (e instanceof CelError) return { error: e.message, cost: frame.cost, exceeded: false };
-      if (e instanceof Aborted) return { error: e.message, cost: frame.cost, exceeded: e.exceeded };
+      if (error instanceof CelError) return { error: error.message, cost: frame.cost, exceeded: false };
+      if (error instanceof Aborted) return { error: error.message, cost: frame.cost, exceeded: error.exceeded };
       // A very deep expression overflows the JavaScript stack. Upstream is unaffected, because Go's stack grows.
-      if (e instanceof RangeError)
+      if (error instanceof RangeError)
         return { error: "internal error: expression is too deep", cost: frame.cost, exceeded: false };
-      throw e;
+      throw error;
     }
   }
 }
@@ -57,9 +57,9 @@ export function programOf({ tree, facts }: CheckedExpression): CelProgram | { re
   try {
     const { run } = planner.plan(tree, new Map());
     return new CelProgram(run, planner.variables, planner.size);
-  } catch (e) {
-    if (e instanceof ProgramError) return { error: e.message };
-    if (e instanceof RangeError) return { error: "expression is too deep" };
-    throw e;
+  } catch (error) {
+    if (error instanceof ProgramError) return { error: error.message };
+    if (error instanceof RangeError) return { error: "expression is too deep" };
+    throw error;
   }
 }

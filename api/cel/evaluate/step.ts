@@ -41,9 +41,9 @@ export function charge(frame: EvaluationFrame, cost: number): void {
 export function invoke(fn: LibraryFunction, ...args: CelValue[]): CelResult {
   try {
     return fn(...args);
-  } catch (e) {
-    if (e instanceof CelError) return e;
-    throw e;
+  } catch (error) {
+    if (error instanceof CelError) return error;
+    throw error;
   }
 }
 

@@ -34,8 +34,8 @@ export function goNumber(value: number): string {
 
 /** Formats a duration in seconds, with float64 precision. */
 export const durationText = (duration: CelDuration): string => {
-  const whole = duration.ns / 1_000_000_000n;
-  return `${plainNumber(Number(whole) + Number(duration.ns % 1_000_000_000n) / 1e9)}s`;
+  const integerPart = duration.ns / 1_000_000_000n;
+  return `${plainNumber(Number(integerPart) + Number(duration.ns % 1_000_000_000n) / 1e9)}s`;
 };
 
 /** Formats a value like Go's %v. */

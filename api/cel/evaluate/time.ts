@@ -83,14 +83,14 @@ const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;
-  for (const [, whole = "", fraction = "", unit] of text.matchAll(
+  for (const [, integerPart = "", fraction = "", unit] of text.matchAll(
     /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g,
   )) {
     const size = UNITS[unit];
-    if (whole.length > 1000) return undefined;
+    if (integerPart.length > 1000) return undefined;
     // Further digits add less than a nanosecond.
     const digits = fraction.slice(0, 18);
-    total += BigInt(whole || "0") * size + (BigInt(digits || "0") * size) / 10n ** BigInt(digits.length);
+    total += BigInt(integerPart || "0") * size + (BigInt(digits || "0") * size) / 10n ** BigInt(digits.length);
   }
   if (text.startsWith("-")) total = -total;
   return total > INT_MAX || total < -INT_MAX - 1n ? undefined : total;
@@ -99,9 +99,9 @@ export function parseDuration(text: string): bigint | undefined {
 function zoneOffset(zone: string, millis: number): number {
   try {
     return loadLocation(zone).offset(millis) / 1000;
-  } catch (e) {
-    if (e instanceof ZoneError) fail(e.message);
-    throw e;
+  } catch (error) {
+    if (error instanceof ZoneError) fail(error.message);
+    throw error;
   }
 }
 

@@ -101,10 +101,10 @@ function serviceAccount({ authorize }: CelAuthorizer, namespace: string, name: s
   });
 }
 
-function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
-  const { authorize, subject } = of.authorizer;
+function check(target: PathCheck | ResourceCheck, verb: string): CelDecision {
+  const { authorize, subject } = target.authorizer;
   const { allowed, reason } = authorize(
-    of instanceof PathCheck ? { verb, path: of.path } : { verb, ...of.resource },
+    target instanceof PathCheck ? { verb, path: target.path } : { verb, ...target.resource },
     subject,
   );
   return new CelDecision(allowed, reason);

@@ -30,7 +30,7 @@ class NamedFormat extends SpecialValue {
   }
 }
 
-const named = (rule: NameRule, prefix: boolean) => (text: string) => rule(text, prefix);
+const nameFormat = (rule: NameRule, prefix: boolean) => (text: string) => rule(text, prefix);
 const validator =
   (isValid: (text: string) => boolean, message: string) =>
   (text: string): string[] =>
@@ -55,13 +55,13 @@ function isDateTime(text: string): boolean {
 }
 
 const FORMATS: ReadonlyMap<string, NamedFormat> = new Map([
-  ["dns1123Label", new NamedFormat("DNS1123Label", 30, named(nameIsDNSLabel, false))],
-  ["dns1123Subdomain", new NamedFormat("DNS1123Subdomain", 60, named(nameIsDNSSubdomain, false))],
-  ["dns1035Label", new NamedFormat("DNS1035Label", 30, named(nameIsDNS1035Label, false))],
+  ["dns1123Label", new NamedFormat("DNS1123Label", 30, nameFormat(nameIsDNSLabel, false))],
+  ["dns1123Subdomain", new NamedFormat("DNS1123Subdomain", 60, nameFormat(nameIsDNSSubdomain, false))],
+  ["dns1035Label", new NamedFormat("DNS1035Label", 30, nameFormat(nameIsDNS1035Label, false))],
   ["qualifiedName", new NamedFormat("QualifiedName", 60, isQualifiedName)],
-  ["dns1123LabelPrefix", new NamedFormat("DNS1123LabelPrefix", 30, named(nameIsDNSLabel, true))],
-  ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, named(nameIsDNSSubdomain, true))],
-  ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, named(nameIsDNS1035Label, true))],
+  ["dns1123LabelPrefix", new NamedFormat("DNS1123LabelPrefix", 30, nameFormat(nameIsDNSLabel, true))],
+  ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, nameFormat(nameIsDNSSubdomain, true))],
+  ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, nameFormat(nameIsDNS1035Label, true))],
   ["labelValue", new NamedFormat("LabelValue", 40, isValidLabelValue)],
   ["uri", new NamedFormat("URI", 1103, validateURI)],
   [

@@ -86,8 +86,8 @@ const byFamily =
   ({ bytes }: IP): boolean =>
     bytes.length === 4 ? ipv4(bytes) : ipv6(bytes);
 
-const all = (byte: number) => (bytes: AddressBytes) => bytes.every((item) => item === byte);
-const isUnspecified = byFamily(all(0), all(0));
+const allBytesAre = (byte: number) => (bytes: AddressBytes) => bytes.every((item) => item === byte);
+const isUnspecified = byFamily(allBytesAre(0), allBytesAre(0));
 const isLoopback = byFamily(
   ([a]) => a === 127,
   (bytes) => bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)),
@@ -100,7 +100,7 @@ const isMulticast = byFamily(
   ([a]) => (a & 0xf0) === 0xe0,
   ([a]) => a === 0xff,
 );
-const isBroadcast = byFamily(all(255), () => false);
+const isBroadcast = byFamily(allBytesAre(255), () => false);
 
 export const IPS: CelLibrary = {
   cidr: parseCIDR,

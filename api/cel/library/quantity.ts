@@ -38,9 +38,9 @@ export class QuantityValue extends SpecialValue {
 function parse(text: string): QuantityValue {
   try {
     return new QuantityValue(parseQuantity(text));
-  } catch (e) {
-    if (e instanceof QuantityError) return fail(e.message);
-    throw e;
+  } catch (error) {
+    if (error instanceof QuantityError) return fail(error.message);
+    throw error;
   }
 }
 

@@ -6,9 +6,9 @@ import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 function withRegExp<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) => T): T {
   try {
     return run(goRegExp(pattern));
-  } catch (e) {
-    if (e instanceof RegExpError) return fail(prefix + e.message);
-    throw e;
+  } catch (error) {
+    if (error instanceof RegExpError) return fail(prefix + error.message);
+    throw error;
   }
 }
 
@@ -25,13 +25,13 @@ const find = (text: string, pattern: string): string =>
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
   const result: string[] = [];
   let previous = -1;
-  for (let at = 0; at <= text.length && (limit < 0 || result.length < limit); ) {
-    const found = regex.find(text, at);
+  for (let index = 0; index <= text.length && (limit < 0 || result.length < limit); ) {
+    const found = regex.find(text, index);
     if (!found) break;
     const [start, end] = found;
     if (end > start || start !== previous) result.push(text.slice(start, end));
     previous = end;
-    at = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
+    index = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
   }
   return result;
 }

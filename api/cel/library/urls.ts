@@ -45,8 +45,8 @@ function query({ parts }: URLValue): PlainMap {
     const key = unescapeQuery(equal < 0 ? pair : pair.slice(0, equal));
     const value = unescapeQuery(equal < 0 ? "" : pair.slice(equal + 1));
     if (key === undefined || value === undefined) continue;
-    const known = result.get(key);
-    if (known) known.push(value);
+    const existing = result.get(key);
+    if (existing) existing.push(value);
     else result.set(key, [value]);
   }
   return Object.fromEntries(result);

@@ -35,7 +35,7 @@ function validateResources(resources: readonly string[], path: string): FieldErr
   const errors = resources.length === 0 ? [required(path)] : [];
   const wholeResources = new Set<string>();
   const anyResource = new Set<string>();
-  let plain = false;
+  let hasNamedResource = false;
   for (const [i, resource] of resources.entries()) {
     if (resource === "") {
       errors.push(required(`${path}[${i}]`));
@@ -43,7 +43,7 @@ function validateResources(resources: readonly string[], path: string): FieldErr
     }
     const slash = resource.indexOf("/");
     if (slash < 0) {
-      plain = resource !== "*";
+      hasNamedResource = resource !== "*";
       continue;
     }
     const name = resource.slice(0, slash);
@@ -57,7 +57,7 @@ function validateResources(resources: readonly string[], path: string): FieldErr
   }
   if (resources.length > 1 && resources.includes("*/*"))
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
-  if (resources.includes("*") && plain)
+  if (resources.includes("*") && hasNamedResource)
     errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
   return errors;
 }

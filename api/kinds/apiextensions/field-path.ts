@@ -43,13 +43,13 @@ function parse(text: string, root: Structural, brackets: boolean): FieldPath {
   const tokens = text.match(TOKEN) ?? [];
   const steps: { name: string; key: boolean }[] = [];
   let schema: Structural | undefined = root;
-  let at = 0;
+  let index = 0;
   const next = (): string => {
-    const token = tokens[at++];
+    const token = tokens[index++];
     if (token === undefined) throw new BadPath("unexpected end of JSON path");
     return token;
   };
-  while (at < tokens.length) {
+  while (index < tokens.length) {
     const opening = next();
     if (opening !== "[" && opening !== ".") throw new BadPath(`expected [ or . but got: ${opening}`);
     if (opening === "[" && !brackets) throw new BadPath("array notation is not allowed");

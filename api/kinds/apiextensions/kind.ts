@@ -216,12 +216,12 @@ function createScaleSubresource(
     },
     getReplicas: (object) => number(object, specReplicasPath),
     setReplicas(object, replicas) {
-      let at: JsonMap = object;
+      let parent: JsonMap = object;
       for (const part of replicasPath.slice(0, -1)) {
-        if (!isMap(at[part])) setOwnProperty(at, part, {});
-        at = at[part] as JsonMap;
+        if (!isMap(parent[part])) setOwnProperty(parent, part, {});
+        parent = parent[part] as JsonMap;
       }
-      setOwnProperty(at, replicasPath[replicasPath.length - 1], replicas);
+      setOwnProperty(parent, replicasPath[replicasPath.length - 1], replicas);
     },
     getStatusReplicas: (object) => number(object, statusReplicasPath) ?? 0,
     getSelector: (object) => {

@@ -55,7 +55,7 @@ const CERT_SIGN = 0x04;
 /** Parses an X.509 certificate. Throws DerError if it is malformed. */
 export function readCertificate({ raw, validFrom, validTo }: X509Certificate): Certificate {
   const outer = new DerReader(raw).sequence("certificate").reader;
-  const { reader: tbs, full: signed } = outer.sequence("tbsCertificate");
+  const { reader: tbs, encoded: signed } = outer.sequence("tbsCertificate");
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
   const fields = tbs.rest();
@@ -64,19 +64,19 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
     fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
   const notBefore = Date.parse(validFrom);
   const notAfter = Date.parse(validTo);
-  const [, , issuer, , subject, publicKey, ...others] = fields;
+  const [, , issuer, , subject, publicKey, ...optionalFields] = fields;
   if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
     throw new DerError("x509: malformed certificate");
   const info = new DerReader(publicKey.content);
   const key = readKey(readAlgorithm(info), info.bits());
-  readAttributes(issuer.full, "refuse");
-  const extensions = readExtensions(others.find((field) => field.class === 2 && field.tag === 3));
+  readAttributes(issuer.encoded, "refuse");
+  const extensions = readExtensions(optionalFields.find((field) => field.class === 2 && field.tag === 3));
   return {
     ...{
       raw,
-      issuer: issuer.full,
-      subject: subject.full,
-      attributes: readAttributes(subject.full, "refuse"),
+      issuer: issuer.encoded,
+      subject: subject.encoded,
+      attributes: readAttributes(subject.encoded, "refuse"),
       notBefore,
       notAfter,
       signed,

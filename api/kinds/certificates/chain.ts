@@ -14,7 +14,7 @@ const MAX_SIGNATURES = 100;
 interface ChainVerifyOptions {
   readonly certificate: Certificate;
   /** Intermediate certificates that the client sent. */
-  readonly others: readonly Certificate[];
+  readonly intermediates: readonly Certificate[];
   readonly authorities: readonly Certificate[];
   readonly purpose: string;
   /** Milliseconds since the epoch. */
@@ -24,7 +24,13 @@ interface ChainVerifyOptions {
 /** The chain from the certificate to the authority, or why there is none. */
 type ChainVerifyResult = { readonly chain: readonly Certificate[] } | { readonly fault: string };
 
-export function verifyChain({ certificate, others, authorities, purpose, now }: ChainVerifyOptions): ChainVerifyResult {
+export function verifyChain({
+  certificate,
+  intermediates: others,
+  authorities,
+  purpose,
+  now,
+}: ChainVerifyOptions): ChainVerifyResult {
   const leafError = validateChainCertificate(certificate, [], now);
   if (leafError) return { fault: leafError };
   const search = new ChainSearch(others, authorities, now);
@@ -63,7 +69,7 @@ class ChainSearch {
   #firstError: string | undefined;
 
   constructor(
-    private readonly others: readonly Certificate[],
+    private readonly intermediates: readonly Certificate[],
     private readonly authorities: readonly Certificate[],
     private readonly now: number,
   ) {}
@@ -80,10 +86,10 @@ class ChainSearch {
   /** Builds all chains that extend `chain` to a trusted CA. Source: buildChains. */
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#hasIssued(candidate, chain));
-    const ends = issuers(this.authorities).map((authority) => [...chain, authority]);
+    const completeChains = issuers(this.authorities).map((authority) => [...chain, authority]);
     return [
-      ...ends,
-      ...issuers(this.others.filter((other) => other.isAuthority)).flatMap((other) =>
+      ...completeChains,
+      ...issuers(this.intermediates.filter((other) => other.isAuthority)).flatMap((other) =>
         this.buildChains([...chain, other]),
       ),
     ];

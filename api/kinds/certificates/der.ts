@@ -23,13 +23,13 @@ export const TAG = {
   bmp: 30,
 } as const;
 
-/** A DER element. `content` excludes the header, and `full` includes it. */
+/** A DER element. `content` excludes the header, and `encoded` includes it. */
 export interface DerElement {
   readonly class: number;
   readonly tag: number;
   readonly compound: boolean;
   readonly content: Buffer;
-  readonly full: Buffer;
+  readonly encoded: Buffer;
 }
 
 interface DerHeader {
@@ -136,9 +136,9 @@ export class DerReader {
     return new DerReader(this.#take(header).content);
   }
 
-  sequence(name: string): { readonly reader: DerReader; readonly full: Buffer } {
-    const { content, full } = this.expect(TAG.sequence, true, name);
-    return { reader: new DerReader(content), full };
+  sequence(name: string): { readonly reader: DerReader; readonly encoded: Buffer } {
+    const { content, encoded: full } = this.expect(TAG.sequence, true, name);
+    return { reader: new DerReader(content), encoded: full };
   }
 
   /** Reads an object identifier, in dotted notation. */
@@ -173,14 +173,14 @@ export class DerReader {
   #take(header: DerHeader): DerElement {
     const end = header.at + header.length;
     if (end > this.bytes.length) throw syntax("data truncated");
-    const full = this.bytes.subarray(this.#offset, end);
+    const encoded = this.bytes.subarray(this.#offset, end);
     this.#offset = end;
     return {
       class: header.class,
       tag: header.tag,
       compound: header.compound,
       content: this.bytes.subarray(header.at, end),
-      full,
+      encoded,
     };
   }
 }
@@ -227,10 +227,10 @@ export function parseBitString(content: Buffer): Buffer {
 export function parseOid(content: Buffer): string {
   if (content.length === 0) throw syntax("zero length OBJECT IDENTIFIER");
   const parts: number[] = [];
-  for (let at = 0; at < content.length; ) {
-    const { value, next } = parseBase128(content, at);
+  for (let offset = 0; offset < content.length; ) {
+    const { value, next } = parseBase128(content, offset);
     parts.push(value);
-    at = next;
+    offset = next;
   }
   const [first = 0, ...rest] = parts;
   const root = first < 80 ? Math.trunc(first / 40) : 2;

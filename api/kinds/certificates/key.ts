@@ -12,7 +12,7 @@ export interface AlgorithmIdentifier {
 export function readAlgorithm(reader: DerReader): AlgorithmIdentifier {
   const fields = reader.sequence("AlgorithmIdentifier").reader;
   const type = fields.oid();
-  return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.any().full };
+  return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.any().encoded };
 }
 
 const RSA = "1.2.840.113549.1.1.1";

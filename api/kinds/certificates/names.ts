@@ -23,7 +23,7 @@ function readExtensionRequest(attribute: Buffer): Buffer | undefined {
     const reader = new DerReader(attribute).sequence("").reader;
     const type = reader.oid();
     const [first] = new DerReader(reader.expect(TAG.set, true, "").content).rest();
-    return type === EXTENSION_REQUEST ? first?.full : undefined;
+    return type === EXTENSION_REQUEST ? first?.encoded : undefined;
   } catch (error) {
     if (error instanceof DerError) return undefined;
     throw error;
@@ -109,13 +109,13 @@ const MAPPED = Buffer.from("00000000000000000000ffff", "hex");
 export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
   const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
     list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));
-  const short = (address: Buffer): Buffer =>
+  const shortenIPv4 = (address: Buffer): Buffer =>
     address.length === 16 && address.subarray(0, 12).equals(MAPPED) ? address.subarray(12) : address;
-  const all = [
+  const generalNames = [
     ...texts("dns", dns),
     ...texts("email", email),
-    ...ip.map((address) => context(TAGS.ip, short(address))),
+    ...ip.map((address) => context(TAGS.ip, shortenIPv4(address))),
     ...texts("uri", uri),
   ];
-  return all.length > 0 ? sequence(all) : undefined;
+  return generalNames.length > 0 ? sequence(generalNames) : undefined;
 }

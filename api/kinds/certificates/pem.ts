@@ -38,10 +38,10 @@ export function parsePem(text: string): PemBlock[] {
     if (end < 0) return result;
     // Use the last BEGIN before the first END, because earlier ones are unterminated. Search only unscanned input,
     // because there may be many stray END lines.
-    const at = text.slice(from, end).lastIndexOf(BEGIN);
-    const begin = from + at;
+    const index = text.slice(from, end).lastIndexOf(BEGIN);
+    const begin = from + index;
     search = end + END.length;
-    if (at < 0 || (at > 0 && text[begin - 1] !== "\n")) {
+    if (index < 0 || (index > 0 && text[begin - 1] !== "\n")) {
       from = search;
       continue;
     }

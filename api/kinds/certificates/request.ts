@@ -47,16 +47,16 @@ export function tryParseDerRequest(der: Buffer): CertificateRequest | undefined 
 function parse(bytes: Buffer): CertificateRequest {
   const outer = new DerReader(bytes);
   const request = outer.sequence("certificateRequest").reader;
-  const { reader: tbs, full: signed } = request.sequence("tbsCertificateRequest");
+  const { reader: tbs, encoded: signed } = request.sequence("tbsCertificateRequest");
   tbs.int64("int");
-  const name = tbs.any().full;
+  const name = tbs.any().encoded;
   const info = tbs.sequence("publicKeyInfo").reader;
   const keyAlgorithm = readAlgorithm(info);
   const keyBits = info.bits();
   const attributes = tbs
     .context(0)
     .rest()
-    .map((attribute) => attribute.full);
+    .map((attribute) => attribute.encoded);
   const algorithm = readAlgorithm(request);
   const signature = request.bits();
   if (!outer.atEnd) throw new DerError("asn1: syntax error: trailing data");

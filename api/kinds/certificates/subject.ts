@@ -47,14 +47,14 @@ export function subjectOf(texts: NameAttributes): CertificateSubject {
  * Parses the attributes of a distinguished name. CSRs skip non-string values, while certificates reject them. Throws
  * DerError. Sources: encoding/asn1 on RDNSequence, crypto/x509 parseName.
  */
-export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAttributes {
+export function readAttributes(name: Buffer, onOtherTypes: "skip" | "refuse"): NameAttributes {
   const texts = new Map<string, string[]>();
   for (const values of new DerReader(name).sequence("RDNSequence").reader.rest(TAG.set)) {
     for (const { content } of new DerReader(values.content).rest(TAG.sequence)) {
       const attribute = new DerReader(content);
       const type = attribute.oid();
       const text = decodeDerString(attribute.any());
-      if (text === undefined && others === "refuse")
+      if (text === undefined && onOtherTypes === "refuse")
         throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");
       if (text === undefined) continue;
       const list = texts.get(type);
@@ -75,8 +75,8 @@ export function writeSubject(subject: CertificateSubject): Buffer {
     ...entries(LISTS).map(([key, type]) => [type, subject[key]] as const),
     ...entries(SINGLES).map(([key, type]) => [type, subject[key] === "" ? [] : [subject[key]]] as const),
   ];
-  const written = attributes.filter(([, values]) => values.length > 0);
+  const presentAttributes = attributes.filter(([, values]) => values.length > 0);
   return sequence(
-    written.map(([type, values]) => set(values.map((value) => sequence([oid(type), textElement(value)])))),
+    presentAttributes.map(([type, values]) => set(values.map((value) => sequence([oid(type), textElement(value)])))),
   );
 }

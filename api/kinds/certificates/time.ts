@@ -34,8 +34,8 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
     rest = rest.slice(count);
     return Number(found);
   };
-  const short = digits(yearLayout.length, yearLayout);
-  const year = yearLayout === "2006" ? short : short + (short >= 69 ? 1900 : 2000);
+  const yearDigits = digits(yearLayout.length, yearLayout);
+  const year = yearLayout === "2006" ? yearDigits : yearDigits + (yearDigits >= 69 ? 1900 : 2000);
   const values = fields.map(([field, name, min, max]) => {
     const value = digits(2, field);
     if (name !== "day" && (value < min || value > max)) throw timeError(`${name} out of range`);

@@ -25,10 +25,10 @@ function utf8(content: Buffer): string {
  * NUL. Source: parseBMPString.
  */
 function bmp(content: Buffer): string {
-  const bad = new DerError("invalid BMPString");
-  if (content.length % 2 !== 0) throw bad;
+  const invalidError = new DerError("invalid BMPString");
+  if (content.length % 2 !== 0) throw invalidError;
   const text = Buffer.from(content).swap16().toString("utf16le").replace(/\0$/, "");
-  if (/[\ud800-\udfff\ufdd0-\ufdef\ufffe\uffff]/.test(text)) throw bad;
+  if (/[\ud800-\udfff\ufdd0-\ufdef\ufffe\uffff]/.test(text)) throw invalidError;
   return text;
 }
 

@@ -12,8 +12,8 @@ export function danglingCondition(schema: FlowSchema, exists: boolean, now: numb
   const current = schema.status?.conditions?.find((condition) => condition.type === "Dangling");
   const status = exists ? "False" : "True";
   const reason = exists ? "Found" : "NotFound";
-  const what = exists ? "and it exists" : "but there is no such object";
-  const message = `This FlowSchema references the PriorityLevelConfiguration object named ${quote(name)} ${what}`;
+  const description = exists ? "and it exists" : "but there is no such object";
+  const message = `This FlowSchema references the PriorityLevelConfiguration object named ${quote(name)} ${description}`;
   if (current?.status === status && current.reason === reason && current.message === message) return current;
   return { type: "Dangling", status, lastTransitionTime: formatTime(now), reason, message };
 }

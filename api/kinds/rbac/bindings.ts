@@ -72,9 +72,9 @@ export function bindingPrinter(kind: string, roleDescription: string): Printer<R
   ];
   return objectPrinter(columns, (binding) => {
     const subjects: readonly Subject[] = binding.subjects ?? [];
-    const names = (of: string, text: (subject: Subject) => string): string =>
+    const names = (subjectKind: string, text: (subject: Subject) => string): string =>
       subjects
-        .filter((subject) => subject.kind === of)
+        .filter((subject) => subject.kind === subjectKind)
         .map(text)
         .join(", ");
     return [

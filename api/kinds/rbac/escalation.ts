@@ -27,12 +27,12 @@ const matchingRules = (rules: readonly PolicyRule[], test: (rule: PolicyRule) =>
   rules.reduce((bits, rule, i) => (test(rule) ? bits | (1n << BigInt(i)) : bits), 0n);
 
 /** Caches results by argument. */
-function memoize<K, V>(make: (key: K) => V): (key: K) => V {
+function memoize<K, V>(compute: (key: K) => V): (key: K) => V {
   const cache = new Map<K, V>();
   return (key) => {
     let value = cache.get(key);
     if (value === undefined) {
-      value = make(key);
+      value = compute(key);
       cache.set(key, value);
     }
     return value;
@@ -92,9 +92,9 @@ export function findUncoveredRules(held: readonly PolicyRule[], requested: reado
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
-      const by = paths(url);
+      const matchingRules = paths(url);
       for (const entry of verbEntries)
-        if ((entry.by & by) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
+        if ((entry.by & matchingRules) === 0n) rules.push({ verbs: [entry.verb], nonResourceURLs: [url] });
       if (rules.length >= MAX_FIELD_ERRORS) return rules.slice(0, MAX_FIELD_ERRORS);
     }
   }

@@ -51,8 +51,8 @@ function compact(parts: readonly PolicyRule[]): PolicyRule[] {
       continue;
     }
     const key = JSON.stringify([part.apiGroups, part.resources, part.resourceNames]);
-    const known = simple.get(key);
-    if (known) known.verbs?.push(...(part.verbs ?? []));
+    const existing = simple.get(key);
+    if (existing) existing.verbs?.push(...(part.verbs ?? []));
     else simple.set(key, { ...part, verbs: [...(part.verbs ?? [])] });
   }
   return [...rules, ...simple.values()];

@@ -85,9 +85,9 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
 /** Formats a field path, such as `spec.containers[0].restartPolicyRules`. */
 export const stepsText = (steps: FieldSteps): string =>
   steps
-    .map((step, at) => {
+    .map((step, index) => {
       if (typeof step === "number") return `[${step}]`;
-      return at > 0 ? `.${step}` : step;
+      return index > 0 ? `.${step}` : step;
     })
     .join("");
 

@@ -43,9 +43,10 @@ export function parseGateSettings(text: string): GateSettings {
   const settings = text.split(",").filter((setting) => setting.trim() !== "");
   return Object.fromEntries(
     settings.map((setting) => {
-      const [, name, on] = /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i.exec(setting.trim()) ?? [];
+      const [, name, enabledValue] =
+        /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i.exec(setting.trim()) ?? [];
       if (!name) throw new Error(`expected NAME=true or NAME=false, but got ${JSON.stringify(setting.trim())}`);
-      return [name, on !== undefined];
+      return [name, enabledValue !== undefined];
     }),
   );
 }

@@ -25,11 +25,11 @@ const withContainers = (
 /** Removes image volumes and their mounts. Source: pkg/api/pod/util.go dropImageVolumes. */
 function withoutImageVolumes(spec: PodSpec): PodSpec {
   const names = new Set(spec.volumes?.flatMap(({ name, image }) => (image ? [name] : [])));
-  const others = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined =>
+  const withoutImages = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined =>
     list?.filter(({ name }) => !names.has(name));
-  return withContainers({ ...spec, volumes: others(spec.volumes) }, (container) => ({
+  return withContainers({ ...spec, volumes: withoutImages(spec.volumes) }, (container) => ({
     ...container,
-    volumeMounts: others(container.volumeMounts),
+    volumeMounts: withoutImages(container.volumeMounts),
   }));
 }
 

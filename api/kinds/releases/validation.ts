@@ -138,10 +138,10 @@ const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is 
 
 /** Adjusts the newest version's warnings to `release`. */
 export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
-  const known = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
+  const emitted = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
   return !release.features.StrictIPCIDRValidation
-    ? known.map((text) =>
+    ? emitted.map((text) =>
         text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),
       )
-    : known;
+    : emitted;
 }

@@ -60,8 +60,9 @@ export function validateRequestReference(name: string, path: string, names: Requ
   if (segments.length > 2) return [invalid(path, name, NO_REQUEST)];
   const errors = segments.flatMap((segment) => validateLabelLike(segment, path));
   const [request = "", alternative] = segments;
-  const known = names.get(request);
-  if (!known || (alternative !== undefined && !known.has(alternative))) errors.push(invalid(path, name, NO_REQUEST));
+  const subrequests = names.get(request);
+  if (!subrequests || (alternative !== undefined && !subrequests.has(alternative)))
+    errors.push(invalid(path, name, NO_REQUEST));
   return errors;
 }
 
@@ -98,9 +99,9 @@ function validateRequest(request: DeviceRequest, path: string): FieldError[] {
   if (alternatives.length > 0 && request.exactly)
     errors.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
   else if (alternatives.length > 0) {
-    const rule = (alternative: DeviceSubRequest, at: string): FieldError[] => [
-      ...validateLabelLike(alternative.name, `${at}.name`),
-      ...validateExactRequest(alternative, at),
+    const rule = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
+      ...validateLabelLike(alternative.name, `${fieldPath}.name`),
+      ...validateExactRequest(alternative, fieldPath),
     ];
     errors.push(
       ...validateSet(alternatives, MAX_ALTERNATIVES, rule, (request) => request.name ?? "", `${path}.firstAvailable`),

@@ -91,19 +91,20 @@ export function validateBindingConditions(
   }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
-  const at = `${path}.bindingConditions`;
+  const fieldPath = `${path}.bindingConditions`;
   const failedAt = `${path}.bindingFailureConditions`;
   const errors = [
-    ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, at),
+    ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, fieldPath),
     ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
   ];
   const isDuplicate = repeats(conditions ?? []);
   const isDuplicateFailure = repeats(failed ?? []);
-  const all = new Set(conditions);
-  for (const [i, name] of (conditions ?? []).entries()) if (isDuplicate[i]) errors.push(duplicate(`${at}[${i}]`, name));
+  const distinct = new Set(conditions);
+  for (const [i, name] of (conditions ?? []).entries())
+    if (isDuplicate[i]) errors.push(duplicate(`${fieldPath}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
     if (isDuplicateFailure[i]) errors.push(duplicate(`${failedAt}[${i}]`, name));
-    if (all.has(name))
+    if (distinct.has(name))
       errors.push(
         invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
       );
@@ -111,7 +112,7 @@ export function validateBindingConditions(
   const conditionCount = conditions?.length ?? 0;
   const failureCount = failed?.length ?? 0;
   if (conditionCount === 0 && failureCount > 0)
-    errors.push(invalid(at, conditions, "bindingConditions are required to use bindingFailureConditions"));
+    errors.push(invalid(fieldPath, conditions, "bindingConditions are required to use bindingFailureConditions"));
   if (failureCount === 0 && conditionCount > 0)
     errors.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
   return errors;

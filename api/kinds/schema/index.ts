@@ -15,13 +15,13 @@ let byKind: Map<string, string> | undefined;
 const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 
 /** Returns the generated schema data for all API types. */
-export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
+export const schemaFacts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
 /**
  * Returns the struct with a definition name such as `io.k8s.api.core.v1.Pod`, or undefined if there is none. Immutable,
  * the same for every cluster.
  */
-export const structFact = (name: string): StructFact | undefined => facts().structs[name];
+export const structFact = (name: string): StructFact | undefined => schemaFacts().structs[name];
 
 /** Like `structFact`, but throws if the struct does not exist. */
 export function mustStruct(name: string): StructFact {
@@ -52,7 +52,7 @@ export const fieldFact = (struct: string, field: string): FieldFact | undefined 
 export function gvkType(group: string, version: string, kind: string): string | undefined {
   if (!byKind) {
     byKind = new Map();
-    for (const [name, struct] of Object.entries(facts().structs)) {
+    for (const [name, struct] of Object.entries(schemaFacts().structs)) {
       for (const gvk of struct.gvk ?? []) byKind.set(`${gvk.group}/${gvk.version}/${gvk.kind}`, name);
     }
   }

@@ -18,98 +18,98 @@ function quoteChar(char: string): string {
 }
 
 /**
- * Returns Go's unmarshal error, or "" if the JSON is null or has the `wanted` type. `go` is the Go type shown in the
+ * Returns Go's unmarshal error, or "" if the JSON is null or has the `wanted` type. `goType` is the Go type shown in the
  * error.
  */
 export function goJSONError(
   text: string,
   wanted: "object" | "array" = "object",
-  go = "map[string]interface {}",
+  goType = "map[string]interface {}",
 ): string {
-  let at = 0;
+  let index = 0;
   const fail = (where: string): never => {
-    const [char] = text.slice(at, at + 2);
+    const [char] = text.slice(index, index + 2);
     throw new JsonSyntaxError(
       char === undefined ? "unexpected end of JSON input" : `invalid character ${quoteChar(char)} ${where}`,
     );
   };
   const space = (): void => {
-    while (at < text.length && " \t\r\n".includes(text[at])) at++;
+    while (index < text.length && " \t\r\n".includes(text[index])) index++;
   };
   const string = (): void => {
-    at++;
+    index++;
     for (;;) {
-      const char = text[at];
+      const char = text[index];
       if (char === undefined || char < " ") fail("in string literal");
-      at++;
+      index++;
       if (char === '"') return;
       if (char !== "\\") continue;
-      const code = text[at];
+      const code = text[index];
       if (code === undefined || !'bfnrt\\/"u'.includes(code)) fail("in string escape code");
-      at++;
+      index++;
       if (code === "u")
-        for (let i = 0; i < 4; i++, at++)
-          if (!/[0-9a-fA-F]/.test(text[at] ?? "")) fail("in \\u hexadecimal character escape");
+        for (let i = 0; i < 4; i++, index++)
+          if (!/[0-9a-fA-F]/.test(text[index] ?? "")) fail("in \\u hexadecimal character escape");
     }
   };
   const digits = (where: string): void => {
-    if (!/[0-9]/.test(text[at] ?? "")) fail(where);
-    while (/[0-9]/.test(text[at] ?? "")) at++;
+    if (!/[0-9]/.test(text[index] ?? "")) fail(where);
+    while (/[0-9]/.test(text[index] ?? "")) index++;
   };
   const number = (): void => {
-    if (text[at] === "-") at++;
-    if (text[at] === "0") at++;
+    if (text[index] === "-") index++;
+    if (text[index] === "0") index++;
     else digits("in numeric literal");
-    if (text[at] === ".") {
-      at++;
+    if (text[index] === ".") {
+      index++;
       digits("after decimal point in numeric literal");
     }
-    if (text[at] === "e" || text[at] === "E") {
-      at++;
-      if (text[at] === "+" || text[at] === "-") at++;
+    if (text[index] === "e" || text[index] === "E") {
+      index++;
+      if (text[index] === "+" || text[index] === "-") index++;
       digits("in exponent of numeric literal");
     }
   };
   const literal = (word: string): void => {
     for (const expected of word) {
-      if (text[at] !== expected) fail(`in literal ${word} (expecting ${quoteChar(expected)})`);
-      at++;
+      if (text[index] !== expected) fail(`in literal ${word} (expecting ${quoteChar(expected)})`);
+      index++;
     }
   };
   const value = (depth: number): string => {
     space();
-    const char = text[at];
+    const char = text[index];
     if (depth > MAX_DEPTH && (char === "{" || char === "[")) fail("exceeded max depth");
     if (char === "{") {
-      at++;
+      index++;
       space();
-      for (let first = true; !(first && text[at] === "}"); first = false) {
+      for (let first = true; !(first && text[index] === "}"); first = false) {
         space();
-        if (text[at] !== '"') fail("looking for beginning of object key string");
+        if (text[index] !== '"') fail("looking for beginning of object key string");
         string();
         space();
-        if (text[at] !== ":") fail("after object key");
-        at++;
+        if (text[index] !== ":") fail("after object key");
+        index++;
         value(depth + 1);
         space();
-        if (text[at] === "}") break;
-        if (text[at] !== ",") fail("after object key:value pair");
-        at++;
+        if (text[index] === "}") break;
+        if (text[index] !== ",") fail("after object key:value pair");
+        index++;
       }
-      at++;
+      index++;
       return "object";
     }
     if (char === "[") {
-      at++;
+      index++;
       space();
-      for (let first = true; !(first && text[at] === "]"); first = false) {
+      for (let first = true; !(first && text[index] === "]"); first = false) {
         value(depth + 1);
         space();
-        if (text[at] === "]") break;
-        if (text[at] !== ",") fail("after array element");
-        at++;
+        if (text[index] === "]") break;
+        if (text[index] !== ",") fail("after array element");
+        index++;
       }
-      at++;
+      index++;
       return "array";
     }
     if (char === '"') {
@@ -129,8 +129,8 @@ export function goJSONError(
   try {
     const type = value(1);
     space();
-    if (at < text.length) fail("after top-level value");
-    return type === wanted || type === "null" ? "" : `json: cannot unmarshal ${type} into Go value of type ${go}`;
+    if (index < text.length) fail("after top-level value");
+    return type === wanted || type === "null" ? "" : `json: cannot unmarshal ${type} into Go value of type ${goType}`;
   } catch (err) {
     if (err instanceof JsonSyntaxError) return err.message;
     throw err;
@@ -144,12 +144,13 @@ type GoFields = Readonly<Record<string, readonly [name: string, type: string]>>;
  * Parses a JSON list of flat structs like encoding/json, with case-insensitive keys and null as the zero value. Returns
  * Go's error message on failure. `fields` is keyed by JSON name.
  */
-export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[] | string {
-  const error = goJSONError(text, "array", `[]${go}`);
+export function readGoStructs<T>(text: string, goType: string, fields: GoFields): T[] | string {
+  const error = goJSONError(text, "array", `[]${goType}`);
   if (error) return error;
   const result: T[] = [];
   for (const item of (JSON.parse(text) ?? []) as unknown[]) {
-    if (item !== null && !isObject(item)) return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${go}`;
+    if (item !== null && !isObject(item))
+      return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${goType}`;
     const read: Record<string, unknown> = {};
     for (const [key, value] of Object.entries(item ?? {})) {
       const found = Object.entries(fields).find(([json]) => json.toLowerCase() === key.toLowerCase());
@@ -157,7 +158,7 @@ export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[
       const [json, [name, type]] = found;
       if (type === "int64" ? !Number.isInteger(value) : typeof value !== "string") {
         const actual = type === "int64" && typeof value === "number" ? `number ${value}` : jsonKind(value);
-        return `json: cannot unmarshal ${actual} into Go struct field ${go.split(".")[1]}.${name} of type ${type}`;
+        return `json: cannot unmarshal ${actual} into Go struct field ${goType.split(".")[1]}.${name} of type ${type}`;
       }
       read[json] = value;
     }

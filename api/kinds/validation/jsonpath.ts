@@ -91,9 +91,9 @@ export function jsonPathError(template: string): string | undefined {
     for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{"))
       rest = parseAction(rest.slice(at + 1));
     return undefined;
-  } catch (e) {
-    if (e instanceof RangeError) return "filters are nested too deeply";
-    if (!(e instanceof JsonPathError)) throw e;
-    return e.message;
+  } catch (error) {
+    if (error instanceof RangeError) return "filters are nested too deeply";
+    if (!(error instanceof JsonPathError)) throw error;
+    return error.message;
   }
 }

@@ -378,7 +378,7 @@ export function validateLabelSelector(
 export function validateLabelSelectorRequirement(
   requirement: LabelSelectorRequirement,
   options: LabelSelectorOptions,
-  at: string,
+  fieldPath: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const values = requirement.values ?? [];
@@ -386,21 +386,23 @@ export function validateLabelSelectorRequirement(
     case "In":
     case "NotIn":
       if (values.length === 0)
-        errors.push(required(`${at}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
+        errors.push(required(`${fieldPath}.values`, "must be specified when `operator` is 'In' or 'NotIn'"));
       break;
     case "Exists":
     case "DoesNotExist":
       if (values.length > 0)
-        errors.push(forbidden(`${at}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"));
+        errors.push(
+          forbidden(`${fieldPath}.values`, "may not be specified when `operator` is 'Exists' or 'DoesNotExist'"),
+        );
       break;
     default:
       if (!options.allowUnknownOperatorInRequirement)
-        errors.push(invalid(`${at}.operator`, typed(requirement.operator), "not a valid selector operator"));
+        errors.push(invalid(`${fieldPath}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
-  errors.push(...validateLabelName(requirement.key ?? "", `${at}.key`));
+  errors.push(...validateLabelName(requirement.key ?? "", `${fieldPath}.key`));
   if (options.allowInvalidLabelValueInSelector) return errors;
   for (const [j, value] of values.entries())
-    for (const text of isValidLabelValue(value)) errors.push(invalid(`${at}.values[${j}]`, value, text));
+    for (const text of isValidLabelValue(value)) errors.push(invalid(`${fieldPath}.values[${j}]`, value, text));
   return errors;
 }
 

@@ -23,8 +23,8 @@ function validateParts(
 /** Validates a signer name, such as `example.com/signer-name`. */
 export function validateSignerName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const [domain = "", rest, ...more] = name.split("/");
-  if (rest === undefined || more.length)
+  const [domain = "", rest, ...extraParts] = name.split("/");
+  if (rest === undefined || extraParts.length)
     return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
   const labels = domain.split(".");
   const errors = Buffer.byteLength(domain) > MAX_DOMAIN ? [tooLong(path, MAX_DOMAIN)] : [];

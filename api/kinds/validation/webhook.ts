@@ -34,27 +34,27 @@ function validateServicePath(path: string, urlPath: string): FieldError[] {
 }
 
 function validateWebhookService(
-  at: string,
+  fieldPath: string,
   namespace: string,
   name: string,
   path: string | null | undefined,
   port: number,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  if (name === "") errors.push(required(`${at}.name`));
-  if (namespace === "") errors.push(required(`${at}.namespace`));
+  if (name === "") errors.push(required(`${fieldPath}.name`));
+  if (namespace === "") errors.push(required(`${fieldPath}.namespace`));
   const messages = isValidPortNum(port);
-  if (messages.length > 0) errors.push(invalid(`${at}.port`, port, `port is not valid: ${messages.join(", ")}`));
-  return path === undefined || path === null ? errors : [...errors, ...validateServicePath(`${at}.path`, path)];
+  if (messages.length > 0) errors.push(invalid(`${fieldPath}.port`, port, `port is not valid: ${messages.join(", ")}`));
+  return path === undefined || path === null ? errors : [...errors, ...validateServicePath(`${fieldPath}.path`, path)];
 }
 
 /**
- * Validates the review versions that a webhook accepts. With `known`, at least one must be supported. `missing` is the
+ * Validates the review versions that a webhook accepts. With `requiresKnownVersion`, at least one must be supported. `missing` is the
  * error detail for an empty list.
  */
 export function validateReviewVersions(
   versions: readonly string[],
-  known: boolean,
+  requiresKnownVersion: boolean,
   path: string,
   missing = "",
 ): FieldError[] {
@@ -65,7 +65,7 @@ export function validateReviewVersions(
       ? [invalid(`${path}[${i}]`, version, "duplicate version")]
       : isDNS1035Label(version).map((text) => invalid(`${path}[${i}]`, version, text)),
   );
-  if (known && !knownReviewVersion(versions))
+  if (requiresKnownVersion && !knownReviewVersion(versions))
     errors.push(invalid(path, versions, `must include at least one of ${REVIEW_VERSIONS.join(", ")}`));
   return errors;
 }

@@ -40,9 +40,9 @@ const MAX_LINE_LENGTH = 2100;
 
 function formatSection({ title, max }: DiagnosisSection, entries: readonly string[]): string {
   const lines = entries.slice(0, max).flatMap((entry) => entry.split("\n"));
-  const short = lines.map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)} …` : line));
-  if (entries.length > max) short.push(`and ${entries.length - max} more`);
-  return [`${title}:`, ...short].join("\n  ");
+  const truncated = lines.map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)} …` : line));
+  if (entries.length > max) truncated.push(`and ${entries.length - max} more`);
+  return [`${title}:`, ...truncated].join("\n  ");
 }
 
 export const createDiagnoseCall =

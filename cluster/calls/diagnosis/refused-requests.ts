@@ -41,9 +41,9 @@ export function describeRefusedRequests({ recordedRequests, kinds }: CallContext
     if (code < 400 || isRoutine(event)) continue;
     const key = `${code} ${request}`;
     const fault = event.annotations?.[FAULT_ANNOTATION];
-    const short = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
+    const truncated = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
     const hint = code === 404 && !fault ? explainMissingSubresource(event, kinds) : "";
-    const text = `${fault ? ` (injected by ${fault})` : ""}${short && `: ${short}`}${hint}`;
+    const text = `${fault ? ` (injected by ${fault})` : ""}${truncated && `: ${truncated}`}${hint}`;
     failures.set(key, { text, times: (failures.get(key)?.times ?? 0) + 1 });
   }
   return [...failures].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));

@@ -40,7 +40,7 @@ async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson>
 
 const createMethodHandler =
   (plane: ControlPlane, method: ControlMethod): JsonMethod =>
-  async (fields, { headers, address, deadline, gone: cancelSignal }) => {
+  async (fields, { headers, address, deadline, cancelSignal }) => {
     const { route, body = "", answer: toResponse = (result) => result } = method;
     const query = toQueryParameters(method, fields);
     if (route.startsWith("POST wait") && !query.has("within") && Number.isFinite(deadline))

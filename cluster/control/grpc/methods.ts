@@ -27,8 +27,11 @@ function faultOption(name: string, value: GrpcJson): GrpcJson {
 }
 
 function toFaultMessage({ options, ...rest }: FaultMessage): GrpcJson {
-  const given = Object.entries(options).filter(([, value]) => value !== undefined);
-  return { ...rest, options: Object.fromEntries(given.map(([name, value]) => [name, faultOption(name, value)])) };
+  const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
+  return {
+    ...rest,
+    options: Object.fromEntries(definedOptions.map(([name, value]) => [name, faultOption(name, value)])),
+  };
 }
 
 export function toRequestMessage(event: AuditEvent): GrpcJson {

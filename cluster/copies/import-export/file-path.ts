@@ -31,14 +31,14 @@ const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
  * Names that are too long end in a hash.
  */
 export function escapePathSegment(name: string): string {
-  const plain = name
+  const safeName = name
     .replace(/[^A-Za-z0-9._-]|^\./gu, escaped)
     .replace(DEVICE, (device) => escaped(device[0]) + device.slice(1));
-  const capitals = [...plain].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
-  const full = capitals ? `${plain}~${capitals.toString(16)}` : plain;
-  return full.length <= MAX_NAME_BYTES
-    ? full
-    : `${plain.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;
+  const capitals = [...safeName].reduce((bits, c, i) => (/[A-Z]/.test(c) ? bits | (1n << BigInt(i)) : bits), 0n);
+  const uniqueName = capitals ? `${safeName}~${capitals.toString(16)}` : safeName;
+  return uniqueName.length <= MAX_NAME_BYTES
+    ? uniqueName
+    : `${safeName.slice(0, MAX_NAME_BYTES - 40)}~~${createHash("sha256").update(name).digest("hex").slice(0, 32)}`;
 }
 
 const escaped = (text: string): string =>

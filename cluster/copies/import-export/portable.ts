@@ -29,8 +29,8 @@ export function toPortable(original: ApiObject, exists: (uid: string) => boolean
   object.metadata = omitEmpty({
     name: metadata.name,
     namespace: metadata.namespace,
-    labels: without(labels, LABELS[key] ?? []),
-    annotations: without(annotations, ANNOTATIONS),
+    labels: omitKeys(labels, LABELS[key] ?? []),
+    annotations: omitKeys(annotations, ANNOTATIONS),
     finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
     ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
   });
@@ -49,7 +49,7 @@ const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === "object" && value !== null && Object.keys(value).length === 0);
 const omitEmpty = <T extends object>(value: T): T =>
   Object.fromEntries(Object.entries(value).filter(([, item]) => !isEmpty(item))) as T;
-const without = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
+const omitKeys = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
 
 /** Annotations to strip, because controllers and kubectl set them again. */
@@ -145,7 +145,7 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exist
       delete spec.selector;
       const { metadata } = spec.template;
       if (metadata?.labels)
-        spec.template.metadata = omitEmpty({ ...metadata, labels: without(metadata.labels, JOB_LABELS) });
+        spec.template.metadata = omitEmpty({ ...metadata, labels: omitKeys(metadata.labels, JOB_LABELS) });
     },
   };
 

@@ -56,11 +56,11 @@ export async function commitAll(
   store: Store,
   changes: Iterable<readonly [key: string, decision: WriteDecision]>,
 ): Promise<void> {
-  const others = [...changes];
-  const last = others.pop();
+  const otherChanges = [...changes];
+  const last = otherChanges.pop();
   if (!last) return;
   await store.write(last[0], (_current, draft) => {
-    for (const [key, decision] of others) draft.alsoWrite(key, () => decision);
+    for (const [key, decision] of otherChanges) draft.alsoWrite(key, () => decision);
     return last[1];
   });
 }

@@ -42,9 +42,9 @@ export function watchIngresses(informers: Informers) {
     /** Calls `changed` when an Ingress or a class has changed. */
     subscribe(changed: () => void): () => void {
       const handler = { add: changed, update: changed, delete: changed };
-      const stops = [ingresses.handle(handler), classes.handle(handler)];
+      const cleanups = [ingresses.handle(handler), classes.handle(handler)];
       return () => {
-        for (const stop of stops) stop();
+        for (const stop of cleanups) stop();
       };
     },
   };

@@ -137,8 +137,8 @@ export const extraDnsPorts: FlagValueType = {
 export const serviceAddresses: FlagValueType = {
   schema: mapOf(STRING),
   parse(text, previous: object = {}) {
-    const [name = "", address, ...more] = text.split("=");
-    if (address === undefined || more.length > 0)
+    const [name = "", address, ...extraParts] = text.split("=");
+    if (address === undefined || extraParts.length > 0)
       throw new Error("expected NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
     if (Object.hasOwn(previous, name)) throw new Error(`${name} is given twice.`);
     parseServiceOverrides({ [name]: address });

@@ -54,8 +54,8 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
   if (!request) return CLOSE_CONNECTION;
   let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];
   try {
-    const all = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
-    if (all.length > 0) objects = `[${all.map(marshalJson).join(",")}]`;
+    const converted = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
+    if (converted.length > 0) objects = `[${converted.map(marshalJson).join(",")}]`;
   } catch (error) {
     // upstream's handler panics for input that it does not expect
     if (!(error instanceof AgnhostConversionError)) return CLOSE_CONNECTION;

@@ -22,11 +22,11 @@ export const portForwardTester: AgnhostCommand = async (process) => {
     if (expected !== "") {
       let data = "";
       const received = new Promise<void>((resolve) => {
-        const take = (chunk: Buffer): void => {
+        const onData = (chunk: Buffer): void => {
           data += chunk.toString();
           if (data.length >= expected.length) resolve();
         };
-        connection.on("data", take);
+        connection.on("data", onData);
         connection.on("end", resolve);
         connection.on("close", resolve);
       });

@@ -30,9 +30,9 @@ export async function loadTlsIdentity(
   };
   try {
     const identity = { cert: read(flags["tls-cert-file"]), key: read(flags["tls-private-key-file"]) };
-    for (const [what, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
+    for (const [description, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
       if (!Buffer.from(text).includes("-----BEGIN "))
-        throw new Error(`tls: failed to find any PEM data in ${what} input`);
+        throw new Error(`tls: failed to find any PEM data in ${description} input`);
     createTlsAcceptor(identity, () => {});
     return identity;
   } catch (error) {

@@ -37,8 +37,10 @@ const formatPathError = (call: string, path: string, error: SystemError): string
 
 function fsType({ files }: Process, path: string): string {
   const real = `${files.real(path)}/`;
-  const inside = files.mounts().filter((mount) => real.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
-  const { type = "" } = inside.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
+  const enclosingMounts = files
+    .mounts()
+    .filter((mount) => real.startsWith(mount.path === "/" ? "/" : `${mount.path}/`));
+  const { type = "" } = enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
   return MAGIC[type] ?? MAGIC.ext4;
 }
 

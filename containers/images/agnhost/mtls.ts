@@ -40,10 +40,10 @@ const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
 /** Verifies a peer as Go does. OpenSSL cannot build a chain of certificates with empty subjects, which signers issue. */
 function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
   const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);
-  const [certificate, ...others] = certificates;
+  const [certificate, ...intermediates] = certificates;
   if (!certificate || certificates.length < chain.length) return "x509: malformed certificate";
   // Like all TLS in containers, this uses the machine's clock.
-  const result = verifyChain({ certificate, others, authorities, purpose: SERVER_AUTH, now: Date.now() });
+  const result = verifyChain({ certificate, intermediates, authorities, purpose: SERVER_AUTH, now: Date.now() });
   return "fault" in result ? result.fault : undefined;
 }
 

@@ -38,9 +38,9 @@ const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ?
 
 /** Formats the time as Go does: `2026-01-02 03:04:05.678 +0000 UTC m=+1.234`. */
 function nowText(process: Process, since: number): string {
-  const at = new Date(process.now()).toISOString();
-  const fraction = at.slice(19, 23).replace(/\.?0+$/, "");
-  return `${at.slice(0, 10)} ${at.slice(11, 19)}${fraction} +0000 UTC m=+${((process.now() - since) / 1000).toFixed(9)}`;
+  const timestamp = new Date(process.now()).toISOString();
+  const fraction = timestamp.slice(19, 23).replace(/\.?0+$/, "");
+  return `${timestamp.slice(0, 10)} ${timestamp.slice(11, 19)}${fraction} +0000 UTC m=+${((process.now() - since) / 1000).toFixed(9)}`;
 }
 
 /** Runs a shell command. Returns its combined output, and Go's error message if it fails. */
@@ -150,11 +150,11 @@ export async function netexec(process: Process, words: readonly string[]): Promi
       const key = formValue(request, "key");
       await log(child, key ? `GET /header?key=${key}` : "GET /header");
       if (key) return createTextResponse(String(request.headers[key.toLowerCase()] ?? ""));
-      const named = Object.entries(request.headers).map(([name, value]) => [
+      const headerEntries = Object.entries(request.headers).map(([name, value]) => [
         name.replace(/\b[a-z]/g, (letter) => letter.toUpperCase()),
         [value].flat(),
       ]);
-      return createTextResponse(marshalJson(Object.fromEntries(named)));
+      return createTextResponse(marshalJson(Object.fromEntries(headerEntries)));
     },
     async "/exit"(child, request) {
       const code = formValue(request, "code");

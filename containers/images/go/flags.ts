@@ -12,11 +12,11 @@ type GoFlags<T extends Defaults> = {
 const readBoolean = (text: string): boolean | undefined =>
   /^(?:1|t|true|True|TRUE)$/.test(text) || (/^(?:0|f|false|False|FALSE)$/.test(text) ? false : undefined);
 
-/** Parses flags. `short` maps shorthand letters to long names. Throws FlagError. */
+/** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(
   words: readonly string[],
   defaults: T,
-  short: Readonly<Record<string, string>> = {},
+  shorthands: Readonly<Record<string, string>> = {},
 ): { flags: GoFlags<T>; rest: string[] } {
   const flags: Record<string, string | number | boolean> = { ...defaults };
   const rest: string[] = [];
@@ -34,7 +34,7 @@ export function readFlags<T extends Defaults>(
     const isLong = word.startsWith("--");
     const [name = "", attached] = isLong
       ? word.slice(2).split(/=(.*)/s, 2)
-      : [short[word[1]] ?? "", word.length > 2 ? word.slice(2).replace(/^=/, "") : undefined];
+      : [shorthands[word[1]] ?? "", word.length > 2 ? word.slice(2).replace(/^=/, "") : undefined];
     if (!Object.hasOwn(defaults, name))
       throw new FlagError(unsimulatedOrUnknown(`flag ${isLong ? `--${name}` : word.slice(0, 2)}`));
     const kind = typeof defaults[name];

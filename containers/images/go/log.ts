@@ -7,8 +7,8 @@ export function log(
   level: "I" | "W" | "E" | "F" = "I",
   from = "log.go:245",
 ): Promise<void> {
-  const at = new Date(process.now()).toISOString();
+  const timestamp = new Date(process.now()).toISOString();
   return process.stderr.write(
-    `${level}${at.slice(5, 7)}${at.slice(8, 10)} ${at.slice(11, 23)}000       1 ${from}] ${text.replace(/\n$/, "")}\n`,
+    `${level}${timestamp.slice(5, 7)}${timestamp.slice(8, 10)} ${timestamp.slice(11, 23)}000       1 ${from}] ${text.replace(/\n$/, "")}\n`,
   );
 }

@@ -27,8 +27,8 @@ const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)
 
 function parseDirectives(text: string): readonly HttpdDirective[] {
   let host: number | undefined;
-  return text.split("\n").flatMap((written, i) => {
-    const [, name, quoted, word = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(written) ?? [];
+  return text.split("\n").flatMap((rawLine, i) => {
+    const [, name, quoted, word = ""] = /^\s*(<?\/?[a-z]\w*)\s*(?:"([^"]*)"|([^\s">]*))/i.exec(rawLine) ?? [];
     if (name === undefined) return [];
     const directive = { name: name.toLowerCase(), value: quoted ?? word, line: i + 1, host };
     if (directive.name === "<virtualhost") host = portOf(directive.value);
@@ -61,12 +61,12 @@ export const ignoredDirectives = (files: ProcessFiles): string[] =>
 
 /** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
 export function readListeners(files: ProcessFiles): readonly Listener[] {
-  const all = readDirectives(files);
-  const ports = new Set(all.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
+  const directives = readDirectives(files);
+  const ports = new Set(directives.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
   return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {
     const find = (name: string): HttpdDirective | undefined =>
-      all.find((directive) => directive.name === name && directive.host === port) ??
-      all.find((directive) => directive.name === name && directive.host === undefined);
+      directives.find((directive) => directive.name === name && directive.host === port) ??
+      directives.find((directive) => directive.name === name && directive.host === undefined);
     const root = absolute(find("documentroot")?.value ?? "htdocs");
     const cert = find("sslcertificatefile");
     if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };

@@ -51,8 +51,8 @@ export function accessLine(
   status: number,
   size: number,
 ): string {
-  const at = new Date(now).toUTCString();
-  return `${client} - - [${at.slice(5, 16).replaceAll(" ", "/")}:${at.slice(17, 25)} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
+  const timestamp = new Date(now).toUTCString();
+  return `${client} - - [${timestamp.slice(5, 16).replaceAll(" ", "/")}:${timestamp.slice(17, 25)} +0000] "${method} ${target} HTTP/${version}" ${status} ${size}`;
 }
 
 /** The template of the HTML pages that ship with nginx. */

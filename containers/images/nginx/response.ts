@@ -60,11 +60,15 @@ const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
 };
 
 /** Replaces `$uri`, `${host}` and other variables with their values. */
-export function expand(text: string, context: NginxRequest, more: Readonly<Record<string, string>> = {}): string {
+export function expand(
+  text: string,
+  context: NginxRequest,
+  extraVariables: Readonly<Record<string, string>> = {},
+): string {
   if (!text.includes("$")) return text;
-  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, plain: string | undefined) => {
-    const name = braced ?? plain ?? "";
-    if (Object.hasOwn(more, name)) return more[name];
+  return text.replace(/\$(?:\{(\w+)\}|(\w+))/g, (_, braced: string | undefined, bareName: string | undefined) => {
+    const name = braced ?? bareName ?? "";
+    if (Object.hasOwn(extraVariables, name)) return extraVariables[name];
     if (Object.hasOwn(VARIABLES, name)) return VARIABLES[name](context);
     if (name.startsWith("arg_")) return context.request.query.get(name.slice(4)) ?? "";
     if (name.startsWith("http_")) return String(context.request.headers[name.slice(5).replaceAll("_", "-")] ?? "");
@@ -72,7 +76,7 @@ export function expand(text: string, context: NginxRequest, more: Readonly<Recor
     const scopes = [selectLocation(site, request.path)?.directives ?? [], site.outerDirectives.at(-1) ?? []];
     const set = scopes.flat().find((directive) => directive.name === "set" && directive.args[0] === `$${name}`);
     // Expand the variable as empty within its own value, to stop infinite recursion.
-    return set ? expand(set.args[1] ?? "", context, { ...more, [name]: "" }) : "";
+    return set ? expand(set.args[1] ?? "", context, { ...extraVariables, [name]: "" }) : "";
   });
 }
 

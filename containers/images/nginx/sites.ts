@@ -47,7 +47,10 @@ function parseLocation({ args, block = [], at }: NginxDirective): NginxLocation 
   };
 }
 
-function parseSite(around: readonly (readonly NginxDirective[])[], { block = [], at }: NginxDirective): NginxSite {
+function parseSite(
+  enclosingBlocks: readonly (readonly NginxDirective[])[],
+  { block = [], at }: NginxDirective,
+): NginxSite {
   const listens = block.filter(({ name }) => name === "listen");
   const portsOf = (some: readonly NginxDirective[]): readonly number[] => [
     ...new Set(some.flatMap(({ args }) => parseListenPort(args[0] ?? "") ?? [])),
@@ -58,7 +61,7 @@ function parseSite(around: readonly (readonly NginxDirective[])[], { block = [],
     securePorts: portsOf(listens.filter(({ args }) => args.includes("ssl"))),
     isDefault: listens.some(({ args }) => args.includes("default_server")),
     names: block.filter(({ name }) => name === "server_name").flatMap(({ args }) => args),
-    outerDirectives: [...around, block],
+    outerDirectives: [...enclosingBlocks, block],
     locations: block.filter(({ name }) => name === "location").map(parseLocation),
   };
 }
@@ -90,14 +93,14 @@ const isNamed = (site: NginxSite, host: string): boolean =>
       (name.startsWith(".") && `.${host}`.endsWith(name)),
   );
 
-const at = (sites: readonly NginxSite[], port: number): readonly NginxSite[] =>
+const sitesOnPort = (sites: readonly NginxSite[], port: number): readonly NginxSite[] =>
   sites.filter(({ ports }) => ports.includes(port));
 
 export const namedSite = (sites: readonly NginxSite[], port: number, host: string): NginxSite | undefined =>
-  at(sites, port).find((site) => isNamed(site, host));
+  sitesOnPort(sites, port).find((site) => isNamed(site, host));
 
 export function defaultSite(sites: readonly NginxSite[], port: number): NginxSite | undefined {
-  const candidates = at(sites, port);
+  const candidates = sitesOnPort(sites, port);
   return candidates.find(({ isDefault }) => isDefault) ?? candidates[0];
 }
 
@@ -110,8 +113,8 @@ export function effectiveDirectives(
   location: NginxLocation | undefined,
   name: string,
 ): readonly NginxDirective[] {
-  for (const place of [location?.directives ?? [], ...outerDirectives.toReversed()]) {
-    const found = place.filter((directive) => directive.name === name);
+  for (const scope of [location?.directives ?? [], ...outerDirectives.toReversed()]) {
+    const found = scope.filter((directive) => directive.name === name);
     if (found.length > 0) return found;
   }
   return [];

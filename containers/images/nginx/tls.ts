@@ -79,8 +79,9 @@ export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSit
       const defaultIdentity = identityBySite.get(site);
       if (!defaultIdentity)
         throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
-      const named = (name: string): TlsIdentity | undefined => identityBySite.get(namedSite(sites, port, name) ?? site);
-      return [port, { ...defaultIdentity, named }];
+      const identityForName = (name: string): TlsIdentity | undefined =>
+        identityBySite.get(namedSite(sites, port, name) ?? site);
+      return [port, { ...defaultIdentity, named: identityForName }];
     }),
   );
 }

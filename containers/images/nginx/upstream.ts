@@ -50,12 +50,13 @@ export async function resolveUpstreams(process: Process, config: readonly NginxD
   const resolveHost = async (
     host: string,
     scheme: string,
-    shown: string,
-    at: string,
+    displayName: string,
+    configLocation: string,
   ): Promise<readonly NetworkAddress[]> => {
     const { name, port } = splitHostPort(host, scheme);
     const addresses = await resolveAddresses(process, name);
-    if (addresses.length === 0) throw new NginxConfigError(`host not found in upstream "${shown}" in ${at}`);
+    if (addresses.length === 0)
+      throw new NginxConfigError(`host not found in upstream "${displayName}" in ${configLocation}`);
     return addresses.map((address) => ({ address, port }));
   };
   const directives = flattenDirectives(config);
@@ -134,12 +135,12 @@ function headersFor(
   host: string,
 ): readonly (readonly [string, string])[] {
   const { request, site } = context;
-  const more = {
+  const extraVariables = {
     proxy_host: host,
     proxy_add_x_forwarded_for: [request.headers["x-forwarded-for"], request.client].filter(Boolean).join(", "),
   };
   const configured = effectiveDirectives(site, location, "proxy_set_header").map(
-    ({ args: [name = "", value = ""] }) => [name, expand(value, context, more)] as const,
+    ({ args: [name = "", value = ""] }) => [name, expand(value, context, extraVariables)] as const,
   );
   const names = new Set(configured.map(([name]) => name.toLowerCase()));
   const fallback = Object.entries({ Host: host, Connection: "close" }).filter(
@@ -182,9 +183,9 @@ export async function proxyRequest(
   upstreams: Upstreams,
 ): Promise<LocationResult> {
   const { request, process, site } = context;
-  const [written = ""] = args;
-  const isFixed = !written.includes("$");
-  const expanded = expand(written, context);
+  const [rawUrl = ""] = args;
+  const isFixed = !rawUrl.includes("$");
+  const expanded = expand(rawUrl, context);
   const target = parseProxyUrl(expanded);
   if (!target) return { status: 500, location, fault: `invalid URL prefix in "${expanded}"` };
   const group = upstreams.get(target.host) ?? (await resolveUpstream(context, location, target));

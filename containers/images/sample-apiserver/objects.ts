@@ -46,15 +46,15 @@ function applyMergePatch(value: unknown, patch: unknown): unknown {
   return result;
 }
 
-const statusError = ({ resource, name }: SampleApiPath, code: number, reason: string, why: string): SampleApiError =>
-  new SampleApiError(code, reason, `${resource.name}.${GROUP} "${name}" ${why}`, {
+const statusError = ({ resource, name }: SampleApiPath, code: number, reason: string, cause: string): SampleApiError =>
+  new SampleApiError(code, reason, `${resource.name}.${GROUP} "${name}" ${cause}`, {
     name,
     group: GROUP,
     kind: resource.name,
   });
 
 export class SampleObjectStore {
-  private readonly all = new Map<string, ApiObject>();
+  private readonly objects = new Map<string, ApiObject>();
   private revision = 1;
 
   constructor(private readonly now: () => number) {}
@@ -63,7 +63,7 @@ export class SampleObjectStore {
 
   private store(apiPath: SampleApiPath, object: ApiObject): ApiObject {
     const kept = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.revision) } };
-    this.all.set(this.keyOf(apiPath), kept);
+    this.objects.set(this.keyOf(apiPath), kept);
     return this.toVersion(apiPath, kept);
   }
 
@@ -75,7 +75,7 @@ export class SampleObjectStore {
   });
 
   get(apiPath: SampleApiPath): ApiObject {
-    const found = this.all.get(this.keyOf(apiPath));
+    const found = this.objects.get(this.keyOf(apiPath));
     if (!found) throw statusError(apiPath, 404, "NotFound", "not found");
     return this.toVersion(apiPath, found);
   }
@@ -87,7 +87,7 @@ export class SampleObjectStore {
     const prefix =
       apiPath.namespace === "" ? `${apiPath.resource.name}/` : `${apiPath.resource.name}/${apiPath.namespace}/`;
     const { matches } = parseLabelSelector(selector);
-    const items = [...this.all]
+    const items = [...this.objects]
       .filter(([key, { metadata }]) => key.startsWith(prefix) && matches(metadata.labels ?? {}))
       .sort(([a], [b]) => (a < b ? -1 : 1));
     return {
@@ -106,7 +106,7 @@ export class SampleObjectStore {
         "is invalid: metadata.name: Required value: name or generateName is required",
       );
     const apiPath = { ...path, name };
-    if (this.all.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
+    if (this.objects.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
     const generatedFields = {
       uid: randomUUID(),
       creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, ""),
@@ -148,7 +148,7 @@ export class SampleObjectStore {
 
   delete(apiPath: SampleApiPath): ApiObject {
     const found = this.get(apiPath);
-    this.all.delete(this.keyOf(apiPath));
+    this.objects.delete(this.keyOf(apiPath));
     return found;
   }
 }

@@ -33,9 +33,9 @@ export interface WebPage {
 export async function fetchPage(
   process: Process,
   url: URL,
-  more: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
+  requestOptions: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},
 ): Promise<WebPage> {
-  const size = more.body ? { "Content-Length": String(more.body.length) } : {};
+  const size = requestOptions.body ? { "Content-Length": String(requestOptions.body.length) } : {};
   const defaultHeaders = Object.entries({
     Host: url.host,
     "User-Agent": "Go-http-client/1.1",
@@ -43,11 +43,11 @@ export async function fetchPage(
     ...size,
   });
   const reply = await sendRequest(process, {
-    method: more.body ? "POST" : "GET",
+    method: requestOptions.body ? "POST" : "GET",
     url,
-    body: more.body,
-    trust: more.trust,
-    headers: [...defaultHeaders, ...(more.headers ?? [])],
+    body: requestOptions.body,
+    trust: requestOptions.trust,
+    headers: [...defaultHeaders, ...(requestOptions.headers ?? [])],
   });
   return { status: reply.status, text: (await readResponseBody(reply)).toString() };
 }

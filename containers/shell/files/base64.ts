@@ -26,10 +26,10 @@ export const base64: Program = async (process) => {
         text = text.slice(alignedLength);
         continue;
       }
-      const all = Buffer.concat([leftover, bytes]);
-      const alignedLength = all.length - (all.length % 3);
-      leftover = all.subarray(alignedLength);
-      text += all.toString("base64", 0, alignedLength);
+      const data = Buffer.concat([leftover, bytes]);
+      const alignedLength = data.length - (data.length % 3);
+      leftover = data.subarray(alignedLength);
+      text += data.toString("base64", 0, alignedLength);
       isEmpty = false;
       if (width <= 0) {
         await process.stdout.write(text);

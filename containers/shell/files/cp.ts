@@ -17,7 +17,7 @@ export const cp: Program = async (process) => {
   const { sources, last, isFolder: intoFolder } = sourcesAndTarget(process, options);
   if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
   const recursive = options.has("a") || options.has("r") || options.has("R");
-  const how: CopyFileOptions = {
+  const copyOptions: CopyFileOptions = {
     recursive,
     follow: options.has("L") || !(recursive || options.has("d") || options.has("P")),
     preserve: options.has("a") || options.has("p"),
@@ -38,7 +38,7 @@ export const cp: Program = async (process) => {
       !(await confirm(process, `overwrite '${to}'? `))
     )
       continue;
-    code = Math.max(code, await copy(process, from, to, how));
+    code = Math.max(code, await copy(process, from, to, copyOptions));
   }
   return code;
 };

@@ -33,11 +33,11 @@ async function* readBlocks(process: Process, path: string, size: number): AsyncG
       length += bytes.length;
       memory.resize(length);
       if (length < size) continue;
-      const all = Buffer.concat(buffered);
-      let at = 0;
-      for (; at + size <= all.length; at += size) yield all.subarray(at, at + size);
-      buffered = [all.subarray(at)];
-      length = all.length - at;
+      const data = Buffer.concat(buffered);
+      let index = 0;
+      for (; index + size <= data.length; index += size) yield data.subarray(index, index + size);
+      buffered = [data.subarray(index)];
+      length = data.length - index;
     }
     if (length > 0) yield Buffer.concat(buffered);
   } finally {

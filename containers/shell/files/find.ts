@@ -8,13 +8,13 @@ interface VisitContext {
   readonly walk: FindWalk;
   readonly predicate: FindPredicate;
   readonly top: string;
-  readonly follow: boolean;
+  readonly followLinks: boolean;
   /** Folders that the search does not enter. */
   readonly excluded: ReadonlySet<string>;
 }
 
 async function visit(context: VisitContext, path: string, depth: number): Promise<void> {
-  const { process, walk, predicate, top, follow, excluded } = context;
+  const { process, walk, predicate, top, followLinks: follow, excluded } = context;
   const { files } = process;
   await process.turn();
   const stat = await tryOrReport(process, path, () =>
@@ -47,7 +47,7 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
 
 export const find: Program = async (process) => {
   const words = process.args.slice(1);
-  const follow = words[0] === "-L" || words.includes("-follow");
+  const followLinks = words[0] === "-L" || words.includes("-follow");
   if (/^-[HLP]$/.test(words[0] ?? "")) words.shift();
   const first = words.findIndex((word) => /^-.|^[!(]$/.test(word));
   const paths = first < 0 ? words.splice(0) : words.splice(0, first);
@@ -66,7 +66,7 @@ export const find: Program = async (process) => {
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.shouldQuit) break;
     excludedDirs.delete(process.files.kind(path) ? process.files.real(path) : "");
-    await visit({ process, walk, predicate, top: path, follow, excluded: excludedDirs }, path, 0);
+    await visit({ process, walk, predicate, top: path, followLinks, excluded: excludedDirs }, path, 0);
   }
   for (const flush of walk.finalizers) await flush();
   return walk.code;

@@ -41,8 +41,8 @@ export const install: Program = async (process) => {
       folder !== undefined || sources.length > 1 || files.kind(last) === "directory"
         ? join(last, baseName(from))
         : last;
-    const above = to.replace(/\/+[^/]*$/, "");
-    if (options.has("D") && above !== to && above !== "") makeFolders(files, above);
+    const parentFolder = to.replace(/\/+[^/]*$/, "");
+    if (options.has("D") && parentFolder !== to && parentFolder !== "") makeFolders(files, parentFolder);
     const copied = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
     if (copied === 0) applyAttributes(to);
     code = Math.max(code, copied);

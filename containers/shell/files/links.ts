@@ -16,12 +16,12 @@ const operands = (args: readonly string[], count: number): readonly string[] => 
 
 export const link: Program = (process) => {
   const [existing, path] = operands(process.args, 2);
-  const act = `${isGnu(process.files) ? "cannot" : "can't"} create link '${path}' to '${existing}'`;
+  const failureMessage = `${isGnu(process.files) ? "cannot" : "can't"} create link '${path}' to '${existing}'`;
   return forEachOperand(
     process,
     [path],
     () => process.files.hardLink(path, existing),
-    (_, text) => `${act}: ${text}`,
+    (_, text) => `${failureMessage}: ${text}`,
   );
 };
 

@@ -50,8 +50,10 @@ const ORDERS: Readonly<Record<string, (a: LsFile, b: LsFile) => number>> = {
 
 function sortFiles(items: readonly LsFile[], options: CommandOptions): readonly LsFile[] {
   const order = ["S", "t", "X"].find(options.has);
-  const by = order === undefined ? () => 0 : ORDERS[order];
-  const list = options.has("U") ? [...items] : [...items].sort((a, b) => by(a, b) || compareValues(a.name, b.name));
+  const compare = order === undefined ? () => 0 : ORDERS[order];
+  const list = options.has("U")
+    ? [...items]
+    : [...items].sort((a, b) => compare(a, b) || compareValues(a.name, b.name));
   if (options.has("r")) list.reverse();
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory";
   return options.has("group-directories-first")
@@ -123,9 +125,9 @@ class Listing {
     this.zone = parseTimeZone(process.env.get("TZ"));
   }
 
-  item(name: string, path: string, follow: boolean): LsFile {
+  item(name: string, path: string, followLinks: boolean): LsFile {
     const { files } = this.process;
-    return { name, path, stat: follow && files.kind(path) ? files.stat(path) : files.lstat(path) };
+    return { name, path, stat: followLinks && files.kind(path) ? files.stat(path) : files.lstat(path) };
   }
 
   readEntries(path: string): readonly LsFile[] {
@@ -185,9 +187,9 @@ class Listing {
   }
 
   private formatName({ name, path, stat }: LsFile): string {
-    const shown = this.options.has("Q") ? JSON.stringify(name) : name;
+    const displayName = this.options.has("Q") ? JSON.stringify(name) : name;
     const colour = this.isColoured ? colourOf(stat, this.isGnu) : undefined;
-    const text = colour === undefined ? shown : `\x1b[${colour}m${shown}\x1b[${this.isGnu ? 0 : ""}m`;
+    const text = colour === undefined ? displayName : `\x1b[${colour}m${displayName}\x1b[${this.isGnu ? 0 : ""}m`;
     return (
       text +
       (this.isLong && stat.kind === "link"
@@ -252,12 +254,13 @@ export const ls: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS + (isGnu(process.files) ? GNU_OPTIONS : ""));
   const listing = new Listing(process, options);
   const paths = options.rest.length > 0 ? options.rest : ["."];
-  const follow = options.has("L") || options.has("H") || !["l", "n", "d", "F", "full-time", "g", "o"].some(options.has);
+  const followLinks =
+    options.has("L") || options.has("H") || !["l", "n", "d", "F", "full-time", "g", "o"].some(options.has);
   const found: LsFile[] = [];
   const code = await forEachOperand(
     process,
     paths,
-    (path) => found.push(listing.item(path, path, follow)),
+    (path) => found.push(listing.item(path, path, followLinks)),
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");

@@ -10,16 +10,16 @@ import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 
 export const basename = printingProgram((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
-  const many = options.has("a") || options.has("s");
+  const hasMultiple = options.has("a") || options.has("s");
   const [first, suffix, extra] = options.rest;
-  if (first === undefined || (!many && extra !== undefined))
+  if (first === undefined || (!hasMultiple && extra !== undefined))
     throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
-  const end = options.value("s") ?? (many ? "" : (suffix ?? ""));
+  const end = options.value("s") ?? (hasMultiple ? "" : (suffix ?? ""));
   const short = (path: string): string => {
     const name = baseName(path);
     return end !== "" && name !== end && name.endsWith(end) ? name.slice(0, -end.length) : name;
   };
-  return (many ? options.rest : [first]).map((path) => `${short(path)}\n`).join("");
+  return (hasMultiple ? options.rest : [first]).map((path) => `${short(path)}\n`).join("");
 });
 
 export const dirname = printingProgram((process) => {
@@ -56,9 +56,10 @@ const missingBy = (options: CommandOptions): MissingNames => {
 /** Returns the relative path from `folder` to `path`. Both must already have their symlinks resolved. */
 export function relativePath(folder: string, path: string): string {
   const [from, to] = [folder, path].map((text) => text.split("/").filter((name) => name !== ""));
-  let same = 0;
-  while (same < from.length && same < to.length && from[same] === to[same]) same++;
-  return [...from.slice(same).map(() => ".."), ...to.slice(same)].join("/") || ".";
+  let commonLength = 0;
+  while (commonLength < from.length && commonLength < to.length && from[commonLength] === to[commonLength])
+    commonLength++;
+  return [...from.slice(commonLength).map(() => ".."), ...to.slice(commonLength)].join("/") || ".";
 }
 
 export const realpath: Program = async (process) => {

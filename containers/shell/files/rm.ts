@@ -9,7 +9,7 @@ export const rm: Program = async (process) => {
   const options = readOptions(process.args, "r,recursive f,force i,interactive v,verbose d,dir --no-preserve-root RI");
   if (options.rest.length === 0 && !options.has("f")) throw new UsageError("missing operand");
   const withGnu = isGnu(process.files);
-  const how: RemoveOptions = {
+  const removeOptions: RemoveOptions = {
     recursive: options.has("r") || options.has("R"),
     force: options.has("f"),
     emptyFolders: options.has("d"),
@@ -29,11 +29,11 @@ export const rm: Program = async (process) => {
         withGnu ? `refusing to remove '.' or '..' directory: skipping '${path}'` : "can't remove '.' or '..'",
       );
       code = 1;
-    } else if (withGnu && how.recursive && !options.has("no-preserve-root") && /^\/+$/.test(path)) {
+    } else if (withGnu && removeOptions.recursive && !options.has("no-preserve-root") && /^\/+$/.test(path)) {
       await printError(process, "it is dangerous to operate recursively on '/'");
       await printError(process, "use --no-preserve-root to override this failsafe");
       code = 1;
-    } else code = Math.max(code, await remove(process, path, how));
+    } else code = Math.max(code, await remove(process, path, removeOptions));
   }
   return code;
 };

@@ -10,12 +10,12 @@ export const rmdir: Program = async (process) => {
     process,
     options.rest,
     (path) => {
-      let at = path.replace(/(?<=.)\/+$/, "");
+      let current = path.replace(/(?<=.)\/+$/, "");
       try {
-        process.files.removeFolder(at);
-        while (options.has("p") && at.includes("/")) {
-          at = at.replace(/\/+[^/]*$/, "");
-          if (at !== "") process.files.removeFolder(at);
+        process.files.removeFolder(current);
+        while (options.has("p") && current.includes("/")) {
+          current = current.replace(/\/+[^/]*$/, "");
+          if (current !== "") process.files.removeFolder(current);
         }
       } catch (error) {
         if (!(error instanceof SystemError && error.code === "ENOTEMPTY" && options.has("i"))) throw error;

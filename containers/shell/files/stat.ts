@@ -17,8 +17,8 @@ const DEVICE = 0x39;
 
 /** The innermost mount that contains a path. */
 export function findMount(mounts: readonly MountInfo[], real: string): MountInfo {
-  const above = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
-  return above.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
+  const enclosingMounts = mounts.filter(({ path }) => path === "/" || real === path || real.startsWith(`${path}/`));
+  return enclosingMounts.reduce((best, mount) => (mount.path.length >= best.path.length ? mount : best));
 }
 
 function directives(process: Process, path: string, stat: Stat): Readonly<Record<string, () => string | number>> {
@@ -76,8 +76,8 @@ const DEFAULT_FORMAT = [
 function applyFormat(format: string, values: Readonly<Record<string, () => string | number>>): string {
   return format.replace(
     /%(-?)(0?)(\d*)([a-zA-Z%])/g,
-    (all, left: string, zero: string, width: string, letter: string) => {
-      if (!Object.hasOwn(values, letter)) throw new CommandError(unsimulatedOrUnknown(`the directive ${all}`));
+    (match, left: string, zero: string, width: string, letter: string) => {
+      if (!Object.hasOwn(values, letter)) throw new CommandError(unsimulatedOrUnknown(`the directive ${match}`));
       const text = String(values[letter]());
       return left ? text.padEnd(checkedWidth(Number(width))) : text.padStart(checkedWidth(Number(width)), zero || " ");
     },
@@ -152,8 +152,8 @@ export const file: Program = async (process) => {
     if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
     return found.kind === "directory" ? "directory" : describeContents(files.read(path, 4096));
   };
-  const show = (path: string): Promise<void> =>
+  const printStat = (path: string): Promise<void> =>
     process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);
-  await forEachOperand(process, options.rest, show, (path, text) => `cannot open '${path}' (${text})`);
+  await forEachOperand(process, options.rest, printStat, (path, text) => `cannot open '${path}' (${text})`);
   return 0;
 };

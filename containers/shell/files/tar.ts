@@ -75,8 +75,13 @@ async function create(
   const paths = [...options.rest, ...(await readListFiles(process, options, "T"))];
   if (paths.length === 0) throw new UsageError("empty archive");
   let code = 0;
-  const how = { follow: options.has("h"), isExcluded, onMember, warn: (text: string) => printError(process, text) };
-  const chunks = createArchive(process, paths, how, () => {
+  const archiveOptions = {
+    followLinks: options.has("h"),
+    isExcluded,
+    onMember,
+    warn: (text: string) => printError(process, text),
+  };
+  const chunks = createArchive(process, paths, archiveOptions, () => {
     code = 1;
   });
   for await (const bytes of isZipped ? streamThroughZlib(process, chunks, createGzip()) : chunks)

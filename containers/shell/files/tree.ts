@@ -19,23 +19,23 @@ async function draw(drawing: Drawing, path: string, indent: string, depth: numbe
   const { process, count, isAll, isFoldersOnly } = drawing;
   const { files } = process;
   if (depth >= drawing.depth) return;
-  const shown = files
+  const visibleNames = files
     .names(path)
     .filter(
       (name) =>
         (isAll || !name.startsWith(".")) && (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
     );
-  for (const [i, name] of shown.entries()) {
-    const at = join(path, name);
-    const isLast = i === shown.length - 1;
-    const { kind } = files.lstat(at);
+  for (const [i, name] of visibleNames.entries()) {
+    const childPath = join(path, name);
+    const isLast = i === visibleNames.length - 1;
+    const { kind } = files.lstat(childPath);
     await process.stdout.write(
-      `${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(at)}` : ""}\n`,
+      `${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(childPath)}` : ""}\n`,
     );
     if (kind !== "directory") count.files++;
     else {
       count.folders++;
-      await draw(drawing, at, `${indent}${isLast ? " " : "│"}   `, depth + 1);
+      await draw(drawing, childPath, `${indent}${isLast ? " " : "│"}   `, depth + 1);
     }
   }
 }

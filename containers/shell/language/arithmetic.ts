@@ -175,12 +175,12 @@ class ArithmeticParser {
   private conditional(): ArithmeticExpression {
     const test = this.binary(0);
     if (!this.accept("?")) return test;
-    const yes = this.comma();
+    const whenTrue = this.comma();
     if (!this.accept(":")) throw this.unexpectedToken();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
-    const no = this.conditional();
+    const whenFalse = this.conditional();
     this.depth--;
-    return (context) => (test(context) !== 0n ? yes(context) : no(context));
+    return (context) => (test(context) !== 0n ? whenTrue(context) : whenFalse(context));
   }
 
   private binary(level: number): ArithmeticExpression {

@@ -36,28 +36,28 @@ function parseBraceGroup(
 ): { readonly choices: readonly Atom[][]; readonly end: number } | undefined {
   const commas = [from];
   let open = 0;
-  for (let at = from + 1; at < atoms.length; at++) {
-    if (atoms[at] === "{") open++;
-    else if (atoms[at] === "," && open === 0) commas.push(at);
-    else if (atoms[at] === "}" && open-- === 0) {
+  for (let index = from + 1; index < atoms.length; index++) {
+    if (atoms[index] === "{") open++;
+    else if (atoms[index] === "," && open === 0) commas.push(index);
+    else if (atoms[index] === "}" && open-- === 0) {
       if (commas.length > 1)
         return {
-          choices: commas.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, commas[i + 1] ?? at))),
-          end: at,
+          choices: commas.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, commas[i + 1] ?? index))),
+          end: index,
         };
-      const inside = atoms.slice(from + 1, at);
+      const inside = atoms.slice(from + 1, index);
       const sequence = inside.every((atom) => typeof atom === "string") ? expandSequence(inside.join("")) : undefined;
-      return sequence && { choices: sequence.map((text) => [...text]), end: at };
+      return sequence && { choices: sequence.map((text) => [...text]), end: index };
     }
   }
   return undefined;
 }
 
 function expandSequence(text: string): string[] | undefined {
-  const [all, first, last, from, to, by] = SEQUENCE.exec(text) ?? [];
-  if (all === undefined) return undefined;
+  const [match, first, last, from, to, stepText] = SEQUENCE.exec(text) ?? [];
+  if (match === undefined) return undefined;
   const [start, end] = from === undefined ? [Number(first), Number(last)] : [from.charCodeAt(0), to.charCodeAt(0)];
-  const step = Math.abs(Number(by ?? 1)) || 1;
+  const step = Math.abs(Number(stepText ?? 1)) || 1;
   const count = Math.floor(Math.abs(end - start) / step) + 1;
   if (count > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
   const isPadded = [first, last].some((bound) => /^-?0\d/.test(bound ?? ""));

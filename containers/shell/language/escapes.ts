@@ -28,16 +28,16 @@ export function expandEscapes(
   if (!text.includes("\\")) return { text, isStopped: false };
   let isStopped = false;
   const isBash = dialect === "bash";
-  const result = text.replace(SEQUENCE, (all: string, ...groups: (string | undefined)[]) => {
+  const result = text.replace(SEQUENCE, (match: string, ...groups: (string | undefined)[]) => {
     const [hex, short, long, octal, char] = groups;
-    if (isStopped || (hex && dialect === "dash")) return isStopped ? "" : all;
+    if (isStopped || (hex && dialect === "dash")) return isStopped ? "" : match;
     if (hex) return byteText(Number.parseInt(hex, 16));
     if (short || long) {
       const code = Number.parseInt(short || (long as string), 16);
-      return code > 0x10ffff || !isBash ? all : String.fromCodePoint(code);
+      return code > 0x10ffff || !isBash ? match : String.fromCodePoint(code);
     }
     if (octal !== undefined) {
-      if (where === "echo" && isBash && !octal.startsWith("0")) return all;
+      if (where === "echo" && isBash && !octal.startsWith("0")) return match;
       // only echo accepts four octal digits, the first being 0
       const isLong = where === "echo" || !octal.startsWith("0") || octal.length < 4;
       return isLong
@@ -45,12 +45,12 @@ export function expandEscapes(
         : byteText(Number.parseInt(octal.slice(0, 3), 8)) + octal.slice(3);
     }
     if (char === undefined) {
-      if (where === "quotes") return decodeControlEscape(all);
+      if (where === "quotes") return decodeControlEscape(match);
       isStopped = true;
       return "";
     }
     if (Object.hasOwn(SIMPLE, char) && (isBash || char !== "E")) return SIMPLE[char];
-    return /['"?]/.test(char) && where !== "echo" && isBash ? char : all;
+    return /['"?]/.test(char) && where !== "echo" && isBash ? char : match;
   });
   return { text: mergeEscapedBytes(result), isStopped };
 }

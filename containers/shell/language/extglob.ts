@@ -27,27 +27,27 @@ interface PatternChoices {
  */
 function parseAlternatives(text: string, from: number, isInner: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
-  let at = from;
-  while (at < text.length && !(isInner && text[at] === ")")) {
+  let index = from;
+  while (index < text.length && !(isInner && text[index] === ")")) {
     const last = choices[choices.length - 1];
-    if (/[?*+@!]/.test(text[at]) && text[at + 1] === "(") {
-      const group = parseAlternatives(text, at + 2, true);
+    if (/[?*+@!]/.test(text[index]) && text[index + 1] === "(") {
+      const group = parseAlternatives(text, index + 2, true);
       if (!group) return undefined;
-      last.push({ kind: "group", sign: text[at], choices: group.choices });
-      at = group.end + 1;
-    } else if (isInner && text[at] === "|") {
+      last.push({ kind: "group", sign: text[index], choices: group.choices });
+      index = group.end + 1;
+    } else if (isInner && text[index] === "|") {
       choices.push([]);
-      at++;
-    } else if (text[at] === "*") {
+      index++;
+    } else if (text[index] === "*") {
       last.push({ kind: "star" });
-      at++;
+      index++;
     } else {
-      const { unit, end } = parsePatternCharacter(text, at);
+      const { unit, end } = parsePatternCharacter(text, index);
       last.push({ kind: "character", unit });
-      at = end;
+      index = end;
     }
   }
-  return isInner && at >= text.length ? undefined : { choices, end: at };
+  return isInner && index >= text.length ? undefined : { choices, end: index };
 }
 
 /** Matches from a set of positions at once, which avoids backtracking. */
@@ -71,12 +71,12 @@ class GroupSearch {
     if (node.kind === "star") return this.allFrom(Math.min(...from));
     if (node.kind === "character") {
       const positions = new Set<number>();
-      for (const at of from) {
-        const code = this.text.codePointAt(at);
+      for (const index of from) {
+        const code = this.text.codePointAt(index);
         const char = code === undefined ? undefined : String.fromCodePoint(code);
         const { unit } = node;
         if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
-          positions.add(at + char.length);
+          positions.add(index + char.length);
       }
       return positions;
     }
@@ -90,9 +90,9 @@ class GroupSearch {
     if (sign === "?") return new Set([...from, ...once(from)]);
     if (sign === "!")
       return new Set(
-        [...from].flatMap((at) => {
-          const taken = once(new Set([at]));
-          return [...this.allFrom(at)].filter((end) => !taken.has(end));
+        [...from].flatMap((index) => {
+          const taken = once(new Set([index]));
+          return [...this.allFrom(index)].filter((end) => !taken.has(end));
         }),
       );
     const found = once(from);

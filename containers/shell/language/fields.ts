@@ -39,11 +39,11 @@ export class FieldSplitter implements FieldCollector {
   split(text: string): void {
     if (text === "") return;
     let from = 0;
-    for (let at = 0; at < text.length; at++) {
-      if (!this.separators.includes(text[at])) continue;
-      if (at > from) this.append(text.slice(from, at).replaceAll("\\", "\\\\"));
-      from = at + 1;
-      if (BLANK.test(text[at])) {
+    for (let index = 0; index < text.length; index++) {
+      if (!this.separators.includes(text[index])) continue;
+      if (index > from) this.append(text.slice(from, index).replaceAll("\\", "\\\\"));
+      from = index + 1;
+      if (BLANK.test(text[index])) {
         if (this.hasField) {
           this.endField();
           this.isInGap = true;

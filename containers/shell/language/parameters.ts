@@ -77,16 +77,16 @@ function replacePattern(text: string, pattern: GlobPattern, replacement: string,
   }
   let result = "";
   let from = 0;
-  for (let at = 0; at < text.length; ) {
-    const end = prefixEnd(pattern, text, at, true);
+  for (let index = 0; index < text.length; ) {
+    const end = prefixEnd(pattern, text, index, true);
     if (end === -2) break;
-    if (end <= at) {
-      at++;
+    if (end <= index) {
+      index++;
       continue;
     }
-    result += text.slice(from, at) + replacement;
+    result += text.slice(from, index) + replacement;
     from = end;
-    at = end;
+    index = end;
     if (operator === "/") break;
   }
   return result + text.slice(from);

@@ -36,14 +36,14 @@ export class ShellParser extends ShellLexer {
   }
 
   /** Parses the rest of the script. */
-  all(): CommandList {
+  parseAll(): CommandList {
     const lists: Chain[] = [];
     for (let list = this.next(); list; list = this.next()) lists.push(...list);
     return lists;
   }
 
   protected override parse(text: string): CommandList {
-    return new ShellParser(text, this.language, this.line).all();
+    return new ShellParser(text, this.language, this.line).parseAll();
   }
 
   protected override parseSubshellBody(): CommandList {
@@ -106,12 +106,12 @@ export class ShellParser extends ShellLexer {
     while (this.isSign("|") || this.isSign("|&")) {
       if (this.isSign("|&")) {
         const last = commands[commands.length - 1];
-        const both: Redirection = {
+        const stderrToStdout: Redirection = {
           operator: ">&",
           number: 2,
           target: createWord([{ kind: "text", text: "1", isQuoted: false }]),
         };
-        commands[commands.length - 1] = { ...last, redirections: [...last.redirections, both] };
+        commands[commands.length - 1] = { ...last, redirections: [...last.redirections, stderrToStdout] };
       }
       this.token = undefined;
       this.skipNewlines();

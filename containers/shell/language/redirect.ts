@@ -48,9 +48,9 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
     const dash = isMissing ? (flags.create ? "Directory nonexistent" : "No such file") : error.message;
     const ash = isMissing ? (flags.create ? "nonexistent directory" : "no such file") : error.message;
     const bash = error.code === "EEXIST" ? "cannot overwrite existing file" : error.message;
-    const act = flags.create ? "create" : "open";
+    const verb = flags.create ? "create" : "open";
     throw new ShellError(
-      [`cannot ${act} ${path}: ${dash}`, `can't ${act} ${path}: ${ash}`, `${path}: ${bash}`],
+      [`cannot ${verb} ${path}: ${dash}`, `can't ${verb} ${path}: ${ash}`, `${path}: ${bash}`],
       FAILED,
     );
   }

@@ -137,14 +137,14 @@ function* waitForPipeline(
   children: readonly Child[],
   lastpipeStatus: readonly number[] = [],
 ): Steps<number> {
-  const all = [
+  const statuses = [
     ...(yield* wait(shell.process.until(Promise.all(children.map((child) => child.exited))))),
     ...lastpipeStatus,
   ];
-  shell.pipeStatus = all;
-  const last = all[all.length - 1];
+  shell.pipeStatus = statuses;
+  const last = statuses[statuses.length - 1];
   if (lastpipeStatus.length === 0) yield* reportFatalSignal(shell, children[children.length - 1]);
-  return shell.options.has("pipefail") ? (all.findLast((status) => status !== 0) ?? 0) : last;
+  return shell.options.has("pipefail") ? (statuses.findLast((status) => status !== 0) ?? 0) : last;
 }
 
 /** Prints the signal that ended a command, as shells do. */
@@ -322,12 +322,12 @@ function* runLoop(shell: Shell, command: Loop, next: () => Steps<boolean> | bool
 
 function* runCase(
   shell: Shell,
-  { word, text: written, branches }: ShellCommand & { readonly kind: "case" },
+  { word, text: sourceText, branches }: ShellCommand & { readonly kind: "case" },
   isLast: boolean,
 ): Steps<number> {
   const text = yield* expandToString(shell, word);
   supervisorOf(shell)?.recordBranch();
-  if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${written} in`));
+  if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${sourceText} in`));
   let status = 0;
   let isMatched = false;
   for (const { patterns, body, end } of branches) {

@@ -396,14 +396,14 @@ export abstract class ShellScanner {
 const SPECIAL_CHARACTERS = /[*?[~\\]|[+@!]\(/;
 
 export function createWord(parts: readonly WordPart[]): ShellWord {
-  let plain = "";
+  let literal = "";
   for (const part of parts) {
-    const inside = part.kind === "quotes" ? part.parts : [part];
-    for (const innerPart of inside) {
+    const innerParts = part.kind === "quotes" ? part.parts : [part];
+    for (const innerPart of innerParts) {
       if (innerPart.kind !== "text" || (!innerPart.isQuoted && SPECIAL_CHARACTERS.test(innerPart.text)))
         return { parts };
-      plain += innerPart.text;
+      literal += innerPart.text;
     }
   }
-  return { parts, plain };
+  return { parts, plain: literal };
 }

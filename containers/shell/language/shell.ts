@@ -181,11 +181,11 @@ export class Shell {
   /** Prints an error with the script name and line. */
   async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
-    const place = this.isTyped ? "" : `line ${line}: `;
+    const prefix = this.isTyped ? "" : `line ${line}: `;
     const prefixes = [
       `${line}: ${command}`,
-      `${command}${this.isNamed || command ? place : ""}`,
-      `${place}${command}`,
+      `${command}${this.isNamed || command ? prefix : ""}`,
+      `${prefix}${command}`,
     ] as const;
     await this.print(
       `${(this.isTyped ? undefined : this.fileName) ?? this.name}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`,
@@ -297,7 +297,11 @@ export class Shell {
   }
 
   /** Starts a subshell. Its exit code is the result of `run`. */
-  fork(run: (shell: Shell) => Steps<number>, descriptors?: ReadonlyMap<number, Descriptor>, leads?: true): Child {
+  fork(
+    run: (shell: Shell) => Steps<number>,
+    descriptors?: ReadonlyMap<number, Descriptor>,
+    isGroupLeader?: true,
+  ): Child {
     // Copy the state now, because the parent may change it before the subshell starts.
     const shell = new Shell(this.process, this.dialect, this);
     return this.start({
@@ -318,7 +322,7 @@ export class Shell {
       },
       env: this.process.env,
       ...(descriptors ? { descriptors } : {}),
-      ...(leads ? { leads } : {}),
+      ...(isGroupLeader ? { leads: isGroupLeader } : {}),
     });
   }
 
@@ -347,7 +351,7 @@ export class Shell {
       };
       const child = this.fork(run, new Map([...this.process.descriptors, [1, writer]]));
       const chunks: Uint8Array[] = [];
-      for (let bytes = await this.take(reader); bytes; bytes = await this.take(reader)) {
+      for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
         memory.grow(bytes.length);
         if (memory.size > MAX_OUTPUT) throw new OutOfMemory();
         chunks.push(bytes);
@@ -364,7 +368,7 @@ export class Shell {
   }
 
   /** Reads the next bytes of a stream; undefined at its end. */
-  async take({ source }: Descriptor): Promise<Uint8Array | undefined> {
+  async readChunk({ source }: Descriptor): Promise<Uint8Array | undefined> {
     if (!source) throw new SystemError("EBADF");
     return takeNext(this.process, source);
   }

@@ -193,8 +193,8 @@ export abstract class ShellLexer extends ShellScanner {
             : `"${literal}"`;
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
-    const written = this.text.slice(token.from, this.position).trim() || "newline";
-    const bash = isEnd ? "syntax error: unexpected end of file" : `syntax error near unexpected token \`${written}'`;
+    const sourceText = this.text.slice(token.from, this.position).trim() || "newline";
+    const bash = isEnd ? "syntax error: unexpected end of file" : `syntax error near unexpected token \`${sourceText}'`;
     const words = [`Syntax error: ${name} unexpected${hint}`, `syntax error: unexpected ${name}${hint}`, bash] as const;
     // Bash reports an unexpected EOF on the line after the last.
     if (isEnd) return new ShellSyntaxError(words, this.isBash && !this.text.endsWith("\n") ? line + 1 : line, true);

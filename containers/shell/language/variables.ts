@@ -68,9 +68,9 @@ export class ShellVariables {
   }
 
   resolveReference(name: string): string {
-    let at = name;
-    for (let i = 0; i < MAX_REFERENCES; i++) at = this.byName.get(at)?.refersTo ?? at;
-    return at;
+    let current = name;
+    for (let i = 0; i < MAX_REFERENCES; i++) current = this.byName.get(current)?.refersTo ?? current;
+    return current;
   }
 
   /** Returns the variable names, sorted. */

@@ -32,10 +32,10 @@ export class OperationTimeoutError extends Error {}
 /** Returns the result of `work`, or throws OperationTimeoutError. */
 export async function withTimeout<T>(process: Process, ms: number | undefined, work: Promise<T>): Promise<T> {
   if (ms === undefined) return work;
-  const late = process.sleep(ms).then(() => {
+  const timeout = process.sleep(ms).then(() => {
     throw new OperationTimeoutError();
   });
-  return Promise.race([work, late]);
+  return Promise.race([work, timeout]);
 }
 
 export function wrapConnection(process: Process, stream: Duplex, address: string): ClientConnection {
@@ -102,7 +102,7 @@ export async function dialHost(
 }
 
 /** Like `dialHost`, but returns program streams. */
-export async function connect(...place: Parameters<typeof dialHost>): Promise<ClientConnection> {
-  const { stream, address } = await dialHost(...place);
-  return wrapConnection(place[0], stream, address);
+export async function connect(...dialArgs: Parameters<typeof dialHost>): Promise<ClientConnection> {
+  const { stream, address } = await dialHost(...dialArgs);
+  return wrapConnection(dialArgs[0], stream, address);
 }

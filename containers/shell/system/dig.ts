@@ -85,9 +85,9 @@ function readDig(args: readonly string[]): DigOptions {
     else if (isType(word)) type = word.toUpperCase() as RecordType;
     else if (!word.startsWith("-") && word.toUpperCase() !== "IN") names.push([word, "A"]);
   }
-  const all = names.length > 0 ? names : ([[".", "NS"]] as const);
+  const queries = names.length > 0 ? names : ([[".", "NS"]] as const);
   return {
-    names: all.map(([name, defaultType]) => [name, defaultType === "PTR" ? defaultType : (type ?? defaultType)]),
+    names: queries.map(([name, defaultType]) => [name, defaultType === "PTR" ? defaultType : (type ?? defaultType)]),
     server,
     flags,
     ignored,

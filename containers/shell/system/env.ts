@@ -34,8 +34,8 @@ export const env: Program = async (process) => {
   const variables = new Map(isBare ? [] : process.env);
   for (const name of options.values("u")) variables.delete(name);
   for (let word = words[0]; word?.includes("="); word = words[0]) {
-    const at = word.indexOf("=");
-    variables.set(word.slice(0, at), word.slice(at + 1));
+    const index = word.indexOf("=");
+    variables.set(word.slice(0, index), word.slice(index + 1));
     words.shift();
   }
   if (words.length > 0) return runInstead(process, words, variables);

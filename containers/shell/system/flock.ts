@@ -25,10 +25,10 @@ async function lock(process: Process, file: OpenedFile, isShared: boolean, ms: n
     if (process.now() >= until) return false;
     const [changed, stop] = watchLock(file);
     let cancel = (): void => {};
-    const late = new Promise<void>((resolve) => {
+    const timeout = new Promise<void>((resolve) => {
       if (Number.isFinite(until)) cancel = process.after(until - process.now(), resolve);
     });
-    await process.until(Promise.race([changed, late]));
+    await process.until(Promise.race([changed, timeout]));
     stop();
     cancel();
   }

@@ -22,19 +22,19 @@ function parseArguments(
   quote: (text: string) => string,
 ): GetoptResult {
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
-  const short = parseOptionSpec(names);
+  const shortOptions = parseOptionSpec(names);
   const left = [...words];
   const [options, rest, errors]: [string[], string[], string[]] = [[], [], []];
 
   const addLong = (word: string): void => {
-    const [given = "", value] = word.slice(2).split(/=(.*)/s, 2);
-    const matches = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
+    const [typedName = "", value] = word.slice(2).split(/=(.*)/s, 2);
+    const matches = long.has(typedName) ? [typedName] : [...long.keys()].filter((name) => name.startsWith(typedName));
     const [name] = matches;
     if (matches.length > 1)
       errors.push(
         `option '${word}' is ambiguous; possibilities:${matches.map((candidate) => ` '--${candidate}'`).join("")}`,
       );
-    else if (name === undefined) errors.push(`unrecognized option '--${given}'`);
+    else if (name === undefined) errors.push(`unrecognized option '--${typedName}'`);
     else if (long.get(name)?.takes === "")
       value === undefined ? options.push(`--${name}`) : errors.push(`option '--${name}' doesn't allow an argument`);
     else {
@@ -46,7 +46,7 @@ function parseArguments(
   };
   const addShort = (word: string): void => {
     for (let i = 1; i < word.length; i++) {
-      const takes = short.get(word[i])?.takes;
+      const takes = shortOptions.get(word[i])?.takes;
       if (takes === undefined) errors.push(`invalid option -- '${word[i]}'`);
       else if (takes === "") options.push(`-${word[i]}`);
       else {

@@ -6,13 +6,13 @@ export const hostname = printingProgram((process) => {
   const options = readOptions(process.args, "i,ip-address f,fqdn,long s,short d,domain I,all-ip-addresses F:");
   const { hostname: name, network } = process.machine;
   if (options.rest.length > 0 || options.has("F")) throw new CommandError("sethostname: Operation not permitted");
-  const [, full = name] = readHostsFile(process.files).find(([address]) => address === network.address) ?? [];
+  const [, fqdn = name] = readHostsFile(process.files).find(([address]) => address === network.address) ?? [];
   const texts: Readonly<Record<string, string>> = {
     i: network.address,
     I: `${network.address} `,
-    f: full,
+    f: fqdn,
     s: name.split(".")[0],
-    d: full.split(".").slice(1).join("."),
+    d: fqdn.split(".").slice(1).join("."),
   };
   const option = Object.keys(texts).find(options.has);
   const text = option === undefined ? name : texts[option];

@@ -30,8 +30,8 @@ export interface HttpResponse {
 
 /** Parses a URL, with `http` as the default scheme. Returns undefined if it is invalid. */
 export function parseUrl(text: string): URL | undefined {
-  const full = /^[a-z][a-z\d+.-]*:\/\//i.test(text) ? text : `http://${text}`;
-  return URL.canParse(full) ? new URL(full) : undefined;
+  const withScheme = /^[a-z][a-z\d+.-]*:\/\//i.test(text) ? text : `http://${text}`;
+  return URL.canParse(withScheme) ? new URL(withScheme) : undefined;
 }
 
 /** Merges a command's default headers with the user's, which override them. */
@@ -71,9 +71,9 @@ async function readHttpLine(input: ProgramInput): Promise<string> {
 async function readHeaders(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
   const headers: (readonly [string, string])[] = [];
   for (let line = await readHttpLine(input); line !== ""; line = await readHttpLine(input)) {
-    const at = line.indexOf(":");
-    if (at < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
-    headers.push([line.slice(0, at), line.slice(at + 1).trim()]);
+    const index = line.indexOf(":");
+    if (index < 1 || headers.length === MAX_HEADERS) throw new HttpProtocolError(`no header: ${line.slice(0, 100)}`);
+    headers.push([line.slice(0, index), line.slice(index + 1).trim()]);
   }
   return headers;
 }

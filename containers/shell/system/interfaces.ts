@@ -21,9 +21,9 @@ export interface InterfaceInfo {
 export function interfaceOf({ machine }: Process): InterfaceInfo {
   const { address } = machine.network;
   const numbers = address.split(".").map(Number);
-  const at = (last: number): string => [...numbers.slice(0, 3), last].join(".");
+  const withLastOctet = (last: number): string => [...numbers.slice(0, 3), last].join(".");
   const hardware = ["0a", "58", ...numbers.map((number) => number.toString(16).padStart(2, "0"))].join(":");
-  return { address, gateway: at(1), net: at(0), broadcast: at(255), hardware };
+  return { address, gateway: withLastOctet(1), net: withLastOctet(0), broadcast: withLastOctet(255), hardware };
 }
 
 export const ifconfig = printingProgram((process) => {
@@ -70,8 +70,8 @@ export const arp: Program = ({ args }) => (readOptions(args, "anev").rest.length
 async function hostLines(process: Process, database: string, key: string): Promise<string[]> {
   const { name, addresses } = await lookUp(process, key);
   if (database === "hosts") {
-    const shown = addresses[0] === key ? await reverseLookUp(process, key) : name;
-    return shown === undefined ? [] : addresses.map((address) => `${address.padEnd(15)} ${shown}`);
+    const displayName = addresses[0] === key ? await reverseLookUp(process, key) : name;
+    return displayName === undefined ? [] : addresses.map((address) => `${address.padEnd(15)} ${displayName}`);
   }
   // a line for each type of socket; only the first line has the canonical name
   const types = isGnu(process.files) ? ["STREAM", "DGRAM", "RAW"] : ["STREAM", "DGRAM"];

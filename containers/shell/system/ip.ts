@@ -44,17 +44,17 @@ function optionsOf(args: readonly string[]): IpOptions {
   let isOneLine = false;
   let isBrief = false;
   let family: string | undefined;
-  let at = 1;
-  for (; args[at]?.startsWith("-"); at++) {
-    const name = args[at].replace(/^--?/, "");
+  let index = 1;
+  for (; args[index]?.startsWith("-"); index++) {
+    const name = args[index].replace(/^--?/, "");
     if (/^o(?:n(?:e(?:l(?:i(?:ne?)?)?)?)?)?$/.test(name)) isOneLine = true;
     else if (/^br(?:ief)?$/.test(name)) isBrief = true;
     else if (/^(?:4|6|0)$/.test(name)) family = { 4: "inet", 6: "inet6", 0: "link" }[name];
-    else if (/^f(?:amily)?$/.test(name)) family = args[++at];
+    else if (/^f(?:amily)?$/.test(name)) family = args[++index];
     else if (!/^(?:c(?:olor)?(?:=.*)?|n|N|r|resolve)$/.test(name))
-      throw new UsageError(notSimulatedMessage(`the option '${args[at]}'`));
+      throw new UsageError(notSimulatedMessage(`the option '${args[index]}'`));
   }
-  return { isOneLine, isBrief, family, words: args.slice(at) };
+  return { isOneLine, isBrief, family, words: args.slice(index) };
 }
 
 const LIFETIME = "       valid_lft forever preferred_lft forever";
@@ -74,15 +74,15 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 
 /** Filters the devices by the arguments of `ip … show`. */
 function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
-  const all: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
+  const allDevices: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");
   const left = words.filter(
     (word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)),
   );
-  const inScope = all.filter(({ inet }) => scope < 0 || inet?.includes(` scope ${words[scope + 1]}`));
+  const inScope = allDevices.filter(({ inet }) => scope < 0 || inet?.includes(` scope ${words[scope + 1]}`));
   if (left.length === 0) return inScope;
   const found = inScope.filter(({ name }) => name === left[0]);
-  if (found.length > 0 || all.some(({ name }) => name === left[0])) return found;
+  if (found.length > 0 || allDevices.some(({ name }) => name === left[0])) return found;
   throw new CommandError(
     isGnu(process.files) ? `Device "${left[0]}" does not exist.` : `can't find device '${left[0]}'`,
   );
@@ -120,8 +120,8 @@ export const ip: Program = async (process) => {
   else if (kind !== "neighbour") {
     const devices = selectDevices(process, rest);
     // pods have no IPv6 addresses here
-    const shown = kind === "address" && options.family === "inet6" ? [] : devices;
-    await stdout.write(shown.map((device) => formatDevice(device, options, kind === "address")).join(""));
+    const visibleDevices = kind === "address" && options.family === "inet6" ? [] : devices;
+    await stdout.write(visibleDevices.map((device) => formatDevice(device, options, kind === "address")).join(""));
   }
   return 0;
 };

@@ -176,9 +176,9 @@ export const parsePort = (text: string | undefined): number => {
 };
 
 export const nc: Program = async (process) => {
-  const at = process.args.indexOf("-e");
-  const command = at < 0 ? [] : process.args.slice(at + 1);
-  const options = readOptions(at < 0 ? process.args : process.args.slice(0, at), "lp:w:vzknuNi:s:q:4");
+  const index = process.args.indexOf("-e");
+  const command = index < 0 ? [] : process.args.slice(index + 1);
+  const options = readOptions(index < 0 ? process.args : process.args.slice(0, index), "lp:w:vzknuNi:s:q:4");
   const [host, ...ports] = options.rest;
   if (options.has("l")) return listen(process, options, parsePort(options.value("p") ?? ports[0] ?? host), command);
   if (host === undefined || ports.length === 0) throw new UsageError("usage: nc [-lvz] [-w SEC] HOST PORT");

@@ -57,12 +57,12 @@ async function connectTo(process: Process, options: CommandOptions, host: string
   const wait = options.value("w");
   const limit = wait === undefined ? undefined : parseDuration(wait);
   for (const address of await resolveAddresses(process, host)) {
-    const place = address === host ? host : `${host} (${address})`;
+    const hostLabel = address === host ? host : `${host} (${address})`;
     if (options.has("u")) {
       const stream = connectUdp(process, address, port);
       // checks whether the other side reports a closed port
       if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
-      await logVerbose(`Connection to ${place} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
+      await logVerbose(`Connection to ${hostLabel} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) stream.destroy();
       else await relay(process, options, wrapConnection(process, stream, address), limit);
       return true;
@@ -73,17 +73,17 @@ async function connectTo(process: Process, options: CommandOptions, host: string
         await withTimeout(process, limit, dial(process, address, port)),
         address,
       );
-      await logVerbose(`Connection to ${place} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
+      await logVerbose(`Connection to ${hostLabel} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) connection.stream.destroy();
       else await relay(process, options, connection, limit);
       return true;
     } catch (error) {
       if (error instanceof OperationTimeoutError)
         await logVerbose(
-          `nc: connect to ${place} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
+          `nc: connect to ${hostLabel} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
         );
       else if (error instanceof SystemError)
-        await logVerbose(`nc: connect to ${place} port ${port} (tcp) failed: ${error.message}`);
+        await logVerbose(`nc: connect to ${hostLabel} port ${port} (tcp) failed: ${error.message}`);
       else throw error;
     }
   }

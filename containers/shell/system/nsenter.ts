@@ -15,11 +15,11 @@ interface NsenterOptions {
 
 function read(words: readonly string[]): NsenterOptions {
   let [target, file, entersMounts]: [string | undefined, string | undefined, boolean] = [undefined, undefined, false];
-  let at = 0;
-  for (; at < words.length; at++) {
-    const word = words[at];
+  let index = 0;
+  for (; index < words.length; index++) {
+    const word = words[index];
     const [, attached] = /^(?:-t|--target=)(\d+)$/.exec(word) ?? [];
-    if (word === "-t" || word === "--target") target = words[++at];
+    if (word === "-t" || word === "--target") target = words[++index];
     else if (attached !== undefined) target = attached;
     else if (NAMESPACE.test(word)) {
       const mountFile = /^--mount=(.*)$/s.exec(word)?.[1];
@@ -27,8 +27,8 @@ function read(words: readonly string[]): NsenterOptions {
       entersMounts ||= /^-[a-zA-Z]*[ma]/.test(word) || /^--(?:mount|all)\b/.test(word);
     } else break;
   }
-  if (words[at] === "--") at++;
-  return { file: entersMounts ? (file ?? `/proc/${target ?? "self"}/ns/mnt`) : undefined, command: words.slice(at) };
+  if (words[index] === "--") index++;
+  return { file: entersMounts ? (file ?? `/proc/${target ?? "self"}/ns/mnt`) : undefined, command: words.slice(index) };
 }
 
 export const nsenter: Program = async (process) => {

@@ -23,31 +23,33 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
     regex.test(toBinaryString(options.has("f") ? commandOf(info) : shortName(info))) &&
     (user === undefined || info.uid === uid) &&
     (!options.has("P") || info.parent === Number(options.value("P")));
-  const all = process.machine
+  const matching = process.machine
     .processes()
     .filter((info) => info.pid !== process.pid && matches(info) !== options.has("v"));
-  if (options.has("n")) return all.slice(-1);
-  return options.has("o") ? all.slice(0, 1) : all;
+  if (options.has("n")) return matching.slice(-1);
+  return options.has("o") ? matching.slice(0, 1) : matching;
 }
 
 export const pgrep: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const all = findProcesses(process, options);
+  const matching = findProcesses(process, options);
   const line = (info: ProcessInfo): string => {
     if (options.has("a") || (options.has("l") && options.has("f"))) return `${info.pid} ${commandOf(info)}`;
     return options.has("l") ? `${info.pid} ${shortName(info)}` : `${info.pid}`;
   };
-  await process.stdout.write(options.has("c") ? `${all.length}\n` : all.map((info) => `${line(info)}\n`).join(""));
-  return all.length > 0 ? 0 : 1;
+  await process.stdout.write(
+    options.has("c") ? `${matching.length}\n` : matching.map((info) => `${line(info)}\n`).join(""),
+  );
+  return matching.length > 0 ? 0 : 1;
 };
 
 export const pkill: Program = async (process) => {
   const [name, first = "", ...rest] = process.args;
-  const named = /^-(?:\d+|[A-Z][A-Z0-9]+)$/.test(first) ? parseSignal(first.slice(1)) : undefined;
-  const options = readOptions(named ? [name, ...rest] : process.args, OPTIONS);
-  const signal = named ?? parseSignal(options.value("s") ?? "TERM");
+  const signalArg = /^-(?:\d+|[A-Z][A-Z0-9]+)$/.test(first) ? parseSignal(first.slice(1)) : undefined;
+  const options = readOptions(signalArg ? [name, ...rest] : process.args, OPTIONS);
+  const signal = signalArg ?? parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
-  const all = findProcesses(process, options);
-  for (const { pid } of all) process.machine.signal(pid, signal);
-  return all.length > 0 ? 0 : 1;
+  const matching = findProcesses(process, options);
+  for (const { pid } of matching) process.machine.signal(pid, signal);
+  return matching.length > 0 ? 0 : 1;
 };

@@ -58,9 +58,9 @@ export const ping: Program = async (process) => {
       stopped,
     ]);
   const lost = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
-  const times = received > 0 ? `round-trip min/avg/max = ${MS}/${MS}/${MS} ms\n` : "";
+  const roundTripLine = received > 0 ? `round-trip min/avg/max = ${MS}/${MS}/${MS} ms\n` : "";
   await process.stdout.write(
-    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lost}% packet loss\n${times}`,
+    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lost}% packet loss\n${roundTripLine}`,
   );
   return received > 0 ? 0 : 1;
 };

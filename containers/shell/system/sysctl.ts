@@ -34,8 +34,8 @@ export const sysctl: Program = async (process) => {
     );
   let code = 0;
   for (const word of words) {
-    const [written, value] = word.split(/=(.*)/s, 2);
-    const name = written.replaceAll("/", ".");
+    const [typedName, value] = word.split(/=(.*)/s, 2);
+    const name = typedName.replaceAll("/", ".");
     try {
       if (files.kind(pathOf(name)) !== "file") throw new SystemError("ENOENT");
       if (value !== undefined) files.write(pathOf(name), `${value}\n`);

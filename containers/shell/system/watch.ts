@@ -48,7 +48,7 @@ class WatchScreen implements FullScreen {
 
   render({ columns, rows }: WindowSize): ScreenFrame {
     const head = this.title === undefined ? [] : [this.formatTitle(columns, this.title), ""];
-    const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
+    const visibleLines = this.lines.slice(0, rows - head.length).map((line, i) => {
       const old = this.previousLines?.[i] ?? "";
       const isMarked =
         this.highlightsChanges && this.previousLines
@@ -56,15 +56,15 @@ class WatchScreen implements FullScreen {
           : undefined;
       return renderRow(line, { from: 0, width: columns, tab: TAB, ...(isMarked ? { isMarked } : {}) });
     });
-    return { rows: [...head, ...shown], cursor: [rows - 1, columns - 1] };
+    return { rows: [...head, ...visibleLines], cursor: [rows - 1, columns - 1] };
   }
 
   private formatTitle(columns: number, title: string): string {
-    const room = columns - textWidth(this.date);
-    const left = textWidth(title) < room ? title : `${prefixWithin(title, Math.max(0, room - 4))}...`;
-    return room < 10
+    const freeColumns = columns - textWidth(this.date);
+    const left = textWidth(title) < freeColumns ? title : `${prefixWithin(title, Math.max(0, freeColumns - 4))}...`;
+    return freeColumns < 10
       ? prefixWithin(title, columns)
-      : `${left}${" ".repeat(Math.max(1, room - textWidth(left)))}${this.date}`;
+      : `${left}${" ".repeat(Math.max(1, freeColumns - textWidth(left)))}${this.date}`;
   }
 }
 

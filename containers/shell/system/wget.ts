@@ -28,8 +28,8 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, autho
   const file = options.value("post-file");
   const body = file === undefined ? options.value("post-data") : process.files.read(file);
   const userHeaders = options.values("header").map((line) => {
-    const at = line.indexOf(":");
-    return [line.slice(0, at), line.slice(at + 1).trim()] as const;
+    const index = line.indexOf(":");
+    return [line.slice(0, index), line.slice(index + 1).trim()] as const;
   });
   const bytes = body === undefined ? undefined : Buffer.from(body);
   const defaultHeaders = {

@@ -20,7 +20,7 @@ export interface FullScreen {
   press(key: string, text?: string): void;
   render(size: WindowSize): ScreenFrame;
   /** Receives a redraw function, for changes that are not caused by a key. */
-  attach?(show: () => void): void;
+  attach?(redraw: () => void): void;
 }
 
 /** The escape sequences and text that update the screen from one frame to the next. */
@@ -73,16 +73,16 @@ export async function runFullScreen(
   };
   terminal.raw = true;
   let hasExited = false;
-  const show = (): void => {
+  const redraw = (): void => {
     if (!hasExited) sink.put(encode(renderChanges()), () => {});
   };
   terminal.redraw = () => {
     lastFrame = undefined;
-    show();
+    redraw();
   };
   try {
     await write(`\x1b[?1049h${BRACKETED_PASTE.on}${renderChanges()}`);
-    screen.attach?.(show);
+    screen.attach?.(redraw);
     while (screen.status === undefined) {
       const key = await keys.next();
       if (!key) return 1;

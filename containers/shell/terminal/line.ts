@@ -75,10 +75,10 @@ export class LineEditor {
     });
   }
 
-  moveBy(by: number): string {
+  moveBy(delta: number): string {
     // Skip combining characters, which belong to the preceding character.
-    let to = this.cursor + by;
-    while (to > 0 && to < this.chars.length && charWidth(this.chars[to]) === 0) to += Math.sign(by);
+    let to = this.cursor + delta;
+    while (to > 0 && to < this.chars.length && charWidth(this.chars[to]) === 0) to += Math.sign(delta);
     return this.move(to);
   }
 
@@ -105,20 +105,20 @@ export class LineEditor {
   wordLength(isForward: boolean, endsOnlyAtSpace = false): number {
     const isPart = (char: string | undefined): boolean =>
       char !== undefined && (endsOnlyAtSpace ? !/\s/.test(char) : WORD.test(char));
-    const by = isForward ? 1 : -1;
-    let at = isForward ? this.cursor : this.cursor - 1;
-    while (at >= 0 && at < this.chars.length && !isPart(this.chars[at])) at += by;
-    while (isPart(this.chars[at])) at += by;
-    return isForward ? at - this.cursor : this.cursor - at - 1;
+    const direction = isForward ? 1 : -1;
+    let index = isForward ? this.cursor : this.cursor - 1;
+    while (index >= 0 && index < this.chars.length && !isPart(this.chars[index])) index += direction;
+    while (isPart(this.chars[index])) index += direction;
+    return isForward ? index - this.cursor : this.cursor - index - 1;
   }
 
   /** Exchanges the characters around the cursor. */
   transposeChars(): string {
     if (this.cursor === 0 || this.chars.length < 2) return "";
-    const at = Math.min(this.cursor, this.chars.length - 1);
+    const index = Math.min(this.cursor, this.chars.length - 1);
     return this.updateAndRedraw(() => {
-      [this.chars[at - 1], this.chars[at]] = [this.chars[at], this.chars[at - 1]];
-      this.cursor = at + 1;
+      [this.chars[index - 1], this.chars[index]] = [this.chars[index], this.chars[index - 1]];
+      this.cursor = index + 1;
     });
   }
 

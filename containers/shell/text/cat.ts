@@ -24,7 +24,7 @@ async function printFormatted(
   has: (letter: string) => boolean,
 ): Promise<number> {
   const output = new BufferedOutput(process.stdout);
-  const ends = has("e") || has("E") || has("A");
+  const showsLineEnds = has("e") || has("E") || has("A");
   const tabs = has("t") || has("T") || has("A");
   const isVisible = has("v") || has("e") || has("t") || has("A");
   let number = 0;
@@ -37,7 +37,7 @@ async function printFormatted(
         const prefix = has("b") ? line !== "" : has("n");
         const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
         await output.add(
-          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${endsWithNewline ? `${ends ? "$" : ""}\n` : ""}`,
+          `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${endsWithNewline ? `${showsLineEnds ? "$" : ""}\n` : ""}`,
         );
       }
       await output.flush();

@@ -17,7 +17,7 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
     for await (const _ of takeBytes(input, parseCount(skips[i] ?? "0")));
     inputs.push(input);
   }
-  let at = 0;
+  let index = 0;
   let line = 1;
   let code = 0;
   let left = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
@@ -32,14 +32,14 @@ export const cmp: Program = withErrorExitCode(2, async (process) => {
     await process.turn();
     const length = Math.min(first.length, second.length, left);
     for (let i = 0; i < length; i++) {
-      at++;
+      index++;
       if (first[i] !== second[i]) {
         code = 1;
         if (!isSilent && !isList)
-          await process.stdout.write(`${leftPath} ${rightPath} differ: char ${at}, line ${line}\n`);
+          await process.stdout.write(`${leftPath} ${rightPath} differ: char ${index}, line ${line}\n`);
         if (!isList) return 1;
         const [a, b] = [first[i], second[i]].map((byte) => byte.toString(8).padStart(3));
-        await process.stdout.write(`${at} ${a} ${b}\n`);
+        await process.stdout.write(`${index} ${a} ${b}\n`);
       }
       if (first[i] === 10) line++;
     }

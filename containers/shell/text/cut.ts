@@ -20,10 +20,10 @@ function parseRanges(text: string): readonly CutRange[] {
 
 /** The indexes that the ranges select among `count` items, in input order or in list order. */
 function selectIndexes(ranges: readonly CutRange[], count: number, isOrdered: boolean, isInverse: boolean): number[] {
-  const all = Array.from({ length: count }, (_, i) => i);
+  const indexes = Array.from({ length: count }, (_, i) => i);
   const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
-  if (!isOrdered) return all.filter((i) => isIn(i) !== isInverse);
-  return ranges.flatMap(([first, last]) => all.slice(first - 1, last));
+  if (!isOrdered) return indexes.filter((i) => isIn(i) !== isInverse);
+  return ranges.flatMap(([first, last]) => indexes.slice(first - 1, last));
 }
 
 export const cut: Program = async (process) => {

@@ -4,9 +4,9 @@ import { mapLines } from "./bytes.js";
 import { checkedWidth, parseCount } from "./numbers.js";
 
 const tabCommand =
-  (known: string, change: (line: string, stop: number, has: (letter: string) => boolean) => string): Program =>
+  (optionSpec: string, change: (line: string, stop: number, has: (letter: string) => boolean) => string): Program =>
   (process) => {
-    const options = readOptions(process.args, known);
+    const options = readOptions(process.args, optionSpec);
     const stop = checkedWidth(parseCount(options.value("t") ?? "8")) || 8;
     return mapLines(process, options.rest, (line) => change(line, stop, options.has));
   };
@@ -25,13 +25,13 @@ export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, stop, ha
   let text = "";
   let column = 0;
   let blanks = 0;
-  for (let at = 0; at < line.length; at++) {
-    const char = line[at];
+  for (let index = 0; index < line.length; index++) {
+    const char = line[index];
     if (char !== " " && char !== "\t") {
       text += " ".repeat(blanks) + char;
       blanks = 0;
       column++;
-      if (!isAll) return text + line.slice(at + 1);
+      if (!isAll) return text + line.slice(index + 1);
       continue;
     }
     const next = char === "\t" ? column - (column % stop) + stop : column + 1;

@@ -46,25 +46,25 @@ function combine(operator: string, left: string, right: string): string {
 
 /** Parses and evaluates an expression, whose parts are words. */
 class ExprEvaluator {
-  private at = 0;
+  private position = 0;
 
   constructor(private readonly words: readonly string[]) {}
 
   value(): string {
     const value = this.expression();
-    if (this.at < this.words.length) throw new CommandError("syntax error");
+    if (this.position < this.words.length) throw new CommandError("syntax error");
     return value;
   }
 
   private next(): string {
-    const word = this.words[this.at++];
+    const word = this.words[this.position++];
     if (word === undefined) throw new CommandError("syntax error");
     return word;
   }
 
   private expression(): string {
     return parseBinaryOperators(LEVELS, {
-      acceptOperator: (operators) => (operators.includes(this.words[this.at]) ? this.next() : undefined),
+      acceptOperator: (operators) => (operators.includes(this.words[this.position]) ? this.next() : undefined),
       parseOperand: () => this.simple(),
       createNode: combine,
     });

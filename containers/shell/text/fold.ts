@@ -9,11 +9,11 @@ export const fold: Program = async (process) => {
   /** Finds where to wrap the part of `line` that starts at `from`. */
   const endOf = (line: string, from: number): number => {
     let column = 0;
-    for (let at = from; at < line.length; at++) {
-      column += line[at] === "\t" && !options.has("b") ? 8 - (column % 8) : 1;
+    for (let index = from; index < line.length; index++) {
+      column += line[index] === "\t" && !options.has("b") ? 8 - (column % 8) : 1;
       if (column <= width) continue;
-      const space = options.has("s") ? line.lastIndexOf(" ", at - 1) + 1 : 0;
-      return Math.max(space > from ? space : at, from + 1);
+      const space = options.has("s") ? line.lastIndexOf(" ", index - 1) + 1 : 0;
+      return Math.max(space > from ? space : index, from + 1);
     }
     return line.length;
   };

@@ -18,8 +18,8 @@ function formatGeneral(value: number, precision: number, keepsZeros: boolean): s
     ? value.toFixed(Math.min(100, Math.max(0, digits - 1 - exponent)))
     : value.toExponential(digits - 1);
   const [mantissa, power] = text.split("e");
-  const short = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
-  return power === undefined ? short : `${short}e${formatExponent(power)}`;
+  const trimmed = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
+  return power === undefined ? trimmed : `${trimmed}e${formatExponent(power)}`;
 }
 
 /** The exponent, with at least two digits. */
@@ -30,13 +30,15 @@ function formatInteger(value: bigint, type: string, precision: number | undefine
   return (isAlternateForm && value !== 0n ? (PREFIXES[type] ?? "") : "") + digits;
 }
 
-function formatFloat(value: number, type: string, places: number, isAlternateForm: boolean): string {
+function formatFloat(value: number, type: string, decimals: number, isAlternateForm: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
   // toFixed writes large numbers with an exponent
   if (type === "f")
-    return value >= 1e21 ? `${BigInt(value)}${places > 0 ? `.${"0".repeat(places)}` : ""}` : value.toFixed(places);
-  if (type !== "e") return formatGeneral(value, places, isAlternateForm);
-  const [mantissa, power] = value.toExponential(places).split("e");
+    return value >= 1e21
+      ? `${BigInt(value)}${decimals > 0 ? `.${"0".repeat(decimals)}` : ""}`
+      : value.toFixed(decimals);
+  if (type !== "e") return formatGeneral(value, decimals, isAlternateForm);
+  const [mantissa, power] = value.toExponential(decimals).split("e");
   return `${mantissa}e${formatExponent(power)}`;
 }
 
@@ -51,7 +53,7 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
 export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();
-    const places = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
+    const decimals = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
     const isInteger = Object.hasOwn(BASES, type);
     const isSigned = !"uox".includes(type);
     const isAlternateForm = flags.includes("#");
@@ -65,14 +67,14 @@ export function formatNumber(format: string, value: number | bigint): string {
       text = formatInteger(
         isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number,
         type,
-        places,
+        decimals,
         isAlternateForm,
       );
-      if (places !== undefined) padFlags = flags.replaceAll("0", "");
+      if (decimals !== undefined) padFlags = flags.replaceAll("0", "");
     } else {
       const number = Number(value);
       isNegative = number < 0 || Object.is(number, -0);
-      text = formatFloat(Math.abs(number), type, Math.min(100, places ?? 6), isAlternateForm);
+      text = formatFloat(Math.abs(number), type, Math.min(100, decimals ?? 6), isAlternateForm);
       if (!Number.isFinite(number)) padFlags = flags.replaceAll("0", "");
     }
     const sign = isNegative ? "-" : !isSigned ? "" : flags.includes("+") ? "+" : flags.includes(" ") ? " " : "";

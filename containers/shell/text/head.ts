@@ -8,12 +8,12 @@ const END = 10;
 
 /** The offset at the end of the first `lines` lines, or undefined if there are fewer. */
 function endOf(bytes: Uint8Array, lines: number): number | undefined {
-  let at = 0;
+  let index = 0;
   for (let left = lines; left > 0; left--) {
-    at = bytes.indexOf(END, at) + 1;
-    if (at === 0) return undefined;
+    index = bytes.indexOf(END, index) + 1;
+    if (index === 0) return undefined;
   }
-  return at;
+  return index;
 }
 
 /** Prints the first lines or bytes, and leaves the rest for the next reader. */

@@ -45,11 +45,11 @@ export const join: Program = async (process) => {
   const output = new BufferedOutput(process.stdout);
   const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
     const key = (left ?? right)?.key ?? "";
-    const others = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
+    const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== fields[i]) ?? []);
     const chosen = list?.map((name) =>
       name === "0" ? key : ([left, right][Number(name[0]) - 1]?.fields[Number(name.slice(2)) - 1] ?? empty),
     );
-    await output.add(`${(chosen ?? [key, ...others]).join(separator ?? " ")}\n`);
+    await output.add(`${(chosen ?? [key, ...otherFields]).join(separator ?? " ")}\n`);
   };
   let [a, b]: (JoinRow[] | undefined)[] = [(await first.next()).value, (await second.next()).value];
   while (a || b) {

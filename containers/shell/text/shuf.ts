@@ -36,9 +36,9 @@ export const shuf: Program = async (process) => {
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
   for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
-    const at = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
-    const line = lines[at];
-    if (!options.has("r")) [lines[at], lines[i]] = [lines[i], line];
+    const index = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
+    const line = lines[index];
+    if (!options.has("r")) [lines[index], lines[i]] = [lines[i], line];
     await output.add(line + end);
     if (i % 4096 === 0) await process.turn();
   }

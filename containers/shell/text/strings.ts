@@ -14,7 +14,7 @@ export const strings: Program = (process) => {
   const output = new BufferedOutput(process.stdout);
   return eachFile(process, options.rest, async (input, path) => {
     let text = "";
-    let at = 0;
+    let index = 0;
     let start = 0;
     let isShown = false;
     const begin = (): string =>
@@ -22,9 +22,9 @@ export const strings: Program = (process) => {
       (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       for (const byte of bytes) {
-        at++;
+        index++;
         if ((byte >= 32 && byte < 127) || byte === 9) {
-          if (text === "" && !isShown) start = at - 1;
+          if (text === "" && !isShown) start = index - 1;
           text += String.fromCharCode(byte);
           if (text.length < min && !isShown) continue;
           // Write the string as it grows, so that a long one is not buffered.

@@ -29,17 +29,17 @@ interface TailFile {
 async function printFrom(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
   let skip = Math.max(0, amount - 1);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    let at = 0;
+    let index = 0;
     if (inBytes) {
-      at = Math.min(skip, bytes.length);
-      skip -= at;
+      index = Math.min(skip, bytes.length);
+      skip -= index;
     } else
-      for (; skip > 0 && at < bytes.length; skip--) {
-        const end = bytes.indexOf(NEWLINE, at);
-        at = end < 0 ? bytes.length : end + 1;
+      for (; skip > 0 && index < bytes.length; skip--) {
+        const end = bytes.indexOf(NEWLINE, index);
+        index = end < 0 ? bytes.length : end + 1;
         if (end < 0) break;
       }
-    if (at < bytes.length) await process.stdout.write(bytes.subarray(at));
+    if (index < bytes.length) await process.stdout.write(bytes.subarray(index));
   }
 }
 
@@ -63,10 +63,11 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
   memory.free();
   const rest = Buffer.concat(chunks.map((chunk) => chunk.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
-  let at = rest.length;
+  let index = rest.length;
   // the newline at the end of the last line starts no new line
-  for (let left = amount; left > 0 && at > 0; left--) at = at < 2 ? 0 : rest.lastIndexOf(NEWLINE, at - 2) + 1;
-  if (at < rest.length) await process.stdout.write(rest.subarray(at));
+  for (let left = amount; left > 0 && index > 0; left--)
+    index = index < 2 ? 0 : rest.lastIndexOf(NEWLINE, index - 2) + 1;
+  if (index < rest.length) await process.stdout.write(rest.subarray(index));
 }
 
 function openRegularFile(process: Process, path: string): Handle | undefined {

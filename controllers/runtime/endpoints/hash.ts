@@ -7,9 +7,9 @@ const MASK = (1n << 128n) - 1n;
 
 /** FNV-1a of 128 bits in hex (Go's fnv.New128a). Upstream sorts ports and subsets by it. */
 export function fnv128a(text: string): string {
-  let h = OFFSET;
-  for (const byte of Buffer.from(text, "utf8")) h = ((h ^ BigInt(byte)) * PRIME) & MASK;
-  return h.toString(16).padStart(32, "0");
+  let hash = OFFSET;
+  for (const byte of Buffer.from(text, "utf8")) hash = ((hash ^ BigInt(byte)) * PRIME) & MASK;
+  return hash.toString(16).padStart(32, "0");
 }
 
 /** A discovery/v1 EndpointPort. */

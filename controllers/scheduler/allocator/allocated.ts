@@ -77,17 +77,17 @@ export class AllocatedDevices {
 
   private count(
     { driver, pool, device, adminAccess, shareID, consumedCapacity = {} }: DeviceRequestAllocationResult,
-    by: 1 | -1,
+    delta: 1 | -1,
   ): void {
     // Admin access does not reserve the device.
     if (adminAccess) return;
     const id = deviceId(driver, pool, device);
     if (shareID) {
-      if (by > 0) this.shared.add(id, consumedCapacity);
+      if (delta > 0) this.shared.add(id, consumedCapacity);
       else this.shared.remove(id, consumedCapacity);
       return;
     }
-    const holders = (this.holders.get(id) ?? 0) + by;
+    const holders = (this.holders.get(id) ?? 0) + delta;
     if (holders > 0) this.holders.set(id, holders);
     else this.holders.delete(id);
   }

@@ -109,10 +109,10 @@ export class DeviceSearch {
     if (option.request.allocationMode !== "All") return option.request.count ?? 1;
     const unusable = this.pools.find(({ state }) => state !== "usable");
     if (unusable) {
-      const why = unusable.state === "incomplete" ? "being updated" : "invalid";
+      const poolProblem = unusable.state === "incomplete" ? "being updated" : "invalid";
       const pool = `${unusable.driver}/${unusable.name}`;
       throw new AllocationError(
-        `claim ${nameOfClaim(claim)}, request ${option.shortName}: asks for all devices, but resource pool ${pool} is currently ${why}`,
+        `claim ${nameOfClaim(claim)}, request ${option.shortName}: asks for all devices, but resource pool ${pool} is currently ${poolProblem}`,
       );
     }
     const devices = this.candidates.filter(
@@ -230,8 +230,10 @@ export class DeviceSearch {
       }
       rollBack();
       if (!this.allModeDevices.has(option)) return undefined;
-      const about = `claim ${nameOfClaim(claim)}, request ${option.shortName}`;
-      throw new AllocationError(`${about}: cannot add device ${id} because a claim constraint would not be satisfied`);
+      const requestLabel = `claim ${nameOfClaim(claim)}, request ${option.shortName}`;
+      throw new AllocationError(
+        `${requestLabel}: cannot add device ${id} because a claim constraint would not be satisfied`,
+      );
     }
     if (isShared) {
       this.shared.add(id, consumed);

@@ -109,7 +109,7 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
     const taints = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
     const inUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();
 
-    const stops = [
+    const cleanups = [
       ctx.journal.source("external-attacher", ({ kind, name }) =>
         (kind === "PersistentVolume" ? attachments.byIndex(BY_VOLUME, name) : []).flatMap(({ spec, status }) =>
           status?.attachError ? [explainAttachFailure(name, spec.nodeName, status.attachError.message ?? "")] : [],
@@ -168,6 +168,6 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
         },
       }),
     ];
-    return stoppable(...stops, volumeQueue.stop, nodeQueue.stop, attachQueue.stop, releaseQueue.stop);
+    return stoppable(...cleanups, volumeQueue.stop, nodeQueue.stop, attachQueue.stop, releaseQueue.stop);
   },
 });

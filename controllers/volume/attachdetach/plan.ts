@@ -77,14 +77,14 @@ function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly 
     .map((user) => user.metadata.name);
   const foreignCount = users.length - local.length;
   const elsewhere = `${foreignCount} pod(s) in different namespaces`;
-  let why = features.WaitingForDetachEvent
+  let message = features.WaitingForDetachEvent
     ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
     : "Volume is already exclusively attached to one node and can't be attached to another";
   if (local.length)
-    why = `Volume is already used by pod(s) ${local.join(", ")}${foreignCount ? ` and ${elsewhere}` : ""}`;
-  else if (foreignCount) why = `Volume is already used by ${elsewhere}`;
+    message = `Volume is already used by pod(s) ${local.join(", ")}${foreignCount ? ` and ${elsewhere}` : ""}`;
+  else if (foreignCount) message = `Volume is already used by ${elsewhere}`;
   const prefix = features.WaitingForDetachEvent ? "Waiting for detach" : "Multi-Attach error";
-  return `${prefix} for volume "${volume.metadata.name}" ${why}`;
+  return `${prefix} for volume "${volume.metadata.name}" ${message}`;
 }
 
 /** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
@@ -112,16 +112,16 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     podsByNode.set(node, [...(podsByNode.get(node) ?? []), pod]);
   }
   const detach: VolumeAttachment[] = [];
-  let again: number | undefined;
+  let retryAfterMs: number | undefined;
   for (const attachment of attachments) {
     if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
     const wait = detachDelay(attachment, input);
     if (wait === 0) detach.push(attachment);
-    else if (wait !== undefined) again = Math.min(again ?? wait, wait);
+    else if (wait !== undefined) retryAfterMs = Math.min(retryAfterMs ?? wait, wait);
   }
   const attachmentByNode = new Map(attachments.map((attachment) => [attachment.spec.nodeName, attachment]));
   const missing = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
-  const plan = { detach, blocked: [], ...(again === undefined ? {} : { again }) };
+  const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { again: retryAfterMs }) };
   if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
   if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.

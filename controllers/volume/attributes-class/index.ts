@@ -71,7 +71,7 @@ export const attributesClassProtectionController: Controller = {
     const enqueueAll = (names: readonly string[]): void => {
       for (const name of names) queue.add(name);
     };
-    const stops = [
+    const cleanups = [
       classes.handle({ add: enqueue, update: enqueue }),
       claims.handle({
         update: (current, old) => enqueueAll(claimClasses(old).filter((name) => !claimClasses(current).includes(name))),
@@ -83,6 +83,6 @@ export const attributesClassProtectionController: Controller = {
         delete: (old) => enqueueAll(volumeClasses(old)),
       }),
     ];
-    return stoppable(...stops, queue.stop);
+    return stoppable(...cleanups, queue.stop);
   },
 };

@@ -104,14 +104,14 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
   const volume = input.volume(wanted);
   if (!volume) return { do: "pending" };
   if (!volume.spec.claimRef) {
-    const why = volumeMismatch(volume, claim);
-    if (why === undefined) return { do: "bind", volume };
+    const mismatch = volumeMismatch(volume, claim);
+    if (mismatch === undefined) return { do: "bind", volume };
     return {
       do: "pending",
       note: {
         type: "Warning",
         reason: "VolumeMismatch",
-        message: `Cannot bind to requested volume "${volume.metadata.name}": ${why}`,
+        message: `Cannot bind to requested volume "${volume.metadata.name}": ${mismatch}`,
       },
     };
   }

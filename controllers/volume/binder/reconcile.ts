@@ -353,7 +353,7 @@ export class Binder {
     if (!provisioner && volume.spec.csi) return;
     const plugin = provisioner ? (provisioner === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
     if (!plugin?.deletes) {
-      const why = provisioner
+      const message = provisioner
         ? `no volume plugin matched name: ${provisioner}`
         : plugin
           ? "no deletable volume plugin matched"
@@ -361,7 +361,7 @@ export class Binder {
       return this.markFailed(
         volume,
         "VolumeFailedDelete",
-        provisioner ? why : `error getting deleter volume plugin for volume "${name}": ${why}`,
+        provisioner ? message : `error getting deleter volume plugin for volume "${name}": ${message}`,
       );
     }
     // Decides again from the latest objects, as a claim may have come back meanwhile.

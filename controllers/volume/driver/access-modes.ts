@@ -24,11 +24,11 @@ export type AccessRule = (capability: VolumeCapability, request: ProvisionReques
 export function validateAccessModes(rule: AccessRule, request: ProvisionRequest): string | undefined {
   const { accessModes = [], volumeMode } = request.claim.spec;
   for (const [index, name] of accessModes.entries()) {
-    const why = rule(
+    const problem = rule(
       { mode: CSI_MODES[name] ?? "SINGLE_NODE_WRITER", isBlock: volumeMode === "Block", index },
       request,
     );
-    if (why !== undefined) return why;
+    if (problem !== undefined) return problem;
   }
   return undefined;
 }

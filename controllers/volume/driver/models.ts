@@ -202,11 +202,11 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
 }
 
 /** Throws for unknown parameters and for invalid integers. */
-function checkParameters(known: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
-  const unknown = Object.keys(parameters).filter((key) => !(key in known));
+function checkParameters(supported: Readonly<Record<string, string | undefined>>, parameters: Parameters): void {
+  const unknown = Object.keys(parameters).filter((key) => !(key in supported));
   if (unknown.length) throw new DriverError("InvalidArgument", `invalid parameters: [${unknown.sort().join(" ")}]`);
   for (const [key, value] of Object.entries(parameters)) {
-    const displayName = known[key];
+    const displayName = supported[key];
     if (displayName && !/^[+-]?\d+$/.test(value))
       throw new DriverError("InvalidArgument", `Could not parse ${displayName}: ${JSON.stringify(value)}`);
   }

@@ -67,8 +67,9 @@ function mergeConditions(
     condition: PersistentVolumeClaimCondition,
     before?: PersistentVolumeClaimCondition,
   ): PersistentVolumeClaimCondition => {
-    const same = before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
-    return { ...condition, lastTransitionTime: same ? before.lastTransitionTime : condition.lastProbeTime };
+    const isUnchanged =
+      before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
+    return { ...condition, lastTransitionTime: isUnchanged ? before.lastTransitionTime : condition.lastProbeTime };
   };
   const kept = old.map((before) => {
     const condition = updates.find((candidate) => candidate.type === before.type);
@@ -105,14 +106,14 @@ export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: 
 /** Records a driver error in the claim's status. Only an invalid argument makes the request infeasible. */
 export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, time: string): PersistentVolumeClaim {
   const target = claim.status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? "";
-  const how = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
+  const outcome = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
   return withClaimStatus(claim, {
     modifyVolumeStatus: {
       ...claim.status?.modifyVolumeStatus,
       status: error.code === "InvalidArgument" ? "Infeasible" : "InProgress",
     },
     conditions: mergeConditions(claim.status?.conditions, [
-      modifying(time, `Modifying volume to "${target}" ${how}`),
+      modifying(time, `Modifying volume to "${target}" ${outcome}`),
       {
         type: "ModifyVolumeError",
         status: "True",

@@ -49,22 +49,24 @@ export interface SidecarParameters {
 }
 
 /** Source: verifyAndGetSecretNameAndNamespaceTemplate. */
-function findTemplates(use: SecretUse, parameters: Parameters): SecretName | undefined {
+function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName | undefined {
   const [names, namespaces] = ["Name", "Namespace"].map((part) =>
     [
-      `${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`,
-      ...(DEPRECATED.includes(use) ? [`csi${use}Secret${part}`] : []),
+      `${PREFIX}${SECRET_USES[purpose]}secret-${part.toLowerCase()}`,
+      ...(DEPRECATED.includes(purpose) ? [`csi${purpose}Secret${part}`] : []),
     ].flatMap((key) => parameters[key] ?? []),
   );
   const invalid = (why: string): Error =>
-    new Error(`failed to get ${use === "Default" ? "default " : ""}name and namespace template from params: ${why}`);
+    new Error(
+      `failed to get ${purpose === "Default" ? "default " : ""}name and namespace template from params: ${why}`,
+    );
   if (names.length > 1 || namespaces.length > 1)
-    throw invalid(`${use} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
+    throw invalid(`${purpose} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
   if (names.length !== namespaces.length)
-    throw invalid(`either name and namespace for ${use} secrets specified, Both must be specified`);
+    throw invalid(`either name and namespace for ${purpose} secrets specified, Both must be specified`);
   if (names.length === 0) return undefined;
   if (!names[0] || !namespaces[0])
-    throw invalid(`${use} secrets specified in parameters but value of either namespace or name is empty`);
+    throw invalid(`${purpose} secrets specified in parameters but value of either namespace or name is empty`);
   return { name: names[0], namespace: namespaces[0] };
 }
 
@@ -89,12 +91,12 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
 }
 
 function findSecret(
-  use: SecretUse,
+  purpose: SecretUse,
   parameters: Parameters,
   volumeName: string,
   { metadata: { name = "", namespace = "", annotations = {} } }: PersistentVolumeClaim,
 ): SecretName | undefined {
-  const templates = findTemplates(use, parameters) ?? findTemplates("Default", parameters);
+  const templates = findTemplates(purpose, parameters) ?? findTemplates("Default", parameters);
   if (!templates) return undefined;
   // The author of a claim must not be able to choose the Secret's namespace.
   const trusted = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));

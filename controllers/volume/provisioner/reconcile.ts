@@ -211,9 +211,9 @@ export class ExternalProvisioner {
     recorder.event(asClaim(claim), "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${volumeName}`);
   }
 
-  private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, why: string, prefix = ""): void {
-    this.notes.record(keyOf(claim), [explainClaimFailure(claim, why)]);
-    this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${why}`);
+  private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, cause: string, prefix = ""): void {
+    this.notes.record(keyOf(claim), [explainClaimFailure(claim, cause)]);
+    this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${cause}`);
   }
 
   /** Removes a selected node that does not exist, so that the scheduler chooses again. Source: rescheduleProvisioning. */

@@ -63,10 +63,10 @@ export function moveToSource(
 ): Node | undefined {
   if (!source || !("volume" in source) || !chosen) return chosen;
   const terms = allowedTerms(storageClass);
-  const fits = (node: Node): boolean =>
+  const matchesNode = (node: Node): boolean =>
     volumeFitsNode(source.volume, node.metadata.labels ?? {}) &&
     (terms.length === 0 || terms.some((term) => matches(node, term)));
-  const compatible = fits(chosen) ? chosen : nodes().find(fits);
+  const compatible = matchesNode(chosen) ? chosen : nodes().find(matchesNode);
   if (compatible) return compatible;
   throw new DriverError("ResourceExhausted", "Cannot provision clone with the specified topology constraints");
 }

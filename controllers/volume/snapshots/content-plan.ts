@@ -58,10 +58,10 @@ export function planContentStep(
   }
   if (volumeHandle === undefined) return { do: "nothing" };
   if (snapshotClass) return planCreateSnapshot(volumeHandle, snapshotClass.parameters ?? {});
-  const why = unknown ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
+  const message = unknown ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
   return {
     do: "fail",
-    error: `failed to get input parameters to create snapshot for content ${metadata.name}: ${JSON.stringify(why)}`,
+    error: `failed to get input parameters to create snapshot for content ${metadata.name}: ${JSON.stringify(message)}`,
   };
 }
 
@@ -75,8 +75,8 @@ function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<st
   const prefixed = Object.keys(parameters).filter((name) => name.startsWith(CSI_PREFIX));
   const unknown = prefixed.find((name) => !SIDECAR_PARAMETER.test(name));
   if (unknown !== undefined) {
-    const why = `found unknown parameter key "${unknown}" with reserved namespace ${CSI_PREFIX}`;
-    return { do: "fail", error: `failed to remove CSI Parameters of prefixed keys: ${why}` };
+    const message = `found unknown parameter key "${unknown}" with reserved namespace ${CSI_PREFIX}`;
+    return { do: "fail", error: `failed to remove CSI Parameters of prefixed keys: ${message}` };
   }
   return {
     do: "take",

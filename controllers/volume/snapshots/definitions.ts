@@ -28,12 +28,12 @@ const oneOf = (a: string, b: string): object =>
 const object = (
   description: string,
   properties: Readonly<Record<string, JsonSchema>>,
-  more: JsonSchema = {},
+  extraSchema: JsonSchema = {},
 ): JsonSchema => ({
   type: "object",
   description,
   properties,
-  ...more,
+  ...extraSchema,
 });
 
 const ERROR = object("The last error; absent after a success.", {

@@ -65,8 +65,8 @@ export class Snapshotter {
       case "find": {
         const found = await storage?.find(action.snapshotHandle);
         if (found) return this.markReady(content, found);
-        const why = `can not find snapshot for snapshotID ${action.snapshotHandle}`;
-        throw new Error(`failed to list snapshot for content ${content.metadata.name}: ${quote(why)}`);
+        const message = `can not find snapshot for snapshotID ${action.snapshotHandle}`;
+        throw new Error(`failed to list snapshot for content ${content.metadata.name}: ${quote(message)}`);
       }
       case "delete":
         await storage?.delete(action.snapshotHandle);
@@ -123,7 +123,7 @@ export class Snapshotter {
   }
 
   private recordWarning(content: VolumeSnapshotContent, reason: string, message: string): void {
-    const about = { ...content, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshotContent" };
-    this.ctx.recorder(`csi-snapshotter ${content.spec.driver}`).event(about, "Warning", reason, message);
+    const involvedObject = { ...content, apiVersion: `${SNAPSHOT_GROUP}/v1`, kind: "VolumeSnapshotContent" };
+    this.ctx.recorder(`csi-snapshotter ${content.spec.driver}`).event(involvedObject, "Warning", reason, message);
   }
 }

@@ -60,12 +60,12 @@ function followCnames(answers: readonly ResourceRecord[], from: string): string 
  * be lower case.
  */
 function answersQuestion(
-  { rcode, answers: all }: DnsAnswer,
+  { rcode, answers: allAnswers }: DnsAnswer,
   name: string,
   { type, class: queryClass }: DnsQuestion,
 ): boolean {
   if (rcode !== RCODE.NOERROR) return false;
-  const answers = all.filter((record) => queryClass === CLASS_ANY || (record.class ?? CLASS_IN) === queryClass);
+  const answers = allAnswers.filter((record) => queryClass === CLASS_ANY || (record.class ?? CLASS_IN) === queryClass);
   const hasRecord = (owner: string, wanted: (type: number) => boolean): boolean =>
     answers.some((record) => record.name.toLowerCase() === owner && wanted(typeOf(record.data)));
   if (type === ANY) return hasRecord(name, () => true);

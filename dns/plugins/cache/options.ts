@@ -90,8 +90,8 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   denial: (property, { denial }) => ({ denial: parseLimits(property, denial) }),
   prefetch(property) {
     const { line } = property;
-    const [times, within, percentage] = expectArgs(property, 1, 3);
-    const amount = parseIntArg(times, line);
+    const [amountArg, within, percentage] = expectArgs(property, 1, 3);
+    const amount = parseIntArg(amountArg, line);
     if (amount < 0) throw new CorefileError(line, `prefetch amount should be positive: ${amount}`);
     return {
       prefetch: {
@@ -103,13 +103,13 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
   serve_stale(property) {
     const { line } = property;
-    const [duration, mode = "immediate", ...more] = expectArgs(property, 0, 5);
+    const [duration, mode = "immediate", ...extraArgs] = expectArgs(property, 0, 5);
     const upTo = duration === undefined ? HOUR_MS : parseDurationArg(duration, line);
     if (upTo < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
     const refresh = mode.toLowerCase();
     if (refresh !== "immediate" && refresh !== "verify")
       throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refresh}`);
-    if (more.length > 0)
+    if (extraArgs.length > 0)
       throw new CorefileError(line, "serve_stale is supported with a duration and a mode, and no more");
     return { stale: { upTo, verify: refresh === "verify" } };
   },
@@ -126,10 +126,10 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
   },
   keepttl: (property) => ({ keepTtl: parseFlag(property) }),
   disable(property, before) {
-    const [which, ...zones] = requiredArgs(property);
-    if (which !== "success" && which !== "denial")
+    const [cacheType, ...zones] = requiredArgs(property);
+    if (cacheType !== "success" && cacheType !== "denial")
       throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
-    return { [which]: { ...before[which], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
+    return { [cacheType]: { ...before[cacheType], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
   },
 };
 

@@ -9,9 +9,9 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
   const typed = (type: string): Readonly<Record<string, string>> => ({ server, type, zones: labels.zones, view: "" });
   /** Looks a series up on first use only, because the lookup takes longer than answering a query. */
-  const lazily = (make: () => Counter): (() => Counter) => {
+  const lazily = (create: () => Counter): (() => Counter) => {
     let series: Counter | undefined;
-    return () => (series ??= make());
+    return () => (series ??= create());
   };
   const counter = (
     name: string,

@@ -4,7 +4,7 @@ import { typeName } from "../../wire/types.js";
 /** A `consolidate` rule. Errors that match its pattern are counted and logged as one line per period. */
 export interface Consolidation {
   readonly pattern: RegExp;
-  readonly written: string;
+  readonly patternText: string;
   readonly period: { readonly ms: number; readonly text: string };
   readonly level: DnsLogLevel;
   /** The first error is reported at once. */
@@ -25,7 +25,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
     const count = counts[i];
     counts[i] = 0;
     pendingFlushes.delete(i);
-    const { level, written, period, showFirst } = consolidations[i];
+    const { level, patternText: written, period, showFirst } = consolidations[i];
     if (count > 1 || !showFirst)
       print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
   };

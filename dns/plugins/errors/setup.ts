@@ -10,10 +10,10 @@ const MAX_REGEXP = 10_000;
 /** Parses `consolidate DURATION REGEXP [LEVEL] [show_first]`. */
 function parseConsolidation(property: CorefileDirective): Consolidation {
   const { line } = property;
-  const [duration, written, ...options] = expectArgs(property, 2, 4);
+  const [duration, patternText, ...options] = expectArgs(property, 2, 4);
   const ms = parseDurationArg(duration, line);
-  if (written.length > MAX_REGEXP)
-    throw new CorefileError(line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
+  if (patternText.length > MAX_REGEXP)
+    throw new CorefileError(line, `regex pattern too long: ${patternText.length} > ${MAX_REGEXP}`);
   let level: DnsLogLevel | undefined;
   let showFirst = false;
   for (const option of options) {
@@ -25,8 +25,8 @@ function parseConsolidation(property: CorefileDirective): Consolidation {
     else throw new CorefileError(line, `unknown option in consolidate: ${option}`);
   }
   return {
-    pattern: compileGoRegexp(written, line),
-    written,
+    pattern: compileGoRegexp(patternText, line),
+    patternText,
     period: { ms, text: duration },
     level: level ?? "error",
     showFirst,

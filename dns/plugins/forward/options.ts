@@ -188,8 +188,8 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
   if (transport !== "dns")
     throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
   if (rest === "") throw new Error(`invalid address: ${JSON.stringify(text)}`);
-  const [, bracketed, plain, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
-  const host = bracketed ?? plain ?? rest.replace(/^\[|\]$/g, "");
+  const [, bracketed, bareHost, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
+  const host = bracketed ?? bareHost ?? rest.replace(/^\[|\]$/g, "");
   if (isIP(host.replace(/%.*/, "")) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
   const file = path.resolve(folder, rest);
   try {
@@ -202,8 +202,8 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
 }
 
 function parseUpstreams(args: readonly string[], folder: string): UpstreamAddress[] {
-  const all = args.flatMap((arg) => parseUpstream(arg, folder));
-  const seen = new Map(all.map((endpoint) => [formatHostPort(endpoint), endpoint]));
+  const upstreams = args.flatMap((arg) => parseUpstream(arg, folder));
+  const seen = new Map(upstreams.map((endpoint) => [formatHostPort(endpoint), endpoint]));
   if (seen.size === 0) throw new Error("no valid upstream addresses found");
   if (seen.size > MAX_UPSTREAMS) throw new Error(`more than ${MAX_UPSTREAMS} TOs configured: ${seen.size}`);
   return [...seen.values()];

@@ -119,20 +119,20 @@ function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarg
   const targets: NameTarget[] = [];
   if (found.kind === "Headless" || host !== "") {
     for (const endpoint of zone.endpoints(namespace, service, host)) {
-      for (const p of endpoint.ports) {
-        if (matchesPort(p, port, protocol))
+      for (const endpointPort of endpoint.ports) {
+        if (matchesPort(endpointPort, port, protocol))
           targets.push(
             endpoint.address
-              ? { address: endpoint.address, host: `${endpoint.host}.${serviceName}`, port: p.port }
+              ? { address: endpoint.address, host: `${endpoint.host}.${serviceName}`, port: endpointPort.port }
               : { alias: endpoint.alias },
           );
       }
     }
     return targets.length ? targets : undefined;
   }
-  for (const p of found.ports) {
-    if (matchesPort(p, port, protocol))
-      for (const address of found.addresses) targets.push({ address, host: serviceName, port: p.port });
+  for (const endpointPort of found.ports) {
+    if (matchesPort(endpointPort, port, protocol))
+      for (const address of found.addresses) targets.push({ address, host: serviceName, port: endpointPort.port });
   }
   return targets.length ? targets : undefined;
 }
@@ -216,8 +216,8 @@ function addressRecords(
       records.push(record);
       continue;
     }
-    const more = addressRecords(next, family, zone, options, [...chain, alias]);
-    if (more?.length) records.push(record, ...more);
+    const aliasRecords = addressRecords(next, family, zone, options, [...chain, alias]);
+    if (aliasRecords?.length) records.push(record, ...aliasRecords);
   }
   return records;
 }

@@ -52,13 +52,13 @@ function parseSelector(text: string): Selector {
   return selector;
 }
 
-function parseLabelMatcher(property: CorefileDirective, what: string): (labels: ZoneLabels) => boolean {
+function parseLabelMatcher(property: CorefileDirective, description: string): (labels: ZoneLabels) => boolean {
   const text = requiredArgs(property).join(" ");
   return atLine(property.line, () => {
     try {
       return parseSelector(text).matches;
     } catch (error) {
-      throw new Error(`unable to parse ${what} value: '${text}': ${(error as Error).message}`);
+      throw new Error(`unable to parse ${description} value: '${text}': ${(error as Error).message}`);
     }
   });
 }

@@ -282,12 +282,12 @@ export class ClusterZone implements ZoneView {
     const key = keyOf(object);
     const slice = toSlice(object);
     const old = this.#slices.get(key);
-    const same = old?.service === slice.service && old.fingerprint === slice.fingerprint;
-    if (same && sameLabels(old.labels, slice.labels)) return;
+    const isUnchanged = old?.service === slice.service && old.fingerprint === slice.fingerprint;
+    if (isUnchanged && sameLabels(old.labels, slice.labels)) return;
     this.#slices.put(key, slice);
     this.#invalidateHosts(old);
     this.#invalidateHosts(slice);
-    if (same) this.generation++;
+    if (isUnchanged) this.generation++;
     else this.#touch();
   }
 
@@ -315,10 +315,10 @@ export class ClusterZone implements ZoneView {
     const addresses = ips.flatMap(({ ip }) => (ip ? [`${object.metadata.namespace}/${ip}`] : []));
     const labels: ZoneLabels = object.metadata.labels ?? {};
     const old = this.#pods.get(key);
-    const same = old?.addresses.join() === addresses.join();
-    if (same && sameLabels(old.labels, labels)) return;
+    const isUnchanged = old?.addresses.join() === addresses.join();
+    if (isUnchanged && sameLabels(old.labels, labels)) return;
     this.#pods.put(key, { addresses, labels });
-    if (same) this.generation++;
+    if (isUnchanged) this.generation++;
     else this.#touch();
   }
 
@@ -338,25 +338,30 @@ export class ClusterZone implements ZoneView {
     return this.#services.get(`${namespace}/${name}`);
   }
 
-  /** Returns a Service's endpoints. `by` selects which endpoint label is compared with `host`. */
-  endpoints(namespace: string, service: string, host = "", by: "host" | "podHost" = "host"): readonly ZoneEndpoint[] {
+  /** Returns a Service's endpoints. `hostField` selects which endpoint label is compared with `host`. */
+  endpoints(
+    namespace: string,
+    service: string,
+    host = "",
+    hostField: "host" | "podHost" = "host",
+  ): readonly ZoneEndpoint[] {
     const key = `${namespace}/${service}`;
-    let hosts = this.#hosts[by].get(key);
+    let hosts = this.#hosts[hostField].get(key);
     if (!hosts) {
-      hosts = this.#indexHosts(key, by);
+      hosts = this.#indexHosts(key, hostField);
       // unknown names are not stored, because clients could fill the memory with them
-      if (hosts.get("")?.length) this.#hosts[by].set(key, hosts);
+      if (hosts.get("")?.length) this.#hosts[hostField].set(key, hosts);
     }
     return hosts.get(host) ?? NONE;
   }
 
-  #indexHosts(key: string, by: "host" | "podHost"): Hosts {
+  #indexHosts(key: string, hostField: "host" | "podHost"): Hosts {
     const all: ZoneEndpoint[] = [];
     const hosts: Hosts = new Map([["", all]]);
     for (const { endpoints } of this.#slices.listGroup(key)) {
       for (const endpoint of endpoints) {
         all.push(endpoint);
-        const label = endpoint[by].toLowerCase();
+        const label = endpoint[hostField].toLowerCase();
         const list = hosts.get(label);
         if (list) list.push(endpoint);
         else hosts.set(label, [endpoint]);
@@ -369,13 +374,13 @@ export class ClusterZone implements ZoneView {
     return this.#services.listGroup(address);
   }
 
-  endpointsAt(address: string, by: "host" | "podHost" = "host"): readonly PlacedEndpoint[] {
+  endpointsAt(address: string, hostField: "host" | "podHost" = "host"): readonly PlacedEndpoint[] {
     const placed: PlacedEndpoint[] = [];
     for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
       // a slice without a service has no name
       if (service === "") continue;
       for (const endpoint of endpoints)
-        if (endpoint.address?.text === address) placed.push({ namespace, service, host: endpoint[by], labels });
+        if (endpoint.address?.text === address) placed.push({ namespace, service, host: endpoint[hostField], labels });
     }
     return placed;
   }

@@ -7,12 +7,12 @@ const isMail = ({ data }: ResourceRecord): boolean => data.type === TYPE.MX;
 
 /** Returns the items in random order. `random` must return a number in [0, 1). */
 function shuffle<T>(list: readonly T[], random: () => number): T[] {
-  const all = [...list];
-  for (let i = 0; i < all.length - 1; i++) {
-    const j = i + Math.floor(random() * (all.length - i));
-    [all[i], all[j]] = [all[j], all[i]];
+  const shuffled = [...list];
+  for (let i = 0; i < shuffled.length - 1; i++) {
+    const j = i + Math.floor(random() * (shuffled.length - i));
+    [shuffled[i], shuffled[j]] = [shuffled[j], shuffled[i]];
   }
-  return all;
+  return shuffled;
 }
 
 /**

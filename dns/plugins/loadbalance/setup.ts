@@ -6,11 +6,11 @@ import { loadbalance } from "./serve.js";
 /** Sets up the `loadbalance [round_robin]` directive. Source: CoreDNS plugin/loadbalance/setup.go. */
 export const setup: PluginSetup = (directive, _context, directives) => {
   requireOnce(directives);
-  const [policy = "round_robin", ...more] = directive.args;
+  const [policy = "round_robin", ...extraArgs] = directive.args;
   if (policy === "weighted")
     throw new CorefileError(directive.line, "the policy weighted is not supported; round_robin is");
   if (policy !== "round_robin") throw new CorefileError(directive.line, `unknown policy: ${policy}`);
-  if (more.length > 0) throw new CorefileError(directive.line, `unknown property for ${policy}`);
+  if (extraArgs.length > 0) throw new CorefileError(directive.line, `unknown property for ${policy}`);
   for (const line of blockProperties(directive)) {
     if (line.name === "prefer") throw new CorefileError(line.line, "prefer is not supported");
     throw unknownProperty(line);

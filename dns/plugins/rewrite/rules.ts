@@ -21,7 +21,7 @@ interface Rewritten extends Partial<RewriteQuestion> {
 /** Applies one `rewrite`; undefined if it does not match the question. */
 export interface RewriteRule {
   readonly stop: boolean;
-  rewrite(asked: RewriteQuestion): Rewritten | undefined;
+  rewrite(question: RewriteQuestion): Rewritten | undefined;
 }
 
 /** The replaced name without the trailing dot; the same name if there is no match. */

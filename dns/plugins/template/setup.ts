@@ -22,13 +22,16 @@ const parseAnswerTemplates = (property: CorefileDirective): AnswerTemplate[] =>
   });
 
 const parsePatterns = (property: CorefileDirective): Template["patterns"] =>
-  requiredArgs(property).map((written) => {
-    if (written.length > MAX_REGEXP)
-      throw new CorefileError(property.line, `regex pattern too long: ${written.length} > ${MAX_REGEXP}`);
+  requiredArgs(property).map((patternText) => {
+    if (patternText.length > MAX_REGEXP)
+      throw new CorefileError(property.line, `regex pattern too long: ${patternText.length} > ${MAX_REGEXP}`);
     try {
-      return { pattern: compileGoRegexp(written, property.line), source: written };
+      return { pattern: compileGoRegexp(patternText, property.line), source: patternText };
     } catch (error) {
-      throw new CorefileError(property.line, `could not parse regex: ${written}, ${(error as CorefileError).reason}`);
+      throw new CorefileError(
+        property.line,
+        `could not parse regex: ${patternText}, ${(error as CorefileError).reason}`,
+      );
     }
   });
 

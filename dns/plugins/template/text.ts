@@ -61,8 +61,8 @@ export function parseTemplate(template: string): AnswerTemplate {
     const left = /^-\s/.test(inner);
     const right = /\s-$/.test(inner);
     const before = rest.slice(0, start);
-    const plain = left ? before.trimEnd() : before;
-    parts.push(() => plain);
+    const literal = left ? before.trimEnd() : before;
+    parts.push(() => literal);
     rest = right ? rest.slice(end + 2).trimStart() : rest.slice(end + 2);
     const action = inner.slice(left ? 1 : 0, right ? -1 : undefined).trim();
     if (/^\/\*.*\*\/$/s.test(action)) continue;

@@ -12,8 +12,8 @@ export interface EnvFileValue {
 
 export function readEnvFileValue(content: string, key: string): EnvFileValue {
   const lines = content.replace(/\n$/, "").split(/\r?\n/);
-  const invalid = (line: number, why: string): EnvFileValue => ({
-    fault: `invalid environment variable format at line ${line}: ${why}`,
+  const invalid = (line: number, cause: string): EnvFileValue => ({
+    fault: `invalid environment variable format at line ${line}: ${cause}`,
   });
   for (let i = 0; i < lines.length; i++) {
     const line = lines[i].replace(/^[ \t]+/, "");

@@ -86,15 +86,15 @@ function resolvePidNamespace(
  * `snapshot` date from the container's start.
  */
 export function launchConfigOf(
-  c: ContainerRuntime,
+  containerRuntime: ContainerRuntime,
   container: Container,
   snapshot: StartSnapshot,
   podEnv: PodEnvironment,
 ): LaunchConfig {
   return {
     ...baseConfig({ ...snapshot, podEnv, container }),
-    processes: resolvePidNamespace(podEnv.pod(), c),
+    processes: resolvePidNamespace(podEnv.pod(), containerRuntime),
     // A resize can change the limits while the container runs.
-    limits: () => computeLimits(podEnv.pod(), c.spec, podEnv.node()),
+    limits: () => computeLimits(podEnv.pod(), containerRuntime.spec, podEnv.node()),
   };
 }

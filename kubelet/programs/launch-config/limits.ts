@@ -24,10 +24,11 @@ const milliCpuToShares = (millis: number): number => Math.min(262_144, Math.max(
 function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: number): number {
   if (spec.priorityClassName === "system-node-critical" || status?.qosClass === "Guaranteed") return -997;
   if (status?.qosClass === "BestEffort" || capacity === 0) return 1000;
-  const all = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
+  const longRunning = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
   // pod-level requests beyond those of the containers are shared equally
   const podLevelShare =
-    Math.max(0, memoryRequest(spec) - all.reduce((sum, container) => sum + memoryRequest(container), 0)) / all.length;
+    Math.max(0, memoryRequest(spec) - longRunning.reduce((sum, container) => sum + memoryRequest(container), 0)) /
+    longRunning.length;
   const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / capacity);
   const containerScore = score(memoryRequest(container));
   const adjusted =

@@ -68,13 +68,13 @@ export function mountPointErrorMessage(
   container: Container,
   podEnv: PodEnvironment,
   place: string,
-  why: string,
+  cause: string,
 ): string {
   const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
   const source = volume ? mountSourcePath(pod, container, index, volume, podEnv) : place;
   return createErrorMessage(
-    `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${why.toLowerCase()}`,
+    `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${cause.toLowerCase()}`,
   );
 }
 

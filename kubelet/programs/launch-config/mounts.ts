@@ -106,6 +106,6 @@ export function buildMounts(
     };
     return [{ path, source, ...settings } as Mount, ...(isNodeRoot ? nodePrograms(path) : [])];
   });
-  const taken = new Set(mounts.map(({ path }) => path));
-  return [...mounts, ...managedFiles(start, names).filter(({ path }) => !taken.has(path))];
+  const usedPaths = new Set(mounts.map(({ path }) => path));
+  return [...mounts, ...managedFiles(start, names).filter(({ path }) => !usedPaths.has(path))];
 }

@@ -27,15 +27,15 @@ export function computePodHostname({ metadata, spec }: Pod, clusterDomain: strin
 /** What `hostname` prints. A pod with `hostNetwork` has the node's name. */
 export function kernelHostname({ spec }: Pod, { host, domain }: PodHostname): string {
   if (spec.hostNetwork) return spec.nodeName ?? "";
-  const full = `${host}.${domain}`;
-  return spec.setHostnameAsFQDN && domain !== "" && full.length <= MAX_FQDN_LENGTH ? full : host;
+  const fqdn = `${host}.${domain}`;
+  return spec.setHostnameAsFQDN && domain !== "" && fqdn.length <= MAX_FQDN_LENGTH ? fqdn : host;
 }
 
 /** Why the kernel would refuse the pod's host name; undefined if it is valid. */
 export function validateHostname(pod: Pod, clusterDomain: string): string | undefined {
   if (!pod.spec.setHostnameAsFQDN || pod.spec.hostNetwork) return undefined;
   const { host, domain } = computePodHostname(pod, clusterDomain);
-  const full = `${host}.${domain}`;
-  if (domain === "" || full.length <= MAX_FQDN_LENGTH) return undefined;
-  return `failed to construct FQDN from pod hostname and cluster domain, FQDN ${full} is too long (${MAX_FQDN_LENGTH} characters is the max, ${full.length} characters requested)`;
+  const fqdn = `${host}.${domain}`;
+  if (domain === "" || fqdn.length <= MAX_FQDN_LENGTH) return undefined;
+  return `failed to construct FQDN from pod hostname and cluster domain, FQDN ${fqdn} is too long (${MAX_FQDN_LENGTH} characters is the max, ${fqdn.length} characters requested)`;
 }

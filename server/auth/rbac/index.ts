@@ -87,10 +87,10 @@ function createRuleAuthorizer(
       return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
     },
     rulesFor(user, namespace): UserRules {
-      const all = resolveRules(user, namespace).flat();
+      const effectiveRules = resolveRules(user, namespace).flat();
       return {
-        rules: all.flatMap((resolved) => ("missing" in resolved ? [] : [resolved.rule])),
-        errors: all.flatMap((resolved) => ("missing" in resolved ? [missingRoleMessage(resolved)] : [])),
+        rules: effectiveRules.flatMap((resolved) => ("missing" in resolved ? [] : [resolved.rule])),
+        errors: effectiveRules.flatMap((resolved) => ("missing" in resolved ? [missingRoleMessage(resolved)] : [])),
       };
     },
   };

@@ -76,6 +76,7 @@ export function getRoleReferenceRules(
 export function describeBinding({ binding, subject }: Exclude<ResolvedRule, MissingRole>): string {
   const { name = "", namespace = "" } = binding.metadata;
   const title = namespace ? `RoleBinding ${quote(`${name}/${namespace}`)}` : `ClusterRoleBinding ${quote(name)}`;
-  const who = subject.kind === "ServiceAccount" ? `${subject.name}/${subject.namespace || namespace}` : subject.name;
-  return `${title} of ${binding.roleRef.kind} ${quote(binding.roleRef.name)} to ${subject.kind} ${quote(who)}`;
+  const subjectName =
+    subject.kind === "ServiceAccount" ? `${subject.name}/${subject.namespace || namespace}` : subject.name;
+  return `${title} of ${binding.roleRef.kind} ${quote(binding.roleRef.name)} to ${subject.kind} ${quote(subjectName)}`;
 }

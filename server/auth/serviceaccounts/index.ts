@@ -106,7 +106,7 @@ export function createTokens({
   const grant: ServiceAccountTokens["grant"] = (
     account,
     bound,
-    { audiences: requestedAudiences, seconds, now: at },
+    { audiences: requestedAudiences, seconds, now: issuedAt },
   ) => {
     const isExtended =
       bound.pod !== undefined &&
@@ -117,7 +117,7 @@ export function createTokens({
     const claims = createClaims(account, bound, {
       issuer: issuers[0],
       audiences: requestedAudiences,
-      now: at,
+      now: issuedAt,
       id,
       ...lifetime,
     });

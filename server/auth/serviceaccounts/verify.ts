@@ -47,7 +47,7 @@ interface ParsedToken {
 interface SignedToken {
   readonly sub?: string;
   readonly aud: readonly string[];
-  resolveUser(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
+  resolveUser(time: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
 /** Decodes a JWT segment. Returns undefined unless it is a base64url-encoded JSON object. */
@@ -65,8 +65,8 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
 
 /** Parses a token's claims without verifying the signature. Returns undefined if it is not a signed JWT. */
 function parseToken(token: string): ParsedToken | undefined {
-  const [header = "", payload = "", signature, ...more] = token.split(".", 4);
-  if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
+  const [header = "", payload = "", signature, ...extraParts] = token.split(".", 4);
+  if (signature === undefined || extraParts.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
     return undefined;
   const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
   const decodedHeader = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
@@ -115,13 +115,13 @@ export function serviceAccountTokenAuthenticator({
 
   const bound = (claims: TokenClaims): SignedToken => ({
     ...claims,
-    resolveUser(at, annotate) {
-      const user = validateClaims(claims, secretOptions.find, at);
+    resolveUser(time, annotate) {
+      const user = validateClaims(claims, secretOptions.find, time);
       const { warnafter: due } = claims["kubernetes.io"] ?? {};
-      if (due && at > due * 1000)
+      if (due && time > due * 1000)
         annotate?.(
           "authentication.k8s.io/stale-token",
-          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(at / 1000) - due}`,
+          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(time / 1000) - due}`,
         );
       return user;
     },

@@ -35,10 +35,10 @@ export class ProtobufCursor extends BinaryReader {
     else {
       length = this.uint32();
       if (this.pos - start > 4) {
-        const all = BigInt.asIntN(64, this.readWideVarint(start));
-        if (all < 0n) throw new DecodeError("proto: negative length found during unmarshaling");
-        if (all > BigInt(this.end - this.pos)) throw eof();
-        length = Number(all);
+        const wideValue = BigInt.asIntN(64, this.readWideVarint(start));
+        if (wideValue < 0n) throw new DecodeError("proto: negative length found during unmarshaling");
+        if (wideValue > BigInt(this.end - this.pos)) throw eof();
+        length = Number(wideValue);
       }
     }
     if (length > this.end - this.pos) throw eof();

@@ -13,7 +13,7 @@ type DecodedFields = Record<string, unknown>;
 /** A tag: its number, its wire type and its position. The number is not checked yet. */
 interface ProtobufTag {
   readonly start: number;
-  readonly no: number;
+  readonly fieldNumber: number;
   readonly wire: number;
   /** The whole varint, for errors. */
   readonly text: string;
@@ -22,13 +22,18 @@ interface ProtobufTag {
 function readTag(reader: ProtobufCursor): ProtobufTag {
   const start = reader.pos;
   const tag = reader.uint32();
-  if (reader.pos - start < 5) return { start, no: tag >>> 3, wire: tag & 7, text: String(tag) };
-  const all = reader.readWideVarint(start);
-  return { start, no: Number(BigInt.asIntN(32, all >> 3n)), wire: Number(all & 7n), text: String(all) };
+  if (reader.pos - start < 5) return { start, fieldNumber: tag >>> 3, wire: tag & 7, text: String(tag) };
+  const wideValue = reader.readWideVarint(start);
+  return {
+    start,
+    fieldNumber: Number(BigInt.asIntN(32, wideValue >> 3n)),
+    wire: Number(wideValue & 7n),
+    text: String(wideValue),
+  };
 }
 
 /** Validates a tag's wire type and field number. */
-function checkTag({ no, wire, text }: ProtobufTag, message: string): void {
+function checkTag({ fieldNumber: no, wire, text }: ProtobufTag, message: string): void {
   if (wire === WireType.EndGroup) throw new DecodeError(`proto: ${message}: wiretype end group for non-group`);
   if (no <= 0) throw new DecodeError(`proto: ${message}: illegal tag ${no} (wire type ${text})`);
 }
@@ -60,7 +65,7 @@ function fields(reader: ProtobufCursor, message: string, read: Parameters<Specia
     const wire = (expected: WireType, field: string): void => {
       if (tag.wire !== expected) throw wrongWireTypeError(tag.wire, field);
     };
-    if (!read(tag.no, wire)) skipField(reader, tag.start);
+    if (!read(tag.fieldNumber, wire)) skipField(reader, tag.start);
   }
 }
 
@@ -114,17 +119,17 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
     case "scalar":
       return readScalar(reader, type.name);
     case "struct": {
-      const into = (before ?? {}) as DecodedFields;
-      reader.readNested(() => readStruct(reader, type.name, into));
-      return into;
+      const target = (before ?? {}) as DecodedFields;
+      reader.readNested(() => readStruct(reader, type.name, target));
+      return target;
     }
     case "special":
       return reader.readNested(() => readSpecial(type.name, reader, SPECIALS));
     case "list": {
       const items = (before ?? []) as unknown[];
       reader.readNested(() =>
-        fields(reader, "Items", (no, wire) => {
-          if (no !== 1) return false;
+        fields(reader, "Items", (fieldNumber, wire) => {
+          if (fieldNumber !== 1) return false;
           wire(getWireType(type.of), "Items");
           items.push(readValue(reader, type.of, undefined));
           return true;
@@ -137,17 +142,17 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
   }
 }
 
-function readEntry(reader: ProtobufCursor, of: TypeRef, into: DecodedFields): void {
+function readEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
   let key = "";
   let value: unknown;
   // wire types in map entries are not checked
   while (reader.pos < reader.end) {
-    const { no, start } = readTag(reader);
+    const { fieldNumber: no, start } = readTag(reader);
     if (no === 1) key = reader.text();
-    else if (no === 2) value = readValue(reader, of, value);
+    else if (no === 2) value = readValue(reader, valueType, value);
     else skipField(reader, start);
   }
-  setOwnProperty(into, key, value === undefined ? zeroValue(of) : value);
+  setOwnProperty(target, key, value === undefined ? zeroValue(valueType) : value);
 }
 
 /** The value of a map entry that has none. */
@@ -163,16 +168,16 @@ function readMessage(reader: ProtobufCursor, message: ProtobufMessage, decoded: 
   while (reader.pos < reader.end) {
     const start = reader.pos;
     const byte = reader.data[start];
-    let no = byte >>> 3;
+    let fieldNumber = byte >>> 3;
     let wire = byte & 7;
     // numbers below 16 have tags of one byte, and nearly all fields have such a number
-    if (byte < 0x80 && no > 0 && wire !== WireType.EndGroup) reader.pos++;
+    if (byte < 0x80 && fieldNumber > 0 && wire !== WireType.EndGroup) reader.pos++;
     else {
       const tag = readTag(reader);
       checkTag(tag, message.name);
-      ({ no, wire } = tag);
+      ({ fieldNumber, wire } = tag);
     }
-    const field = byNumber[no];
+    const field = byNumber[fieldNumber];
     if (field) readField(reader, field, wire, decoded);
     else skipField(reader, start);
   }
@@ -210,10 +215,10 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, de
   decoded[json] = readValue(reader, type, decoded[json]);
 }
 
-function readStruct(reader: ProtobufCursor, struct: string, into: DecodedFields): void {
+function readStruct(reader: ProtobufCursor, struct: string, target: DecodedFields): void {
   const message = getMessageDescriptor(struct);
   if (!message) throw new Error(`no protobuf message of ${struct}`);
-  readMessage(reader, message, into);
+  readMessage(reader, message, target);
 }
 
 /** Runs `read`, and replaces the errors of the protobuf library with Go's. */

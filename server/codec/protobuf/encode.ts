@@ -80,24 +80,24 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
 }
 
 export function fieldWriter(field: MessageField): FieldWrite {
-  const { number: no } = field;
+  const { number: fieldNumber } = field;
   if ("message" in field) {
     const inner = messageWriter(field.message);
-    return (writer, values) => nested(writer, no, inner, values);
+    return (writer, values) => nested(writer, fieldNumber, inner, values);
   }
   const { jsonName: json, type, pointer } = field;
   if (type.k === "list" && !type.message) {
-    const put = itemWriter(no, type.of);
+    const put = itemWriter(fieldNumber, type.of);
     return (writer, values) => {
       const items = values[json] as readonly unknown[] | null | undefined;
       if (items) for (const item of items) put(writer, item);
     };
   }
   if (type.k === "map") {
-    const put = mapWriter(no, type.of);
+    const put = mapWriter(fieldNumber, type.of);
     return (writer, values) => put(writer, values[json] as EncodedFields | null | undefined);
   }
-  const put = itemWriter(no, type);
+  const put = itemWriter(fieldNumber, type);
   const optional = pointer || type.k === "list" || (type.k === "scalar" && type.name === "bytes");
   if (!optional) return (writer, values) => put(writer, values[json]);
   return (writer, values) => {
@@ -106,24 +106,24 @@ export function fieldWriter(field: MessageField): FieldWrite {
   };
 }
 
-function nested(writer: ProtobufSink, no: number, write: Write, value: unknown): void {
-  writer.tag(no, WireType.LengthDelimited).fork();
+function nested(writer: ProtobufSink, fieldNumber: number, write: Write, value: unknown): void {
+  writer.tag(fieldNumber, WireType.LengthDelimited).fork();
   write(writer, value);
   writer.join();
 }
 
 /** Writes one value with its tag; an absent value is written as zero. */
-function itemWriter(no: number, type: TypeRef): Write {
+function itemWriter(fieldNumber: number, type: TypeRef): Write {
   switch (type.k) {
     case "scalar":
-      return scalarWriter(no, type.name);
+      return scalarWriter(fieldNumber, type.name);
     case "struct": {
       const inner = structWriter(type.name);
-      return (writer, value) => nested(writer, no, inner, value);
+      return (writer, value) => nested(writer, fieldNumber, inner, value);
     }
     case "special": {
       const inner = writeSpecial(type.name, structWriter);
-      return (writer, value) => nested(writer, no, inner, isAbsent(value) ? undefined : value);
+      return (writer, value) => nested(writer, fieldNumber, inner, isAbsent(value) ? undefined : value);
     }
     case "list": {
       // a named slice is a message of its own (metav1.Verbs, ExtraValue)
@@ -131,43 +131,46 @@ function itemWriter(no: number, type: TypeRef): Write {
       const inner: Write = (writer, value) => {
         for (const each of (value ?? []) as readonly unknown[]) item(writer, each);
       };
-      return (writer, value) => nested(writer, no, inner, value);
+      return (writer, value) => nested(writer, fieldNumber, inner, value);
     }
     case "map":
       throw new Error("maps stand in fields only");
   }
 }
 
-function scalarWriter(no: number, name: GoScalar): Write {
+function scalarWriter(fieldNumber: number, name: GoScalar): Write {
   switch (name) {
     case "string":
-      return (writer, value) => writer.tag(no, WireType.LengthDelimited).string((value ?? "") as string);
+      return (writer, value) => writer.tag(fieldNumber, WireType.LengthDelimited).string((value ?? "") as string);
     case "bytes":
       return (writer, value) =>
-        writer.tag(no, WireType.LengthDelimited).bytes(Buffer.from((value ?? "") as string, "base64"));
+        writer.tag(fieldNumber, WireType.LengthDelimited).bytes(Buffer.from((value ?? "") as string, "base64"));
     case "bool":
-      return (writer, value) => writer.tag(no, WireType.Varint).bool(value === true);
+      return (writer, value) => writer.tag(fieldNumber, WireType.Varint).bool(value === true);
     case "int32":
-      return (writer, value) => writer.tag(no, WireType.Varint).int32((value ?? 0) as number);
+      return (writer, value) => writer.tag(fieldNumber, WireType.Varint).int32((value ?? 0) as number);
     case "int64":
-      return (writer, value) => writer.tag(no, WireType.Varint).int64((value ?? 0) as number | bigint);
+      return (writer, value) => writer.tag(fieldNumber, WireType.Varint).int64((value ?? 0) as number | bigint);
     case "uint8":
     case "uint32":
-      return (writer, value) => writer.tag(no, WireType.Varint).uint32((value ?? 0) as number);
+      return (writer, value) => writer.tag(fieldNumber, WireType.Varint).uint32((value ?? 0) as number);
     case "float64":
-      return (writer, value) => writer.tag(no, WireType.Bit64).double((value ?? 0) as number);
+      return (writer, value) => writer.tag(fieldNumber, WireType.Bit64).double((value ?? 0) as number);
   }
 }
 
-function mapWriter(no: number, of: TypeRef): (writer: ProtobufSink, map: EncodedFields | null | undefined) => void {
-  const put = itemWriter(2, of);
+function mapWriter(
+  fieldNumber: number,
+  valueType: TypeRef,
+): (writer: ProtobufSink, map: EncodedFields | null | undefined) => void {
+  const put = itemWriter(2, valueType);
   // a nil slice is omitted from its entry; every other value is written
-  const optional = of.k === "scalar" && of.name === "bytes";
+  const optional = valueType.k === "scalar" && valueType.name === "bytes";
   return (writer, map) => {
     if (!map) return;
     for (const key of Object.keys(map).sort(byBytes)) {
       const value = map[key];
-      writer.tag(no, WireType.LengthDelimited).fork();
+      writer.tag(fieldNumber, WireType.LengthDelimited).fork();
       writer.tag(1, WireType.LengthDelimited).string(key);
       if (!optional || !isAbsent(value)) put(writer, value);
       writer.join();

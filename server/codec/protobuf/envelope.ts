@@ -61,8 +61,8 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   const envelope = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
-    readFields(reader, "Unknown", (no, wire) => {
-      if (no === 1) {
+    readFields(reader, "Unknown", (fieldNumber, wire) => {
+      if (fieldNumber === 1) {
         wire(WireType.LengthDelimited, "TypeMeta");
         reader.readNested(() =>
           readFields(reader, "TypeMeta", (inner, check) => {
@@ -72,11 +72,11 @@ export function unwrap(body: Buffer): RuntimeUnknown {
             return true;
           }),
         );
-      } else if (no === 2) {
+      } else if (fieldNumber === 2) {
         wire(WireType.LengthDelimited, "Raw");
         envelope.raw = reader.readLengthDelimited();
-      } else if (no === 3 || no === 4) {
-        wire(WireType.LengthDelimited, no === 3 ? "ContentEncoding" : "ContentType");
+      } else if (fieldNumber === 3 || fieldNumber === 4) {
+        wire(WireType.LengthDelimited, fieldNumber === 3 ? "ContentEncoding" : "ContentType");
         reader.readLengthDelimited();
       } else return false;
       return true;
@@ -103,9 +103,9 @@ export function listItem(message: Uint8Array): Buffer {
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
 /** Writes the tag and the length of a field; returns the offset of its content. */
-function writeTag(result: Buffer, start: number, no: number, length: number): number {
+function writeTag(result: Buffer, start: number, fieldNumber: number, length: number): number {
   let offset = start;
-  result[offset++] = (no << 3) | WireType.LengthDelimited;
+  result[offset++] = (fieldNumber << 3) | WireType.LengthDelimited;
   let rest = length;
   for (; rest > 0x7f; rest = Math.floor(rest / 128)) result[offset++] = (rest & 0x7f) | 0x80;
   result[offset++] = rest;

@@ -40,10 +40,10 @@ let lastTimestamp = { text: "", seconds: Number.NaN, nanos: 0 };
 function writeTimestamp(writer: ProtobufSink, text: string): void {
   if (text !== lastTimestamp.text) {
     const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
-    const whole = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
+    const wholeSeconds = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
     lastTimestamp = {
       text,
-      seconds: Date.parse(whole) / 1000,
+      seconds: Date.parse(wholeSeconds) / 1000,
       nanos: Number(fraction.padEnd(9, "0").slice(0, 6)) * 1000,
     };
   }
@@ -83,8 +83,8 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
       return writeRawJson;
     default: {
       const schema = struct(SCHEMA);
-      const writeSchema = (writer: ProtobufSink, no: number, value: unknown): void => {
-        writer.tag(no, WireType.LengthDelimited).fork();
+      const writeSchema = (writer: ProtobufSink, fieldNumber: number, value: unknown): void => {
+        writer.tag(fieldNumber, WireType.LengthDelimited).fork();
         schema(writer, value);
         writer.join();
       };
@@ -114,9 +114,9 @@ export interface SpecialReader {
   fields(
     reader: ProtobufCursor,
     message: string,
-    read: (no: number, wire: (expected: WireType, field: string) => void) => boolean,
+    read: (fieldNumber: number, wire: (expected: WireType, field: string) => void) => boolean,
   ): void;
-  message(reader: ProtobufCursor, struct: string, into: Record<string, unknown>): void;
+  message(reader: ProtobufCursor, struct: string, target: Record<string, unknown>): void;
 }
 
 /** Parses the JSON embedded in a bytes field. */
@@ -152,11 +152,11 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       if (reader.pos === reader.end) return undefined;
       let seconds = 0;
       let nanos = 0;
-      decoder.fields(reader, "Timestamp", (no, wire) => {
-        if (no === 1) {
+      decoder.fields(reader, "Timestamp", (fieldNumber, wire) => {
+        if (fieldNumber === 1) {
           wire(WireType.Varint, "Seconds");
           seconds = Number(reader.int64());
-        } else if (no === 2) {
+        } else if (fieldNumber === 2) {
           wire(WireType.Varint, "Nanos");
           nanos = reader.int32();
         } else return false;
@@ -172,8 +172,8 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     }
     case "Duration": {
       let nanos = 0;
-      decoder.fields(reader, "Duration", (no, wire) => {
-        if (no !== 1) return false;
+      decoder.fields(reader, "Duration", (fieldNumber, wire) => {
+        if (fieldNumber !== 1) return false;
         wire(WireType.Varint, "Duration");
         nanos = Number(reader.int64());
         return true;
@@ -182,8 +182,8 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     }
     case "Quantity": {
       let text: string | undefined;
-      decoder.fields(reader, "Quantity", (no, wire) => {
-        if (no !== 1) return false;
+      decoder.fields(reader, "Quantity", (fieldNumber, wire) => {
+        if (fieldNumber !== 1) return false;
         wire(WireType.LengthDelimited, "String_");
         text = parseQuantity(reader.text());
         return true;
@@ -194,14 +194,14 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       let type = 0;
       let number = 0;
       let text = "";
-      decoder.fields(reader, "IntOrString", (no, wire) => {
-        if (no === 1) {
+      decoder.fields(reader, "IntOrString", (fieldNumber, wire) => {
+        if (fieldNumber === 1) {
           wire(WireType.Varint, "Type");
           type = Number(reader.int64());
-        } else if (no === 2) {
+        } else if (fieldNumber === 2) {
           wire(WireType.Varint, "IntVal");
           number = reader.int32();
-        } else if (no === 3) {
+        } else if (fieldNumber === 3) {
           wire(WireType.LengthDelimited, "StrVal");
           text = reader.text();
         } else return false;
@@ -213,8 +213,8 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
     case "FieldsV1":
     case "JSON": {
       let value: unknown;
-      decoder.fields(reader, name, (no, wire) => {
-        if (no !== 1) return false;
+      decoder.fields(reader, name, (fieldNumber, wire) => {
+        if (fieldNumber !== 1) return false;
         wire(WireType.LengthDelimited, "Raw");
         value = parseRaw(reader.readLengthDelimited());
         return true;
@@ -230,25 +230,25 @@ function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialR
   let allows = false;
   let schema: Record<string, unknown> | undefined;
   let list: unknown[] | undefined;
-  const readSchema = (into: Record<string, unknown>): Record<string, unknown> => {
-    decoder.message(reader, SCHEMA, into);
-    return into;
+  const readSchema = (target: Record<string, unknown>): Record<string, unknown> => {
+    decoder.message(reader, SCHEMA, target);
+    return target;
   };
-  decoder.fields(reader, name, (no, wire) => {
+  decoder.fields(reader, name, (fieldNumber, wire) => {
     if (name === "JSONSchemaPropsOrBool") {
-      if (no === 1) {
+      if (fieldNumber === 1) {
         wire(WireType.Varint, "Allows");
         allows = reader.bool();
-      } else if (no === 2) {
+      } else if (fieldNumber === 2) {
         wire(WireType.LengthDelimited, "Schema");
         schema = readSchema(schema ?? {});
       } else return false;
       return true;
     }
-    if (no === 1) {
+    if (fieldNumber === 1) {
       wire(WireType.LengthDelimited, "Schema");
       schema = readSchema(schema ?? {});
-    } else if (no === 2) {
+    } else if (fieldNumber === 2) {
       wire(WireType.LengthDelimited, name === "JSONSchemaPropsOrArray" ? "JSONSchemas" : "Property");
       list ??= [];
       list.push(name === "JSONSchemaPropsOrArray" ? readSchema({}) : reader.text());

@@ -16,8 +16,8 @@ const WORD = /[\w-]*/y;
 export function readAnchor(cursor: YamlCursor, type: "alias" | "anchor"): YamlToken {
   cursor.offset++;
   const name = consume(cursor, WORD);
-  const c = cursor.text.charCodeAt(cursor.offset);
-  if (name === "" || !(isBlankOrEnd(c) || "?:,]}%@`".includes(String.fromCharCode(c))))
+  const code = cursor.text.charCodeAt(cursor.offset);
+  if (name === "" || !(isBlankOrEnd(code) || "?:,]}%@`".includes(String.fromCharCode(code))))
     cursor.fail("did not find expected alphabetic or numeric character");
   return new YamlToken(type, cursor.line, name);
 }
@@ -88,9 +88,9 @@ export function readDirective(cursor: YamlCursor): YamlToken {
   if (name !== "YAML" && name !== "TAG") cursor.fail("found unknown directive name");
   const token = name === "YAML" ? new YamlToken("version", line, readVersion(cursor)) : readPrefix(cursor, line);
   cursor.skipRestOfLine();
-  const c = text.charCodeAt(cursor.offset);
-  if (isBreak(c)) cursor.skipLineBreak();
-  else if (c !== END) cursor.fail("did not find expected comment or line break");
+  const code = text.charCodeAt(cursor.offset);
+  if (isBreak(code)) cursor.skipLineBreak();
+  else if (code !== END) cursor.fail("did not find expected comment or line break");
   return token;
 }
 

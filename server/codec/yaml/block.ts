@@ -35,9 +35,9 @@ export class BlockScalar {
       cursor.offset += header[0].length;
     }
     cursor.skipRestOfLine();
-    const c = text.charCodeAt(cursor.offset);
-    if (isBreak(c)) cursor.skipLineBreak();
-    else if (c !== END) cursor.fail("did not find expected comment or line break");
+    const code = text.charCodeAt(cursor.offset);
+    if (isBreak(code)) cursor.skipLineBreak();
+    else if (code !== END) cursor.fail("did not find expected comment or line break");
   }
 
   read(): YamlToken {
@@ -46,24 +46,24 @@ export class BlockScalar {
     let value = "";
     this.readBreaks();
     for (;;) {
-      let c = text.charCodeAt(cursor.offset);
-      if (cursor.column !== this.indent || c === END) {
+      let code = text.charCodeAt(cursor.offset);
+      if (cursor.column !== this.indent || code === END) {
         const last = leadingBreak.flush();
         if (this.chomping !== "-") value += last;
         if (this.chomping === "+") value += trailingBreaks.flush();
         return new YamlToken("text", this.line, value);
       }
-      const blank = isBlank(c);
+      const blank = isBlank(code);
       const before = leadingBreak.flush();
-      const between = trailingBreaks.flush();
+      const blankLines = trailingBreaks.flush();
       // lines are joined by a space, except for lines with more indentation
-      if (!this.literal && !this.afterBlank && !blank && before === "\n") value += between || " ";
-      else value += before + between;
+      if (!this.literal && !this.afterBlank && !blank && before === "\n") value += blankLines || " ";
+      else value += before + blankLines;
       this.afterBlank = blank;
       const from = cursor.offset;
-      while (!isBreak(c) && c !== END) c = text.charCodeAt(++cursor.offset);
+      while (!isBreak(code) && code !== END) code = text.charCodeAt(++cursor.offset);
       value += text.slice(from, cursor.offset);
-      if (c !== END) leadingBreak.read(cursor);
+      if (code !== END) leadingBreak.read(cursor);
       this.readBreaks();
     }
   }
@@ -77,10 +77,10 @@ export class BlockScalar {
       while ((this.indent === 0 || cursor.column < this.indent) && text.charCodeAt(cursor.offset) === SPACE)
         cursor.offset++;
       widest = Math.max(widest, cursor.column);
-      const c = text.charCodeAt(cursor.offset);
-      if (c === TAB && (this.indent === 0 || cursor.column < this.indent))
+      const code = text.charCodeAt(cursor.offset);
+      if (code === TAB && (this.indent === 0 || cursor.column < this.indent))
         cursor.fail("found a tab character where an indentation space is expected");
-      if (!isBreak(c)) break;
+      if (!isBreak(code)) break;
       this.trailingBreaks.read(cursor);
     }
     if (this.indent === 0) this.indent = Math.max(widest, cursor.indent + 1, 1);

@@ -54,11 +54,11 @@ export class YamlCursor {
   atDocumentMark(): boolean {
     if (this.offset !== this.lineStart) return false;
     const { text, offset } = this;
-    const c = text.charCodeAt(offset);
+    const code = text.charCodeAt(offset);
     return (
-      (c === DASH || c === DOT) &&
-      text.charCodeAt(offset + 1) === c &&
-      text.charCodeAt(offset + 2) === c &&
+      (code === DASH || code === DOT) &&
+      text.charCodeAt(offset + 1) === code &&
+      text.charCodeAt(offset + 2) === code &&
       isBlankOrEnd(text.charCodeAt(offset + 3))
     );
   }

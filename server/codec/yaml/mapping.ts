@@ -35,8 +35,8 @@ function singleFloat(value: number): string {
     return single > 0 ? ".inf" : "-.inf";
   }
   for (let digits = 1; ; digits++) {
-    const short = Number(single.toPrecision(digits));
-    if (Math.fround(short) === single) return goFloat(short);
+    const rounded = Number(single.toPrecision(digits));
+    if (Math.fround(rounded) === single) return goFloat(rounded);
   }
 }
 
@@ -44,8 +44,8 @@ const formatKey = ({ name, type }: YamlKey): string => (type === undefined ? quo
 
 /** Throws Go's error for a key that JSON cannot have. */
 function throwUnsupportedKey({ name, type }: YamlKey, value: unknown): never {
-  const [of, key] = type === "nil" ? ["%!s(<nil>)", "<nil>"] : [type, `0x${BigInt(name).toString(16)}`];
-  throw new DecodeError(`unsupported map key of type: ${of}, key: ${key}, value: ${goSyntax(value)}`);
+  const [keyType, key] = type === "nil" ? ["%!s(<nil>)", "<nil>"] : [type, `0x${BigInt(name).toString(16)}`];
+  throw new DecodeError(`unsupported map key of type: ${keyType}, key: ${key}, value: ${goSyntax(value)}`);
 }
 
 export class Mapping {

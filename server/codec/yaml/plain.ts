@@ -25,9 +25,9 @@ export class PlainScalar {
       const end = this.endOfWords(cursor.offset);
       if (end > cursor.offset) this.add(text.slice(cursor.offset, end));
       cursor.offset = end;
-      const c = text.charCodeAt(end);
-      if (c === NEWLINE && this.endsAtNextLine()) return this.done();
-      if (!isBlank(c) && !isBreak(c)) return this.done();
+      const code = text.charCodeAt(end);
+      if (code === NEWLINE && this.endsAtNextLine()) return this.done();
+      if (!isBlank(code) && !isBreak(code)) return this.done();
       const { gap, broken } = readGap(cursor, false, this.indent);
       this.gap = gap;
       this.sawLineBreak = broken;
@@ -56,8 +56,8 @@ export class PlainScalar {
     const { text, offset } = cursor;
     let next = offset + 1;
     while (text.charCodeAt(next) === SPACE) next++;
-    const c = text.charCodeAt(next);
-    if (cursor.flowDepth > 0 || next - offset > this.indent || c === TAB || isBreak(c)) return false;
+    const code = text.charCodeAt(next);
+    if (cursor.flowDepth > 0 || next - offset > this.indent || code === TAB || isBreak(code)) return false;
     cursor.skipLineBreak();
     cursor.offset = next;
     this.sawLineBreak = true;
@@ -68,10 +68,10 @@ export class PlainScalar {
   private endOfWords(offset: number): number {
     const { text, flowDepth } = this.cursor;
     for (;;) {
-      const c = text.charCodeAt(offset);
-      if (c === COLON) {
+      const code = text.charCodeAt(offset);
+      if (code === COLON) {
         if (isBlankOrEnd(text.charCodeAt(offset + 1))) return offset;
-      } else if (isBlank(c)) {
+      } else if (isBlank(code)) {
         let next = offset + 1;
         while (isBlank(text.charCodeAt(next))) next++;
         const following = text.charCodeAt(next);
@@ -80,7 +80,7 @@ export class PlainScalar {
         if (flowDepth > 0 && isFlowIndicator(following)) return offset;
         offset = next;
         continue;
-      } else if (isBlankOrEnd(c) || (flowDepth > 0 && isFlowIndicator(c))) return offset;
+      } else if (isBlankOrEnd(code) || (flowDepth > 0 && isFlowIndicator(code))) return offset;
       offset++;
     }
   }

@@ -34,15 +34,15 @@ export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !HINTS.has(text.charCodeAt(0))) return text;
   const word = parseKeyword(text);
   if (word !== undefined) return word;
-  const c = text.charCodeAt(0);
-  if (c > 57) return text;
+  const code = text.charCodeAt(0);
+  if (code > 57) return text;
   if (text.length < 16 && /^(?:0|[1-9]\d*)$/.test(text)) return Number(text);
   if (INFINITE.test(text)) {
     if (/nan$/i.test(text)) return Number.NaN;
     return text.startsWith("-") ? -Infinity : Infinity;
   }
   // after a dot Go accepts underscores only between digits
-  const digits = c === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
+  const digits = code === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
   const integer = parseYamlInteger(digits);
   if (integer !== undefined)
     return Number.isSafeInteger(Number(integer)) ? Number(integer) : new NumberText(String(integer));

@@ -140,10 +140,11 @@ export class YamlScanner extends YamlCursor {
   private skipToNextToken(): void {
     const { text } = this;
     for (;;) {
-      let c = text.charCodeAt(this.offset);
+      let code = text.charCodeAt(this.offset);
       // tabs are not allowed as indentation where a key could begin
-      while (c === SPACE || (c === TAB && (this.flowDepth > 0 || !this.keyAllowed))) c = text.charCodeAt(++this.offset);
-      if (c === HASH) this.skipComment();
+      while (code === SPACE || (code === TAB && (this.flowDepth > 0 || !this.keyAllowed)))
+        code = text.charCodeAt(++this.offset);
+      if (code === HASH) this.skipComment();
       if (!isBreak(text.charCodeAt(this.offset))) return;
       this.skipLineBreak();
       if (this.flowDepth === 0) this.keyAllowed = true;
@@ -155,36 +156,36 @@ export class YamlScanner extends YamlCursor {
     this.skipToNextToken();
     this.unrollIndent(this.column);
     const { text, offset } = this;
-    const c = text.charCodeAt(offset);
-    if (c === END) this.fetchStreamEnd();
-    else if (offset === this.lineStart && c === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
+    const code = text.charCodeAt(offset);
+    if (code === END) this.fetchStreamEnd();
+    else if (offset === this.lineStart && code === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
     else if (this.atDocumentMark())
       this.fetchDocumentToken(() => {
-        this.push(c === DASH ? "document start" : "document end");
+        this.push(code === DASH ? "document start" : "document end");
         this.offset += 3;
       });
-    else this.fetchContent(c);
+    else this.fetchContent(code);
   }
 
   /** Scans the token that starts with character `c`. */
-  private fetchContent(c: number): void {
+  private fetchContent(code: number): void {
     const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.offset + 1));
     const inFlow = this.flowDepth > 0;
-    if (c === TAB || c === 37 || c === 64 || c === 96 || (inFlow && (c === 124 || c === 62)))
+    if (code === TAB || code === 37 || code === 64 || code === 96 || (inFlow && (code === 124 || code === 62)))
       this.fail("found character that cannot start any token");
-    if (c === 91) this.fetchFlowStart("[");
-    else if (c === 123) this.fetchFlowStart("{");
-    else if (c === 93) this.fetchFlowEnd("]");
-    else if (c === 125) this.fetchFlowEnd("}");
-    else if (c === 44) this.fetchComma();
-    else if (c === DASH && blankFollows) this.fetchBlockEntry();
-    else if (c === QUESTION && (blankFollows || inFlow)) this.explicitKey();
-    else if (c === COLON && (blankFollows || inFlow)) this.fetchColon();
-    else if (c === 42) this.nodeProperty(() => readAnchor(this, "alias"));
-    else if (c === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
-    else if (c === 33) this.nodeProperty(() => readTag(this));
-    else if (c === 124 || c === 62) this.fetchBlockScalar(c === 124);
-    else this.fetchScalar(c);
+    if (code === 91) this.fetchFlowStart("[");
+    else if (code === 123) this.fetchFlowStart("{");
+    else if (code === 93) this.fetchFlowEnd("]");
+    else if (code === 125) this.fetchFlowEnd("}");
+    else if (code === 44) this.fetchComma();
+    else if (code === DASH && blankFollows) this.fetchBlockEntry();
+    else if (code === QUESTION && (blankFollows || inFlow)) this.explicitKey();
+    else if (code === COLON && (blankFollows || inFlow)) this.fetchColon();
+    else if (code === 42) this.nodeProperty(() => readAnchor(this, "alias"));
+    else if (code === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
+    else if (code === 33) this.nodeProperty(() => readTag(this));
+    else if (code === 124 || code === 62) this.fetchBlockScalar(code === 124);
+    else this.fetchScalar(code);
   }
 
   /** Scans a scalar, which may turn out to be a key. */

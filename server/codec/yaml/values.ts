@@ -162,20 +162,20 @@ export class YamlValues {
   }
 
   /** Merges one mapping, or several, into the current one. In a list the first has precedence, so it is read last. */
-  private merge(into: Mapping, node: number): void {
+  private merge(target: Mapping, node: number): void {
     const { nodes } = this;
     const mergeError = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
     const isMapping = (item: number): boolean =>
       nodes.kinds[nodes.kinds[item] === "alias" ? nodes.target(item) : item] === "mapping";
     if (isMapping(node)) {
-      this.readNode(node, -1, into);
+      this.readNode(node, -1, target);
       return;
     }
     if (nodes.kinds[node] !== "sequence") throw mergeError;
     // the collection that is opened last is read first
     for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
       if (!isMapping(item)) throw mergeError;
-      this.readNode(item, -1, into);
+      this.readNode(item, -1, target);
     }
   }
 }

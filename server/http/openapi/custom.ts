@@ -29,15 +29,15 @@ interface CustomOperation
  */
 export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   const result: OpenApiOperation[] = [];
-  const own: Payload = { ref: kind.schema.name };
+  const kindPayload: Payload = { ref: kind.schema.name };
   const list: Payload = { ref: listName(kind) };
   const status: Payload = { ref: `${META}.Status` };
   const namespaced = kind.namespaced ? "Namespaced" : "";
   const root = `/apis/${kind.group}/${kind.version}`;
-  const within = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
+  const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
   const collection = kind.namespaced ? `${root}/namespaces/{namespace}/${kind.resource}` : `${root}/${kind.resource}`;
   const verbs = kind.verbs ?? ALL_VERBS;
-  const named = [...within, pathParam("name", `name of the ${kind.kind}`)];
+  const itemParams = [...scopeParams, pathParam("name", `name of the ${kind.kind}`)];
   const resourceVersion: Param = {
     name: "resourceVersion",
     in: "query",
@@ -57,7 +57,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   };
   const lists = metaParams("ListOptions", text);
   const article = /^[aeiou]/i.test(kind.kind) ? "an" : "a";
-  const write = { payload: own, required: true };
+  const write = { payload: kindPayload, required: true };
   const patch = { payload: { ref: `${META}.Patch` }, required: true };
   const objects = `list objects of kind ${kind.kind}`;
   if (verbs.includes("list")) {
@@ -71,7 +71,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     } as const;
     if (kind.namespaced)
       add({ ...listing, path: `${root}/${kind.resource}`, noun: `${kind.kind}ForAllNamespaces`, params: lists });
-    add({ ...listing, path: collection, noun: namespaced + kind.kind, params: [...lists, ...within] });
+    add({ ...listing, path: collection, noun: namespaced + kind.kind, params: [...lists, ...scopeParams] });
   }
   add({
     path: collection,
@@ -80,8 +80,8 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     verb: "create",
     noun: namespaced + kind.kind,
     description: `create ${article} ${kind.kind}`,
-    params: [...metaParams("CreateOptions", text), ...within],
-    response: own,
+    params: [...metaParams("CreateOptions", text), ...scopeParams],
+    response: kindPayload,
     codes: [200, 201, 202],
     body: write,
   });
@@ -92,24 +92,24 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     verb: "delete",
     noun: `Collection${namespaced}${kind.kind}`,
     description: `delete collection of ${kind.kind}`,
-    params: [...lists, ...within],
+    params: [...lists, ...scopeParams],
     response: status,
     codes: [200],
   });
   const item = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
     const path = `${collection}/{name}${sub && `/${sub}`}`;
     const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
-    const of = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
+    const subject = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
     const about = { path, noun, response };
-    const updating = [...metaParams("UpdateOptions", text), ...named];
-    const patching = [...metaParams("PatchOptions", text), ...named];
+    const updating = [...metaParams("UpdateOptions", text), ...itemParams];
+    const patching = [...metaParams("PatchOptions", text), ...itemParams];
     add({
       ...about,
       method: "get",
       action: "get",
       verb: "read",
-      description: `read ${of}`,
-      params: [resourceVersion, ...named],
+      description: `read ${subject}`,
+      params: [resourceVersion, ...itemParams],
       codes: [200],
     });
     add({
@@ -117,7 +117,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       method: "put",
       action: "put",
       verb: "replace",
-      description: `replace ${of}`,
+      description: `replace ${subject}`,
       params: updating,
       codes: [200, 201],
       body,
@@ -127,13 +127,13 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       method: "patch",
       action: "patch",
       verb: "patch",
-      description: `partially update ${of}`,
+      description: `partially update ${subject}`,
       params: patching,
       codes: [200],
       body: patch,
     });
   };
-  item("", own, write);
+  item("", kindPayload, write);
   add({
     path: `${collection}/{name}`,
     method: "delete",
@@ -141,12 +141,12 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     verb: "delete",
     noun: namespaced + kind.kind,
     description: `delete ${article} ${kind.kind}`,
-    params: [...metaParams("DeleteOptions", text), ...named],
+    params: [...metaParams("DeleteOptions", text), ...itemParams],
     response: status,
     codes: [200, 202],
     body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
   });
-  if (kind.status) item("status", own, write);
+  if (kind.status) item("status", kindPayload, write);
   const scale: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
   if (kind.scale) item("scale", scale, { payload: scale, required: true });
   return result;
@@ -244,8 +244,8 @@ function toPublishedSchema(schema: OpenApiDocument, version: 2 | 3, native: () =
   const result: OpenApiDocument = {};
   const publishAll = (map: unknown): OpenApiDocument =>
     Object.fromEntries(
-      Object.entries(map as Record<string, OpenApiDocument>).map(([k, document]) => [
-        k,
+      Object.entries(map as Record<string, OpenApiDocument>).map(([key, document]) => [
+        key,
         toPublishedSchema(document, version, native),
       ]),
     );

@@ -63,11 +63,12 @@ function buildDocument(
   { text, release }: DocumentSources,
   routes: readonly OpenApiOperation[],
   scope: OpenApiScope,
-  of: readonly Kind[] = [],
+  customKinds: readonly Kind[] = [],
   custom = false,
 ): OpenApiDocument {
   const schemas = new Schemas(scope, text, release);
-  for (const kind of of) if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, scope.version, text);
+  for (const kind of customKinds)
+    if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, scope.version, text);
   return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 

@@ -92,12 +92,12 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
   const ctx: RouteContext = { kind, definitions, text, root, out: [] };
   const scope = kind.namespaced ? "Namespaced" : "";
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
-  const within = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
+  const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
   const collection = kind.namespaced ? `namespaces/{namespace}/${kind.resource}` : kind.resource;
-  const named = [...within, pathParam("name", `name of the ${kind.kind}`)];
+  const itemParams = [...scopeParams, pathParam("name", `name of the ${kind.kind}`)];
   const verbs = kind.verbs ?? ALL_VERBS;
-  const lists: RoutePath = { path: collection, params: within, gvk, scope };
-  const items: RoutePath = { path: `${collection}/{name}`, params: named, gvk, scope };
+  const lists: RoutePath = { path: collection, params: scopeParams, gvk, scope };
+  const items: RoutePath = { path: `${collection}/{name}`, params: itemParams, gvk, scope };
   collectionRoutes(ctx, lists, verbs);
   itemRoutes(ctx, items, verbs, { ref: definitions.object });
   if (kind.namespaced)
@@ -106,7 +106,7 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
       { path: kind.resource, params: [], gvk, scope: "", suffix: "ForAllNamespaces" },
       verbs.filter(readsMany),
     );
-  subresourceRoutes(ctx, within, items.path);
+  subresourceRoutes(ctx, scopeParams, items.path);
   return ctx.out;
 }
 
@@ -195,12 +195,12 @@ function createRoute(ctx: RouteContext, target: RoutePath, payload: Payload): vo
 function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string[], payload: Payload): void {
   const { kind, text } = ctx;
   const pretty = prettyParam(text);
-  const of = target.sub ? `${target.sub} of the specified` : "the specified";
+  const subject = target.sub ? `${target.sub} of the specified` : "the specified";
   if (verbs.includes("get"))
     add(ctx, target, "get", {
       method: "get",
       verb: "read",
-      description: `read ${of} ${kind.kind}`,
+      description: `read ${subject} ${kind.kind}`,
       params: [pretty],
       produces: MEDIA_TYPES,
       responses: buildResponses(payload, 200),
@@ -209,7 +209,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
     add(ctx, target, "put", {
       method: "put",
       verb: "replace",
-      description: `replace ${of} ${kind.kind}`,
+      description: `replace ${subject} ${kind.kind}`,
       params: [pretty, ...metaParams("UpdateOptions", text)],
       body: { payload, required: true },
       produces: MEDIA_TYPES,
@@ -219,7 +219,7 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
     add(ctx, target, "patch", {
       method: "patch",
       verb: "patch",
-      description: `partially update ${of} ${kind.kind}`,
+      description: `partially update ${subject} ${kind.kind}`,
       params: [pretty, ...metaParams("PatchOptions", text)],
       body: { payload: { ref: `${META}.Patch` }, required: true },
       consumes: PATCH_TYPES,
@@ -247,13 +247,13 @@ function itemRoutes(ctx: RouteContext, target: RoutePath, verbs: readonly string
     });
 }
 
-function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath: string): void {
+function subresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], itemPath: string): void {
   const { kind, definitions } = ctx;
   const scope = kind.namespaced ? "Namespaced" : "";
-  const own = { group: kind.group, version: kind.version, kind: kind.kind };
+  const ownGvk = { group: kind.group, version: kind.version, kind: kind.kind };
   const target = (sub: string, gvk: RoutePath["gvk"]): RoutePath => ({
     path: `${itemPath}/${sub}`,
-    params: [...within, pathParam("name", `name of the ${gvk.kind}`)],
+    params: [...scopeParams, pathParam("name", `name of the ${gvk.kind}`)],
     gvk,
     sub,
     scope,
@@ -263,7 +263,7 @@ function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath
     ...(kind.views ?? []).map((subresource) => subresource.name),
   ]) {
     const view = getSubresourceView(kind, name);
-    if (view) itemRoutes(ctx, target(name, own), view.verbs, { ref: definitions.object });
+    if (view) itemRoutes(ctx, target(name, ownGvk), view.verbs, { ref: definitions.object });
   }
   if (kind.scale) {
     const gvk = { group: "autoscaling", version: "v1", kind: "Scale" };

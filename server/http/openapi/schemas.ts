@@ -96,7 +96,7 @@ export class Schemas {
   }
 
   /** The schema of a body. */
-  of(payload: Payload): OpenApiDocument {
+  schemaFor(payload: Payload): OpenApiDocument {
     return payload === "string" ? { type: "string" } : this.ref(payload.ref);
   }
 
@@ -107,7 +107,7 @@ export class Schemas {
   }
 
   /** All definitions so far, by name. */
-  all(): OpenApiDocument {
+  toDocument(): OpenApiDocument {
     return Object.fromEntries([...this.found].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
@@ -147,9 +147,9 @@ export class Schemas {
     if (!COMMON_KINDS.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
     const kind = struct.go;
     if (this.scope.version === 3 && this.scope.groupVersion !== undefined) {
-      const own = { group: this.scope.group ?? "", kind, version: this.scope.groupVersion };
+      const ownGvk = { group: this.scope.group ?? "", kind, version: this.scope.groupVersion };
       const core = { group: "", kind, version: "v1" };
-      return own.group === "" && own.version === "v1" ? [core] : [core, own];
+      return ownGvk.group === "" && ownGvk.version === "v1" ? [core] : [core, ownGvk];
     }
     return this.text.groupVersions
       .filter(([group]) => this.scope.version === 2 || !SERVER_ONLY_GROUPS.has(group))

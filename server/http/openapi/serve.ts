@@ -71,14 +71,16 @@ const TIME_SLICE_MS = 20;
  */
 export async function serveIndex(
   documents: OpenApiDocuments,
-  others: ReadonlyMap<string, string>,
+  aggregated: ReadonlyMap<string, string>,
   { reply }: NonResourceRequest,
 ): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
   let startTime = performance.now();
-  for (const name of others.size > 0 ? [...new Set([...documents.names, ...others.keys()])].sort() : documents.names) {
-    const own = documents.v3(name);
-    paths[name] = { serverRelativeURL: own ? urlOf(name, own) : (others.get(name) as string) };
+  for (const name of aggregated.size > 0
+    ? [...new Set([...documents.names, ...aggregated.keys()])].sort()
+    : documents.names) {
+    const local = documents.v3(name);
+    paths[name] = { serverRelativeURL: local ? urlOf(name, local) : (aggregated.get(name) as string) };
     if (performance.now() - startTime < TIME_SLICE_MS) continue;
     await setImmediate();
     startTime = performance.now();

@@ -15,7 +15,12 @@ function buildParameter(param: Param): OpenApiDocument {
 }
 
 function bodyParameter(body: NonNullable<OpenApiOperation["body"]>, schemas: Schemas): OpenApiDocument {
-  return { name: "body", in: "body", ...(body.required ? { required: true } : {}), schema: schemas.of(body.payload) };
+  return {
+    name: "body",
+    in: "body",
+    ...(body.required ? { required: true } : {}),
+    schema: schemas.schemaFor(body.payload),
+  };
 }
 
 /** The first six bytes of FNV-1 (64 bits) in base64. Source: parameters.go base64Hash. */
@@ -77,7 +82,7 @@ function buildOperation(
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
   for (const { code, description, payload } of route.responses)
-    responses[code] = { description, schema: schemas.of(payload) };
+    responses[code] = { description, schema: schemas.schemaFor(payload) };
   responses["401"] = { description: "Unauthorized" };
   const parameters = ownParams.map(buildParameter);
   // sorted by name: the body comes before all names after "b"
@@ -111,7 +116,7 @@ export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas
     swagger: "2.0",
     info: infoOf(schemas),
     paths,
-    definitions: schemas.all(),
+    definitions: schemas.toDocument(),
     parameters: shared.toDocument(),
     securityDefinitions: {
       BearerToken: { description: "Bearer Token authentication", type: "apiKey", name: "authorization", in: "header" },

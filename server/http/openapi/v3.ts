@@ -20,21 +20,21 @@ function parameter(param: Param): OpenApiDocument {
   };
 }
 
-function operation(route: OpenApiOperation, own: readonly Param[], schemas: Schemas): OpenApiDocument {
+function operation(route: OpenApiOperation, ownParams: readonly Param[], schemas: Schemas): OpenApiDocument {
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
   for (const { code, description, payload } of route.responses)
-    responses[code] = { description, content: content(route.produces, schemas.of(payload)) };
+    responses[code] = { description, content: content(route.produces, schemas.schemaFor(payload)) };
   responses["401"] = { description: "Unauthorized" };
   return {
     tags: [tag],
     description: route.description,
     operationId: id,
-    ...(own.length ? { parameters: own.map(parameter) } : {}),
+    ...(ownParams.length ? { parameters: ownParams.map(parameter) } : {}),
     ...(route.body
       ? {
           requestBody: {
-            content: content(route.consumes, schemas.of(route.body.payload)),
+            content: content(route.consumes, schemas.schemaFor(route.body.payload)),
             ...(route.body.required ? { required: true } : {}),
           },
         }
@@ -59,7 +59,7 @@ function operation(route: OpenApiOperation, own: readonly Param[], schemas: Sche
  */
 export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
   const paths = buildPaths(routes, (route, own) => operation(route, own, schemas), parameter);
-  const definitions = schemas.all();
+  const definitions = schemas.toDocument();
   return {
     openapi: "3.0.0",
     info: custom ? CUSTOM_INFO : infoOf(schemas),

@@ -84,9 +84,9 @@ class Reinvocation implements ReinvocationContext {
     this.isMutated = true;
   }
 
-  pluginState<T>(plugin: string, make: () => T): T {
+  pluginState<T>(plugin: string, create: () => T): T {
     this.#pluginState ??= new Map();
-    if (!this.#pluginState.has(plugin)) this.#pluginState.set(plugin, make());
+    if (!this.#pluginState.has(plugin)) this.#pluginState.set(plugin, create());
     return this.#pluginState.get(plugin) as T;
   }
 }
@@ -101,7 +101,7 @@ interface ChainMetrics {
     operation: string,
     plugins: readonly AdmissionPlugin[],
     rejectedIndex: number | undefined,
-    times?: readonly number[],
+    timestamps?: readonly number[],
   ): void;
 }
 export type AdmissionStep = "admit" | "validate";
@@ -127,19 +127,19 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
     run: (plugin: AdmissionPlugin) => void,
   ): void => {
     const list = lists[step][operation];
-    const times = metrics?.beginStep(step, operation) ? [performance.now()] : undefined;
+    const timestamps = metrics?.beginStep(step, operation) ? [performance.now()] : undefined;
     let index = 0;
     try {
       for (; index < list.length; index++) {
         run(list[index]);
-        times?.push(performance.now());
+        timestamps?.push(performance.now());
       }
     } catch (error) {
       // a write that waits for an external call is retried, and counted then
       if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, index);
       throw error;
     }
-    metrics?.endStep(step, operation, list, undefined, times);
+    metrics?.endStep(step, operation, list, undefined, timestamps);
   };
   return {
     hasWebhooks: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),

@@ -71,12 +71,12 @@ export async function readConfiguration(
 
 async function decode<T>(text: string, format: ConfigurationFormat, task: string): Promise<T> {
   try {
-    const { gvk, decode: into } = await readDocument(text);
+    const { gvk, decode } = await readDocument(text);
     const missing = gvk.kind === "" ? "Kind" : gvk.version === "" ? "apiVersion" : undefined;
     if (missing) throw new DecodeError(`Object '${missing}' is missing in '${text}'`);
     if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionText(gvk)))
       throw createNotRegisteredError(gvk);
-    const { object, strictErrors } = into(format.schema);
+    const { object, strictErrors } = decode(format.schema);
     if (strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     return object as T;
   } catch (error) {

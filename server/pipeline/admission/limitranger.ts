@@ -182,7 +182,7 @@ const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
     ? quantityMilliValue(limit) / quantityMilliValue(request)
     : quantityValue(limit) / quantityValue(request);
   // Compare milli-values, to round as upstream does.
-  const above =
+  const exceedsBound =
     quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
-  return above ? [`${start}, but provided ratio is ${ratio.toFixed(6)}`] : [];
+  return exceedsBound ? [`${start}, but provided ratio is ${ratio.toFixed(6)}`] : [];
 };

@@ -89,12 +89,12 @@ export function validatePluginFlags(
     names
       .filter((name) => !isKnown(name) || removed.includes(name))
       .map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
-  const both = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
+  const conflicting = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
   return [
     ...unknown("enable-admission-plugins", enable),
     ...unknown("disable-admission-plugins", disable),
-    ...(both.length > 0
-      ? [`[${both.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`]
+    ...(conflicting.length > 0
+      ? [`[${conflicting.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`]
       : []),
   ];
 }

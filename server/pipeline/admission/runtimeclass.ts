@@ -73,11 +73,12 @@ function getRuntimeClass(attributes: AdmissionAttributes, services: DecisionServ
  * MergeTolerations.
  */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
-  const all = [...first, ...second];
+  const combined = [...first, ...second];
   const merged: Toleration[] = [];
-  for (const [i, toleration] of all.entries()) {
+  for (const [i, toleration] of combined.entries()) {
     if (merged.some((m) => isSuperset(m, toleration))) continue;
-    if (all.slice(i + 1).some((later) => !semanticEqual(toleration, later) && isSuperset(later, toleration))) continue;
+    if (combined.slice(i + 1).some((later) => !semanticEqual(toleration, later) && isSuperset(later, toleration)))
+      continue;
     merged.push(toleration);
   }
   return merged;

@@ -139,20 +139,20 @@ function limitContainerSecrets(
 ): void {
   const mountable = mountableSecrets(account);
   const tail = notMountable(account);
-  for (const pick of containers ?? []) {
-    for (const env of pick.env ?? []) {
+  for (const container of containers ?? []) {
+    for (const env of container.env ?? []) {
       const secret = env.valueFrom?.secretKeyRef?.name;
       if (secret !== undefined && !mountable.has(secret))
         throw admissionForbidden(
           attributes,
-          `${label} ${pick.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
+          `${label} ${container.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${tail}`,
         );
     }
-    for (const from of pick.envFrom ?? [])
+    for (const from of container.envFrom ?? [])
       if (from.secretRef && !mountable.has(from.secretRef.name))
         throw admissionForbidden(
           attributes,
-          `${label} ${pick.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
+          `${label} ${container.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${tail}`,
         );
   }
 }

@@ -53,7 +53,7 @@ export interface ReinvocationContext {
   /** Called when a webhook or policy has changed the object. */
   markMutated(): void;
   /** The data that a plugin keeps from the first round for the second. */
-  pluginState<T>(plugin: string, make: () => T): T;
+  pluginState<T>(plugin: string, create: () => T): T;
 }
 
 /** The admission chain, with its mutating and validating phases. */

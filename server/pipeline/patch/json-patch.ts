@@ -39,10 +39,10 @@ const rejectedError = () =>
   customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
 
 /** Rejects a patch with a number that is too large for Go. */
-export function checkNumbers(patch: unknown, prefix: string, into: string): void {
+export function checkNumbers(patch: unknown, prefix: string, targetType: string): void {
   const number = findFloatOverflow(patch);
   if (number !== undefined)
-    throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${into} of type float64`);
+    throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${targetType} of type float64`);
 }
 
 /** Parses the patch if it is raw bytes, and otherwise returns it unchanged. */
@@ -285,12 +285,12 @@ function fail(message: string): never {
   throw new JsonPatchError(message);
 }
 
-/** Prefixes any error message with `what`. */
-function withErrorContext<T>(what: string, run: () => T): T {
+/** Prefixes any error message with `errorContext`. */
+function withErrorContext<T>(errorContext: string, run: () => T): T {
   try {
     return run();
   } catch (error) {
-    throw error instanceof JsonPatchError ? new JsonPatchError(`${what}: ${error.message}`) : error;
+    throw error instanceof JsonPatchError ? new JsonPatchError(`${errorContext}: ${error.message}`) : error;
   }
 }
 

@@ -11,15 +11,15 @@ import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
  */
 export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecoding = {}): T {
   const ignore = options.fieldValidation === "Ignore";
-  const p = ignore ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
-  if (!ignore) checkNumbers(p, "error decoding patch: ", "value");
-  if (isObject(p)) return merge(doc as PatchDocument, p) as T;
-  if (p !== null && p !== undefined && !ignore) {
+  const patchDocument = ignore ? readUnchecked(patch) : patchValue(patch, "error decoding patch: ");
+  if (!ignore) checkNumbers(patchDocument, "error decoding patch: ", "value");
+  if (isObject(patchDocument)) return merge(doc as PatchDocument, patchDocument) as T;
+  if (patchDocument !== null && patchDocument !== undefined && !ignore) {
     throw badRequest(
-      `error decoding patch: json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`,
+      `error decoding patch: json: cannot unmarshal ${jsonKind(patchDocument)} into Go value of type map[string]interface {}`,
     );
   }
-  if (Array.isArray(p)) return withoutNulls(p) as T;
+  if (Array.isArray(patchDocument)) return withoutNulls(patchDocument) as T;
   throw badRequest("Invalid JSON Patch");
 }
 

@@ -33,12 +33,12 @@ type PatchSchema = TypeRef | undefined;
  * errors (interpretStrategicMergePatchError).
  */
 export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch: unknown): T {
-  const p = patchValue(patch, "");
-  if (p === null || p === undefined) return doc;
-  checkNumbers(p, "", "value");
-  if (!isObject(p))
-    throw badRequest(`json: cannot unmarshal ${jsonKind(p)} into Go value of type map[string]interface {}`);
-  return mergeMap(doc as PatchDocument, p, { k: "struct", name: schema.name }) as T;
+  const patchDocument = patchValue(patch, "");
+  if (patchDocument === null || patchDocument === undefined) return doc;
+  checkNumbers(patchDocument, "", "value");
+  if (!isObject(patchDocument))
+    throw badRequest(`json: cannot unmarshal ${jsonKind(patchDocument)} into Go value of type map[string]interface {}`);
+  return mergeMap(doc as PatchDocument, patchDocument, { k: "struct", name: schema.name }) as T;
 }
 
 const badArgType = (expected: string, actual: unknown) =>
@@ -111,9 +111,9 @@ function retainKeys(original: PatchDocument, patch: PatchDocument): PatchDocumen
 }
 
 /** Extracts the list name from a directive key such as `$setElementOrder/ports`. */
-function listName(key: string, prefix: string, what: string): string {
+function listName(key: string, prefix: string, description: string): string {
   const slash = key.indexOf("/");
-  if (slash < 0 || key.slice(0, slash) !== prefix) throw badRequest(`invalid patch format of ${what}`);
+  if (slash < 0 || key.slice(0, slash) !== prefix) throw badRequest(`invalid patch format of ${description}`);
   return key.slice(slash + 1);
 }
 
@@ -140,9 +140,9 @@ function applyElementOrder(result: PatchDocument, patch: PatchDocument, schema: 
     let merged = live ?? [];
     if (patchItems)
       merged = live ? mergeList(live, patchItems, meta, false) : (removeDirectives(patchItems) as PatchItem[]);
-    const [ours, theirs] = partition(merged, order, meta.mergeKey);
+    const [inPatch, serverOnly] = partition(merged, order, meta.mergeKey);
     const kind = sliceElementType(live ?? [], patchItems ?? []);
-    result[name] = normalizeOrder(ours, theirs, order, live ?? [], { mergeKey: meta.mergeKey, kind });
+    result[name] = normalizeOrder(inPatch, serverOnly, order, live ?? [], { mergeKey: meta.mergeKey, kind });
     delete patch[name];
   }
 }
@@ -180,8 +180,8 @@ function mergeList(
   if (kind !== "map") {
     if (deletion) return deleteScalars(original, patch);
     const merged = mergeScalars(original, patch);
-    const [ours, theirs] = partition(merged, patch, meta.mergeKey);
-    return normalizeOrder(ours, theirs, patch, original, { mergeKey: meta.mergeKey, kind });
+    const [inPatch, serverOnly] = partition(merged, patch, meta.mergeKey);
+    return normalizeOrder(inPatch, serverOnly, patch, original, { mergeKey: meta.mergeKey, kind });
   }
   if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${kindName(meta.type)}`);
   const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
@@ -202,8 +202,8 @@ function mergeList(
       if (key === null) positions.delete(key);
     }
   }
-  const [ours, theirs] = partition(merged, patchItems, meta.mergeKey);
-  return normalizeOrder(ours, theirs, patchItems, live, { mergeKey: meta.mergeKey, kind });
+  const [inPatch, serverOnly] = partition(merged, patchItems, meta.mergeKey);
+  return normalizeOrder(inPatch, serverOnly, patchItems, live, { mergeKey: meta.mergeKey, kind });
 }
 
 /** Applies `$patch: delete` and `$patch: replace` items. Returns the remaining list and patch items. */
@@ -214,10 +214,10 @@ function applyItemDirectives(
 ): [PatchDocument[], PatchDocument[]] {
   const deletedKeys = new Set<unknown>();
   let replace = false;
-  const plain: PatchDocument[] = [];
+  const withoutDirectives: PatchDocument[] = [];
   for (const item of patch) {
     if (!Object.hasOwn(item, DIRECTIVE)) {
-      plain.push(item);
+      withoutDirectives.push(item);
       continue;
     }
     const directive = item[DIRECTIVE];
@@ -232,12 +232,12 @@ function applyItemDirectives(
       throw badPatchType(directive, item);
     }
   }
-  if (replace) return [plain, []];
+  if (replace) return [withoutDirectives, []];
   return [
     deletedKeys.size > 0
       ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && deletedKeys.has(entry[mergeKey])))
       : original,
-    plain,
+    withoutDirectives,
   ];
 }
 

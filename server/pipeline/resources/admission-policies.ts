@@ -103,11 +103,11 @@ const checkBinding =
       name: ref.name ?? "",
     };
     if (services.authorizer.authorize(attributes).allowed) return undefined;
-    const who = formatUser(user);
-    const all = `to determine minimum required permissions and user ${who} does not have "${verb}" permission for all groups, versions and resources`;
+    const userLabel = formatUser(user);
+    const all = `to determine minimum required permissions and user ${userLabel} does not have "${verb}" permission for all groups, versions and resources`;
     if (!policy) return `unable to get policy ${policyName} ${all}`;
     if (!known) return `unable to resolve paramKind &{${kind?.apiVersion} ${kind?.kind}} ${all}`;
-    return formatDenial(who, verb);
+    return formatDenial(userLabel, verb);
   };
 
 const POLICIES = hook("spec.paramKind", checkPolicy);

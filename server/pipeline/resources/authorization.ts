@@ -47,11 +47,11 @@ const userFromSpec = ({ user = "", uid, groups = [], extra }: v1.SubjectAccessRe
 });
 
 function attributesFromSpec(
-  { resourceAttributes: r, nonResourceAttributes: attributes }: v1.SubjectAccessReviewSpec,
+  { resourceAttributes, nonResourceAttributes: attributes }: v1.SubjectAccessReviewSpec,
   user: UserInfo,
 ): AuthorizationAttributes {
-  if (!r) return { user, verb: attributes?.verb ?? "", path: attributes?.path ?? "" };
-  const { verb = "", group = "", resource = "", subresource = "", name = "", namespace = "" } = r;
+  if (!resourceAttributes) return { user, verb: attributes?.verb ?? "", path: attributes?.path ?? "" };
+  const { verb = "", group = "", resource = "", subresource = "", name = "", namespace = "" } = resourceAttributes;
   return { user, verb, group, resource, subresource, name, namespace };
 }
 
@@ -89,9 +89,9 @@ function validateSelector(
   const requirements = selector?.requirements ?? [];
   if (!requirements.length)
     return selector?.rawSelector && fails(() => parse(selector.rawSelector as string)) ? "all" : undefined;
-  const bad = requirements.filter((requirement) => fails(() => check(requirement))).length;
-  if (bad === 0) return undefined;
-  return bad === requirements.length ? "all" : "some";
+  const invalid = requirements.filter((requirement) => fails(() => check(requirement))).length;
+  if (invalid === 0) return undefined;
+  return invalid === requirements.length ? "all" : "some";
 }
 
 const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {

@@ -31,11 +31,11 @@ export class PortOperation {
 
   constructor(
     private readonly range: PortRange,
-    taken: Iterable<number>,
+    allocated: Iterable<number>,
     private readonly random: () => number,
     private readonly dryRun: boolean,
   ) {
-    this.taken = new Set(taken);
+    this.taken = new Set(allocated);
   }
 
   /** Allocates this port; returns the error if that is not possible. */
@@ -45,7 +45,7 @@ export class PortOperation {
     if (outside && !this.dryRun)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
     if ((!outside && this.taken.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
-    this.take(port);
+    this.reserve(port);
     return undefined;
   }
 
@@ -62,7 +62,7 @@ export class PortOperation {
     for (let i = 0; i < size; i++) {
       const port = base + ((start + i) % size);
       if (this.taken.has(port) || this.allocated.has(port)) continue;
-      return this.take(port);
+      return this.reserve(port);
     }
     return undefined;
   }
@@ -70,10 +70,10 @@ export class PortOperation {
   private allocateDryRun(): number {
     const latest = this.allocated.size > 0 ? this.dryRunPort : DRY_RUN_PORT;
     for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
-    return this.take(latest + 1);
+    return this.reserve(latest + 1);
   }
 
-  private take(port: number): number {
+  private reserve(port: number): number {
     this.dryRunPort = Math.max(this.allocated.size > 0 ? this.dryRunPort : 0, port);
     this.allocated.add(port);
     return port;

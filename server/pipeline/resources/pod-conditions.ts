@@ -10,10 +10,12 @@ export function withPodCondition(
   now: string,
 ): PodCondition[] {
   const next: PodCondition = { ...condition, lastProbeTime: null as never, lastTransitionTime: now };
-  const at = conditions.findIndex((c) => c.type === condition.type);
-  if (at < 0) return [...conditions, next];
-  const was = conditions[at];
+  const index = conditions.findIndex((c) => c.type === condition.type);
+  if (index < 0) return [...conditions, next];
+  const was = conditions[index];
   return conditions.map((condition, i) =>
-    i === at ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now } : condition,
+    i === index
+      ? { ...next, lastTransitionTime: was.status === next.status ? was.lastTransitionTime : now }
+      : condition,
   );
 }

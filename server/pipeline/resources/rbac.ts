@@ -112,11 +112,11 @@ function confirmNoEscalation(
   const missing = findUncoveredRules(held.rules, rules);
   if (missing.length === 0) return;
   const { name, groups } = ctx.user;
-  const who = `user ${quote(name)} (groups=${quoteAll(groups)})`;
+  const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // the reason may be a binding whose role does not exist
   const errors = held.errors.map((missed) => `${qualifiedResource(resourceName(kind))} ${quote(missed)} not found`);
   const tail = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
-  const reason = `${who} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
+  const reason = `${userLabel} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
   throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
@@ -126,10 +126,10 @@ function getUserRules(
   { store }: DecisionServices,
   namespace: string,
 ): { rules: PolicyRule[]; errors: string[] } {
-  const all = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
+  const effectiveRules = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
   return {
-    rules: all.flatMap((entry) => ("missing" in entry ? [] : [entry.rule])),
-    errors: all.flatMap((entry) => ("missing" in entry ? [entry.name] : [])),
+    rules: effectiveRules.flatMap((entry) => ("missing" in entry ? [] : [entry.rule])),
+    errors: effectiveRules.flatMap((entry) => ("missing" in entry ? [entry.name] : [])),
   };
 }
 

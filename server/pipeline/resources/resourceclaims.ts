@@ -44,15 +44,15 @@ function validateAdminAccess(
 
 /** Returns the path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
 function adminRequest(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
-  const at = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
-  return at < 0 ? undefined : `spec.devices.requests[${at}].adminAccess`;
+  const index = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
+  return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
 }
 
 function adminResult(status: ResourceClaimStatus | undefined): string | undefined {
-  const at = (status?.allocation?.devices?.results ?? []).findIndex(
+  const index = (status?.allocation?.devices?.results ?? []).findIndex(
     (result: DeviceRequestAllocationResult) => result.adminAccess === true,
   );
-  return at < 0 ? undefined : `status.allocation.devices.results[${at}].adminAccess`;
+  return index < 0 ? undefined : `status.allocation.devices.results[${index}].adminAccess`;
 }
 
 /** Returns the denial message, or undefined if the request is authorized. */

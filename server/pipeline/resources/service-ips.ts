@@ -83,7 +83,7 @@ export const rangeContains = (range: AddressRange, address: number): boolean =>
 /** Picks a random free address, preferring the dynamic band. Returns undefined if the range is full. */
 function pickFreeAddressInRange(
   { first, last, dynamic }: AddressRange,
-  taken: (address: string) => boolean,
+  isAllocated: (address: string) => boolean,
   random: () => number,
 ): string | undefined {
   const parts: readonly (readonly [number, number])[] = [
@@ -94,7 +94,7 @@ function pickFreeAddressInRange(
     const start = Math.floor(random() * size);
     for (let i = 0; i < size; i++) {
       const text = addressText(base + ((start + i) % size));
-      if (!taken(text)) return text;
+      if (!isAllocated(text)) return text;
     }
   }
   return undefined;
@@ -103,13 +103,13 @@ function pickFreeAddressInRange(
 /** Picks a free address, trying the ready ranges from a random starting point. Returns undefined if all are full. */
 export function pickFreeAddress(
   ranges: readonly AddressRange[],
-  taken: (address: string) => boolean,
+  isAllocated: (address: string) => boolean,
   random: () => number,
 ): string | undefined {
   const ready = ranges.filter((range) => range.ready);
   const start = ready.length > 1 ? Math.floor(random() * ready.length) : 0;
   for (let i = 0; i < ready.length; i++) {
-    const found = pickFreeAddressInRange(ready[(start + i) % ready.length], taken, random);
+    const found = pickFreeAddressInRange(ready[(start + i) % ready.length], isAllocated, random);
     if (found !== undefined) return found;
   }
   return undefined;

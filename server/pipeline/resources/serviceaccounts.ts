@@ -101,8 +101,8 @@ function resolveBoundObject(
   target: RequestTarget,
   services: DecisionServices,
 ): BoundObjects {
-  const [version = "", group = "", ...more] = apiVersion.split("/").reverse();
-  if (more.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
+  const [version = "", group = "", ...extraParts] = apiVersion.split("/").reverse();
+  if (extraParts.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
   const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
   if (!bound) {
     const isGated =

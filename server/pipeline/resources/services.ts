@@ -258,8 +258,8 @@ class ServiceAllocation {
   }
 
   private allocationError(requested: string, ranges: readonly AddressRange[]): string | undefined {
-    const n = addressNumber(requested);
-    if (n === undefined || !ranges.some((range) => range.ready && rangeContains(range, n))) return MISMATCHED;
+    const number = addressNumber(requested);
+    if (number === undefined || !ranges.some((range) => range.ready && rangeContains(range, number))) return MISMATCHED;
     return (
       this.validateAddressObject(requested) ??
       (this.allocatedPredicate()(addressName(requested)) ? ALLOCATED : undefined)
@@ -358,10 +358,10 @@ class ServiceAllocation {
 
 /** Checks a requested address for a dry run, which tests only the range and not whether the address is in use. */
 function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
-  const n = addressNumber(requested);
-  const range = ranges.find((candidate) => n !== undefined && rangeContains(candidate, n)) ?? ranges[0];
+  const number = addressNumber(requested);
+  const range = ranges.find((candidate) => number !== undefined && rangeContains(candidate, number)) ?? ranges[0];
   if (!range?.ready) return NOT_READY;
-  return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(requested), range);
+  return number !== undefined && rangeContains(range, number) ? undefined : notInRange(addressName(requested), range);
 }
 
 /** The first requested node port for each Service port. */

@@ -58,7 +58,7 @@ export class SpdyConnection implements SpdyTransport {
     wire.on("data", (bytes: Buffer) => {
       if (this.isClosed) return;
       try {
-        reader.take(bytes);
+        reader.feed(bytes);
       } catch (error) {
         if (!(error instanceof SpdyError)) throw error;
         this.close(1);

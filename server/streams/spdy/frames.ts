@@ -34,36 +34,36 @@ export class FrameReader {
 
   constructor(private readonly handler: FrameHandler) {}
 
-  take(bytes: Buffer): void {
-    let all = this.rest.length > 0 ? Buffer.concat([this.rest, bytes]) : bytes;
+  feed(bytes: Buffer): void {
+    let data = this.rest.length > 0 ? Buffer.concat([this.rest, bytes]) : bytes;
     this.rest = Buffer.alloc(0);
-    while (all.length > 0 || this.partialFrame?.left === 0) {
+    while (data.length > 0 || this.partialFrame?.left === 0) {
       if (this.partialFrame) {
-        const part = all.subarray(0, this.partialFrame.left);
-        all = all.subarray(part.length);
+        const part = data.subarray(0, this.partialFrame.left);
+        data = data.subarray(part.length);
         this.partialFrame.left -= part.length;
         const { id, left, isLast } = this.partialFrame;
         if (left === 0) this.partialFrame = undefined;
         this.handler.data(id, part, left === 0 && isLast);
         continue;
       }
-      if (all.length < HEAD_BYTES) break;
-      const first = all.readUInt32BE(0);
-      const flags = all[4];
-      const length = all.readUIntBE(5, 3);
+      if (data.length < HEAD_BYTES) break;
+      const first = data.readUInt32BE(0);
+      const flags = data[4];
+      const length = data.readUIntBE(5, 3);
       if (first < CONTROL) {
         if (first === 0) throw new SpdyError("data of no stream");
         this.partialFrame = { id: first, left: length, isLast: (flags & FLAG_FIN) !== 0 };
-        all = all.subarray(HEAD_BYTES);
+        data = data.subarray(HEAD_BYTES);
         continue;
       }
       if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
-      if (all.length < HEAD_BYTES + length) break;
+      if (data.length < HEAD_BYTES + length) break;
       if (first >>> 16 !== ((CONTROL >>> 16) | VERSION)) throw new SpdyError("not SPDY/3");
-      this.handler.control(this.parse(first & 0xffff, flags, all.subarray(HEAD_BYTES, HEAD_BYTES + length)));
-      all = all.subarray(HEAD_BYTES + length);
+      this.handler.control(this.parse(first & 0xffff, flags, data.subarray(HEAD_BYTES, HEAD_BYTES + length)));
+      data = data.subarray(HEAD_BYTES + length);
     }
-    this.rest = all;
+    this.rest = data;
   }
 
   private parse(type: number, flags: number, body: Buffer): SpdyFrame {

@@ -79,10 +79,11 @@ function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets
     size = 0;
   };
   for (const element of elements) {
-    const more = elementSize(element);
-    if (page.length > 0 && (SIZE.header + size + more > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS)) flushPage();
+    const addedBytes = elementSize(element);
+    if (page.length > 0 && (SIZE.header + size + addedBytes > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS))
+      flushPage();
     page.push(element);
-    size += more;
+    size += addedBytes;
   }
   if (page.length > 0 || parents.length === 0) flushPage();
   return parents.length === 1 ? (parents[0].page as number) : writeTree(pages, parents);

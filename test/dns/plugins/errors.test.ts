@@ -30,7 +30,15 @@ describe("DNS errors plugin", () => {
     const printed: string[] = [];
     const waiting: (() => void)[] = [];
     const plugin = errors(
-      [{ pattern: /timeout$/, written: "timeout$", period: { ms: 300_000, text: "5m" }, level: "warning", showFirst }],
+      [
+        {
+          pattern: /timeout$/,
+          patternText: "timeout$",
+          period: { ms: 300_000, text: "5m" },
+          level: "warning",
+          showFirst,
+        },
+      ],
       (level, line) => printed.push(`${level} ${line}`),
       (run, ms) => {
         expect(ms).toBe(300_000);

@@ -83,7 +83,7 @@ const renewed = (node: string): string | undefined =>
 it("kubelet processes rebalance nodes when one joins, crashes or stops", async () => {
   await clusterWith(10);
   const x = join("x");
-  await x.sharing.begun;
+  await x.sharing.firstRun;
   expect(x.runs.size).toBe(10);
   const y = join("y");
   await pass(5);
@@ -116,7 +116,7 @@ it("kubelet processes rebalance nodes when one joins, crashes or stops", async (
 it("a kubelet process stops a node whose Lease another holder has taken", async () => {
   await clusterWith(2);
   const x = join("x");
-  await x.sharing.begun;
+  await x.sharing.firstRun;
   const lease = informers.informer<NodeLease>(LEASES).get("kube-node-lease", "n0") as NodeLease;
   await createClient(made.services)
     .resource<NodeLease>(LEASES)
@@ -148,7 +148,7 @@ it("a stopped node keeps its process, and its Lease expires", async () => {
 it("a kubelet process stops a deleted node, and starts a recreated one", async () => {
   await clusterWith(1);
   const x = join("x");
-  await x.sharing.begun;
+  await x.sharing.firstRun;
   await made.remove("nodes/n0");
   await pass(12);
   expect(x.runs.size).toBe(0);
@@ -179,9 +179,9 @@ it.each(["n0", "mockube-process-x"])(
 
 it("a process does not take the nodes of one whose clock is behind", async () => {
   await clusterWith(4);
-  await join("x", { skewMs: -3600_000 }).sharing.begun;
+  await join("x", { skewMs: -3600_000 }).sharing.firstRun;
   const y = join("y");
-  await y.sharing.begun;
+  await y.sharing.firstRun;
   expect(y.runs.size).toBe(0);
   await pass(5);
   expect(y.runs.size).toBe(2);
@@ -222,7 +222,7 @@ it("a process stops its nodes also if it cannot release their Leases", async () 
   await clusterWith(60);
   let isDown = false;
   const x = join("x", { network: () => (isDown ? Promise.reject(new Error("connection refused")) : undefined) });
-  await x.sharing.begun;
+  await x.sharing.firstRun;
   isDown = true;
   await x.sharing.stop();
   expect(x.runs.size).toBe(0);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import { descriptions } from "../../../api/kinds/schema/descriptions.js";
-import { facts, gvkType, mustStruct, structFact } from "../../../api/kinds/schema/index.js";
+import { gvkType, mustStruct, schemaFacts, structFact } from "../../../api/kinds/schema/index.js";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact } from "../../../api/kinds/schema/types.js";
 import { decodeJson, decodeValue } from "../../../server/codec/decode.js";
@@ -100,7 +100,7 @@ describe("protobuf encoding with all fields set", () => {
   const isNewer = (name: string) =>
     descriptions(getRelease(NEWEST_VERSION)).definition(name) && !descriptions(DEFAULT_RELEASE).definition(name);
   // WatchEvent is the only type that is never wrapped in an envelope.
-  const types = Object.entries(facts().structs).flatMap(([name, struct]) =>
+  const types = Object.entries(schemaFacts().structs).flatMap(([name, struct]) =>
     struct.gvk && !isNewer(name) && !name.endsWith(".WatchEvent") ? [name] : [],
   );
 
@@ -160,7 +160,7 @@ describe("protobuf round trips", () => {
   });
 
   it("gives each schema field a unique field number in its message", () => {
-    for (const [name, fact] of Object.entries(facts().structs)) {
+    for (const [name, fact] of Object.entries(schemaFacts().structs)) {
       const message = getMessageDescriptor(name);
       if (!message) continue;
       let values = 0;

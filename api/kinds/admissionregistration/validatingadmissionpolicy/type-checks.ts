@@ -44,9 +44,9 @@ function kindsOfRule(
   kinds: KindCatalogue,
 ): readonly Kind[] {
   const [groups = [], versions = []] = [withoutWildcards(apiGroups), withoutWildcards(apiVersions)];
-  const plain = (resources ?? []).filter((resource) => !/[*/]/.test(resource)).toSorted();
+  const concreteResources = (resources ?? []).filter((resource) => !/[*/]/.test(resource)).toSorted();
   return groups.flatMap((group) =>
-    versions.flatMap((version) => plain.flatMap((resource) => kindsFor(kinds, group, version, resource))),
+    versions.flatMap((version) => concreteResources.flatMap((resource) => kindsFor(kinds, group, version, resource))),
   );
 }
 

@@ -23,8 +23,8 @@ const MAX_VALUE_EXPRESSION = 5 * 1024;
 function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
   const { expression = "", message = "", messageExpression = "", reason } = validation;
   const errors: FieldError[] = [];
-  const compile = (text: string, wanted: string, at: string, own = {}): void => {
-    errors.push(...compiler.errors(text, [wanted], at, own));
+  const compile = (text: string, wanted: string, fieldPath: string, extraOptions = {}): void => {
+    errors.push(...compiler.errors(text, [wanted], fieldPath, extraOptions));
   };
   if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
   else compile(expression, "bool", `${path}.expression`);

@@ -22,9 +22,11 @@ function validateActions(actions: readonly string[], path: string): FieldError[]
     ...(ACTIONS.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, ACTIONS)]),
     ...(isDuplicate[i] ? [duplicate(`${path}[${i}]`, typed(action))] : []),
   ]);
-  const both =
+  const denyAndWarnMessage =
     "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";
-  return actions.includes("Deny") && actions.includes("Warn") ? [...errors, invalid(path, actions, both)] : errors;
+  return actions.includes("Deny") && actions.includes("Warn")
+    ? [...errors, invalid(path, actions, denyAndWarnMessage)]
+    : errors;
 }
 
 const validate = (object: ValidatingAdmissionPolicyBinding): FieldError[] => [

@@ -46,10 +46,10 @@ function readStringMap(
       );
   const map = converted as Record<string, string>;
   const keys = Object.keys(map);
-  const same =
+  const isUnchanged =
     keys.length === Object.keys(before).length &&
     keys.every((key) => Object.hasOwn(before, key) && before[key] === map[key]);
-  const errors = same ? [] : RULES[name](map);
+  const errors = isUnchanged ? [] : RULES[name](map);
   if (errors.length > 0) throw new ConversionReviewError(aggregateFieldErrors(errors));
   return map;
 }

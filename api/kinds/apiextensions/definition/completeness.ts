@@ -6,35 +6,41 @@ import { type FieldError, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { itemOf } from "./walk.js";
 
-/** Checks that `schema` (located at `at`) declares every property named in `rules` (located at `path`). */
+/** Checks that `schema` (located at `schemaPath`) declares every property named in `rules` (located at `path`). */
 export function validateNestedValueValidation(
   rules: JSONSchemaProps,
   schema: JSONSchemaProps | undefined,
-  at: string,
+  schemaPath: string,
   path: string,
   errors: FieldError[],
 ): void {
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
-  if (not) nested(not, schema, at, `${path}.not`, errors);
-  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, at, `${path}.allOf[${i}]`, errors);
-  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, at, `${path}.anyOf[${i}]`, errors);
-  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, at, `${path}.oneOf[${i}]`, errors);
+  if (not) nested(not, schema, schemaPath, `${path}.not`, errors);
+  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, schemaPath, `${path}.allOf[${i}]`, errors);
+  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, schemaPath, `${path}.anyOf[${i}]`, errors);
+  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, schemaPath, `${path}.oneOf[${i}]`, errors);
 }
 
 function nested(
   rules: JSONSchemaProps,
   schema: JSONSchemaProps | undefined,
-  at: string,
+  schemaPath: string,
   path: string,
   errors: FieldError[],
 ): void {
   if (!schema) {
-    errors.push(required(at, `because it is defined in ${path}`));
+    errors.push(required(schemaPath, `because it is defined in ${path}`));
     return;
   }
-  validateNestedValueValidation(rules, schema, at, path, errors);
+  validateNestedValueValidation(rules, schema, schemaPath, path, errors);
   const items = itemOf(rules);
-  if (items) nested(items, itemOf(schema), `${at}.items`, `${path}.items`, errors);
+  if (items) nested(items, itemOf(schema), `${schemaPath}.items`, `${path}.items`, errors);
   for (const [name, property] of Object.entries(rules.properties ?? {}))
-    nested(property, schema.properties?.[name], `${at}.properties[${name}]`, `${path}.properties[${name}]`, errors);
+    nested(
+      property,
+      schema.properties?.[name],
+      `${schemaPath}.properties[${name}]`,
+      `${path}.properties[${name}]`,
+      errors,
+    );
 }

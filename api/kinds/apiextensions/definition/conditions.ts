@@ -42,10 +42,10 @@ export function withCondition(
   now: number,
 ): CustomResourceDefinitionCondition[] {
   const { type, status, reason, message } = desired;
-  const at = conditions.findIndex((condition) => condition.type === type);
-  const old = conditions[at];
+  const index = conditions.findIndex((condition) => condition.type === type);
+  const old = conditions[index];
   const lastTransitionTime =
     old?.status === status && old.lastTransitionTime ? old.lastTransitionTime : formatTime(now);
   const next = { ...old, type, status, lastTransitionTime, reason, message };
-  return old ? conditions.map((condition, i) => (i === at ? next : condition)) : [...conditions, next];
+  return old ? conditions.map((condition, i) => (i === index ? next : condition)) : [...conditions, next];
 }

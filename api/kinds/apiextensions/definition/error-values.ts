@@ -17,22 +17,22 @@ const struct =
   (fields: readonly GoField[]): Show =>
   (value) =>
     Object.fromEntries(
-      fields.map(([go, json, zero = null, show]) => {
+      fields.map(([goName, json, zero = null, show]) => {
         const item = (value as Record<string, unknown>)[json] ?? undefined;
-        return [go, item === undefined ? zero : show ? show(item) : item];
+        return [goName, item === undefined ? zero : show ? show(item) : item];
       }),
     );
 const listOf =
-  (show: Show): Show =>
+  (formatItem: Show): Show =>
   (value) =>
-    (value as unknown[]).map(show);
+    (value as unknown[]).map(formatItem);
 const mapOf =
-  (show: Show): Show =>
+  (formatItem: Show): Show =>
   (value) =>
     Object.fromEntries(
       Object.entries(value as object)
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .map(([key, item]) => [key, show(item)]),
+        .map(([key, item]) => [key, formatItem(item)]),
     );
 
 const schema: Show = (value) => SCHEMA(value);

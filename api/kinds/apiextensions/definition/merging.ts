@@ -32,8 +32,8 @@ export function validateMapType(schema: JSONSchemaProps, path: string, errors: F
   const mapType = schema["x-kubernetes-map-type"];
   if (mapType === undefined) return;
   requireType(schema, path, "object", "x-kubernetes-map-type", errors);
-  const known = ["atomic", "granular"];
-  if (!known.includes(mapType)) errors.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
+  const supported = ["atomic", "granular"];
+  if (!supported.includes(mapType)) errors.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, supported));
 }
 
 /** Set items must be atomic. Returns the extension that violates this, if any. */
@@ -63,8 +63,9 @@ export function validateListType(
       const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
       errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
     }
-    const known = ["atomic", "set", "map"];
-    if (!known.includes(listType)) errors.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, known));
+    const supported = ["atomic", "set", "map"];
+    if (!supported.includes(listType))
+      errors.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, supported));
   }
   if (keys.length > 0 && listType !== "map") {
     const text = "must be map if x-kubernetes-list-map-keys is non-empty";

@@ -51,20 +51,20 @@ export function nameDefinition(
   const claim = (
     field: "plural" | "singular" | "kind" | "listKind",
     reason: string,
-    taken: ReadonlySet<string>,
+    usedNames: ReadonlySet<string>,
   ): void => {
     const name = requested[field] ?? "";
-    if (name !== (accepted[field] ?? "") && taken.has(name)) conflict = { reason, message: inUse(name) };
+    if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUse(name) };
     else names[field] = requested[field];
   };
   claim("plural", "PluralConflict", resources);
   claim("singular", "SingularConflict", resources);
-  const taken = new Set(
+  const conflicting = new Set(
     (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && resources.has(name)),
   );
-  if (taken.size === 0) names.shortNames = requested.shortNames;
+  if (conflicting.size === 0) names.shortNames = requested.shortNames;
   else {
-    conflict = { reason: "ShortNamesConflict", message: aggregate([...taken].map(inUse)) };
+    conflict = { reason: "ShortNamesConflict", message: aggregate([...conflicting].map(inUse)) };
   }
   claim("kind", "KindConflict", kinds);
   claim("listKind", "ListKindConflict", kinds);

@@ -37,16 +37,16 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   const { scale } = subresources ?? {};
   if (!scale) return [];
   const out: FieldError[] = [];
-  const below = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
-    const at = `${path}.scale.${field}`;
+  const validateScalePath = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
+    const fieldPath = `${path}.scale.${field}`;
     const value = scale[field] ?? "";
-    const errors = value === "" ? [required(at)] : simplePath(at, value);
+    const errors = value === "" ? [required(fieldPath)] : simplePath(fieldPath, value);
     if (errors.length === 0 && !value.startsWith(`${root}.`))
-      errors.push(invalid(at, value, `should be a json path under ${root}`));
+      errors.push(invalid(fieldPath, value, `should be a json path under ${root}`));
     out.push(...errors);
   };
-  below("specReplicasPath", ".spec");
-  below("statusReplicasPath", ".status");
+  validateScalePath("specReplicasPath", ".spec");
+  validateScalePath("statusReplicasPath", ".status");
   const selector = scale.labelSelectorPath ?? "";
   const fieldPath = `${path}.scale.labelSelectorPath`;
   const errors = selector === "" ? [] : simplePath(fieldPath, selector);

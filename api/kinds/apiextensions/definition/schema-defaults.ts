@@ -17,11 +17,11 @@ import { isPlain } from "./walk.js";
 
 /**
  * Context for a default inside a resource's metadata, kind or apiVersion. `schema` is the resource's schema, and
- * `around` wraps a value in an otherwise empty resource.
+ * `wrapInParents` wraps a value in an otherwise empty resource.
  */
 interface Metadata {
   readonly schema: Structural;
-  readonly around: (value: unknown) => unknown;
+  readonly wrapInParents: (value: unknown) => unknown;
 }
 
 const IN_METADATA = new Set(["metadata", "apiVersion", "kind"]);
@@ -32,10 +32,10 @@ const asResource = (schema: Structural): Structural =>
     : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
 
 const withPathPrefix = (error: FieldError, path: string): FieldError => {
-  const below = error.field === "<nil>" ? "" : error.field;
+  const subPath = error.field === "<nil>" ? "" : error.field;
   return {
     ...error,
-    field: path === "" ? below : below === "" || below.startsWith("[") ? path + below : `${path}.${below}`,
+    field: path === "" ? subPath : subPath === "" || subPath.startsWith("[") ? path + subPath : `${path}.${subPath}`,
   };
 };
 
@@ -57,7 +57,7 @@ function defaultErrors(
   const value = cloneJson(schema.props.default);
   const out: FieldError[] = [];
   if (metadata) {
-    const texts = metadataErrors(metadata.around(cloneJson(value)), metadata.schema, "").map(
+    const texts = metadataErrors(metadata.wrapInParents(cloneJson(value)), metadata.schema, "").map(
       (error) => `${error.field}: ${error.message}`,
     );
     if (texts.length > 0)
@@ -83,33 +83,34 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
   const errors: FieldError[] = [];
   const visit = (
     schema: Structural,
-    at: string,
+    fieldPath: string,
     resource: Structural,
-    around: Metadata["around"],
+    wrapInParents: Metadata["wrapInParents"],
     inMetadata: boolean,
   ): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
-    const [resourceSchema, wrap] = isResource ? [schema, withTypeMeta] : [resource, around];
-    const inside = inMetadata && !isResource;
+    const [resourceSchema, wrap] = isResource ? [schema, withTypeMeta] : [resource, wrapInParents];
+    const isInsideMetadata = inMetadata && !isResource;
     if (hasDefault(schema))
       errors.push(
         ...defaultErrors(
           schema,
-          `${at}.default`,
+          `${fieldPath}.default`,
           pruned,
-          inside ? { schema: resourceSchema, around: wrap } : undefined,
+          isInsideMetadata ? { schema: resourceSchema, wrapInParents: wrap } : undefined,
         ),
       );
     // Map value schemas (`additionalProperties`) are not checked for defaults.
-    if (schema.items) visit(schema.items, `${at}.items`, resourceSchema, (value) => wrap([value]), inside);
+    if (schema.items)
+      visit(schema.items, `${fieldPath}.items`, resourceSchema, (value) => wrap([value]), isInsideMetadata);
     for (const [name, property] of schema.properties)
       if (!isPlain(property.props))
         visit(
           property,
-          `${at}.properties[${name}]`,
+          `${fieldPath}.properties[${name}]`,
           resourceSchema,
           (value) => wrap({ [name]: value }),
-          inside || (isResource && IN_METADATA.has(name)),
+          isInsideMetadata || (isResource && IN_METADATA.has(name)),
         );
   };
   visit(asResource(root), path, root, withTypeMeta, false);

@@ -62,9 +62,9 @@ function validateNode(
 /** Validates a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
   const errors: FieldError[] = [];
-  const visit = (schema: JSONSchemaProps, at: string, position: SchemaPosition): void => {
+  const visit = (schema: JSONSchemaProps, schemaPath: string, position: SchemaPosition): void => {
     const inner: SchemaPosition = { ...position, root: false };
-    validateNode(schema, at, position, strict, errors);
+    validateNode(schema, schemaPath, position, strict, errors);
 
     const {
       additionalProperties: additional,
@@ -76,38 +76,44 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
       anyOf = [],
     } = schema;
     if (additional !== undefined && additional !== true && isNonEmpty(properties))
-      errors.push(forbidden(`${at}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
+      errors.push(
+        forbidden(`${schemaPath}.additionalProperties`, "additionalProperties and properties are mutual exclusive"),
+      );
     if (typeof additional === "object") {
       const noDefault = position.inMetadata
         ? "inside additionalProperties applying to object metadata"
         : position.noDefault;
-      visit(additional, `${at}.additionalProperties`, { ...inner, noDefault });
+      visit(additional, `${schemaPath}.additionalProperties`, { ...inner, noDefault });
     }
     const resource = position.root || schema["x-kubernetes-embedded-resource"] === true;
     for (const [name, property] of Object.entries(properties)) {
       if (isPlain(property)) continue;
       const meta = resource && METADATA.includes(name);
       const noDefault = meta && position.root ? `in top-level ${name}` : position.noDefault;
-      visit(property, `${at}.properties[${name}]`, { root: false, inMetadata: position.inMetadata || meta, noDefault });
+      visit(property, `${schemaPath}.properties[${name}]`, {
+        root: false,
+        inMetadata: position.inMetadata || meta,
+        noDefault,
+      });
     }
-    if (not) visit(not, `${at}.not`, inner);
-    for (const [i, subschema] of allOf.entries()) visit(subschema, `${at}.allOf[${i}]`, inner);
-    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${at}.oneOf[${i}]`, inner);
-    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${at}.anyOf[${i}]`, inner);
+    if (not) visit(not, `${schemaPath}.not`, inner);
+    for (const [i, subschema] of allOf.entries()) visit(subschema, `${schemaPath}.allOf[${i}]`, inner);
+    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${schemaPath}.oneOf[${i}]`, inner);
+    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${schemaPath}.anyOf[${i}]`, inner);
     for (const [name, subschema] of Object.entries(schema.definitions ?? {}))
-      visit(subschema, `${at}.definitions[${name}]`, inner);
+      visit(subschema, `${schemaPath}.definitions[${name}]`, inner);
     if (Array.isArray(items))
-      for (const [i, subschema] of items.entries()) visit(subschema, `${at}.items[${i}]`, inner);
-    else if (items) visit(items, `${at}.items`, inner);
+      for (const [i, subschema] of items.entries()) visit(subschema, `${schemaPath}.items[${i}]`, inner);
+    else if (items) visit(items, `${schemaPath}.items`, inner);
     for (const [name, subschema] of Object.entries(schema.dependencies ?? {}))
-      if (subschema && !Array.isArray(subschema)) visit(subschema, `${at}.dependencies[${name}]`, inner);
+      if (subschema && !Array.isArray(subschema)) visit(subschema, `${schemaPath}.dependencies[${name}]`, inner);
 
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
-      errors.push(invalid(`${at}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
-    validateMapType(schema, at, errors);
-    validateListType(schema, at, strict.atomicSets, errors);
-    if (strict.mergeKeys) errors.push(...validateMergeKeys(schema, at));
-    validateRuleTexts(schema, at, errors);
+      errors.push(invalid(`${schemaPath}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
+    validateMapType(schema, schemaPath, errors);
+    validateListType(schema, schemaPath, strict.atomicSets, errors);
+    if (strict.mergeKeys) errors.push(...validateMergeKeys(schema, schemaPath));
+    validateRuleTexts(schema, schemaPath, errors);
   };
   visit(root, path, { root: true, inMetadata: false, noDefault: undefined });
   return errors;

@@ -59,9 +59,9 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
 export function specOf(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
   const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = spec ?? {};
   const versions = spec?.versions ?? [];
-  const [first, ...others] = versions;
+  const [first, ...otherVersions] = versions;
   const sharedFields = first
-    ? PER_VERSION.filter((field) => others.every((version) => isSame(version[field], first[field])))
+    ? PER_VERSION.filter((field) => otherVersions.every((version) => isSame(version[field], first[field])))
     : [];
   const pick = (version: PerVersion, fields: readonly string[]): PerVersion =>
     Object.fromEntries(Object.entries(version).filter(([key]) => fields.includes(key)));

@@ -77,13 +77,13 @@ function approvalCondition({ spec, metadata }: CustomResourceDefinition): Defini
   );
 }
 
-/** Returns the status to write, or undefined if it is up to date. `all` provides every CRD. */
+/** Returns the status to write, or undefined if it is up to date. `listDefinitions` provides every CRD. */
 export function planStatus(
   definition: CustomResourceDefinition,
-  all: () => Iterable<CustomResourceDefinition>,
+  listDefinitions: () => Iterable<CustomResourceDefinition>,
   now: number,
 ): CustomResourceDefinitionStatus | undefined {
-  const naming = nameDefinition(definition, all);
+  const naming = nameDefinition(definition, listDefinitions);
   const accepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
   const schemas = nonStructuralCondition(definition);
   const before = conditionsOf(definition);

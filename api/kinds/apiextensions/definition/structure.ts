@@ -152,10 +152,10 @@ function validateMetadata(
   if (resource && schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
   if (level !== "root") return;
   const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
-  const others = fieldsOf(schema).filter(
+  const otherFields = fieldsOf(schema).filter(
     (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
   );
-  if (others.length > 0 || schema.additionalProperties !== undefined)
+  if (otherFields.length > 0 || schema.additionalProperties !== undefined)
     errors.push(
       forbidden(
         path,

@@ -61,7 +61,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   if (hasDefaults)
     errors.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
   const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
-  const all = { ...options, structural };
+  const structuralOptions = { ...options, structural };
 
   // if two versions share a name, the first wins
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
@@ -81,7 +81,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
         version.schema,
         `${itemPath}.schema`,
         status !== undefined,
-        all,
+        structuralOptions,
         options.unchanged.has(version.name),
       ),
     );
@@ -118,7 +118,9 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   errors.push(...validateNames(names, "spec.names"));
 
   const anyStatus = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
-  errors.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, options.unchanged.has(first)));
+  errors.push(
+    ...validateSchemaOf(shared.schema, "spec.validation", anyStatus, structuralOptions, options.unchanged.has(first)),
+  );
   errors.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
   if (shared.selectableFields?.length) {
     if (shared.schema)
@@ -206,23 +208,23 @@ function validateSchemaOf(
   return validateCached([schemaOptions, schema], () => schemaErrors(schema, `${path}.openAPIV3Schema`, schemaOptions));
 }
 
-function schemaErrors(schema: JSONSchemaProps, at: string, options: SchemaValidationOptions): FieldError[] {
-  const out = options.status ? validateRootWithStatus(schema, at) : [];
-  if (schema.nullable) out.push(forbidden(`${at}.nullable`, "nullable cannot be true at the root"));
-  const nodeErrors = validateSchema(schema, at, options);
+function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: SchemaValidationOptions): FieldError[] {
+  const out = options.status ? validateRootWithStatus(schema, schemaPath) : [];
+  if (schema.nullable) out.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
+  const nodeErrors = validateSchema(schema, schemaPath, options);
   const error = options.structural ? findUnsupportedField(schema) : undefined;
   if (!options.structural || error !== undefined) {
     out.push(...nodeErrors);
-    return out.length === 0 && error !== undefined ? [invalid(at, "", error)] : out;
+    return out.length === 0 && error !== undefined ? [invalid(schemaPath, "", error)] : out;
   }
-  const errors = structuralErrors(schema, at);
+  const errors = structuralErrors(schema, schemaPath);
   if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
   const structural = structuralOf(schema);
-  errors.push(...validateDefaults(structural, at, options.prunedDefaults));
+  errors.push(...validateDefaults(structural, schemaPath, options.prunedDefaults));
   // rules can only be checked against a schema without errors
   const rules =
     errors.length === 0
-      ? ruleErrors(structural, at, {
+      ? ruleErrors(structural, schemaPath, {
           findings: nodeErrors,
           anyCost: options.unchanged,
           boundedNames: options.boundedNames,
@@ -233,14 +235,14 @@ function schemaErrors(schema: JSONSchemaProps, at: string, options: SchemaValida
 
 /** Rejects root fields that would be lost when the status subresource validates against the status schema alone. */
 function validateRootWithStatus(schema: JSONSchemaProps, path: string): FieldError[] {
-  for (const [go, json, zero] of SCHEMA_FIELDS) {
+  for (const [goName, json, zero] of SCHEMA_FIELDS) {
     const value = (schema as Record<string, unknown>)[json];
-    if (go === "Type" && value && value !== "object") {
+    if (goName === "Type" && value && value !== "object") {
       const text =
         'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
       return [invalid(`${path}.type`, value, text)];
     }
-    if (value === undefined || value === zero || ALLOWED_AT_ROOT.includes(go)) continue;
+    if (value === undefined || value === zero || ALLOWED_AT_ROOT.includes(goName)) continue;
     const text = `only [${ALLOWED_AT_ROOT.join(" ")}] fields are allowed at the root of the schema if the status subresource is enabled`;
     return [invalid(path, printSchema(schema), text)];
   }

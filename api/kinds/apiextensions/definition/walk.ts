@@ -29,14 +29,14 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
     return true;
   for (const field of LISTS) if (schema[field]?.some((subschema) => hasSchema(subschema, test))) return true;
   for (const field of SINGLE) {
-    const each = schema[field];
-    if (typeof each === "object" && each !== null && hasSchema(each, test)) return true;
+    const child = schema[field];
+    if (typeof child === "object" && child !== null && hasSchema(child, test)) return true;
   }
   for (const field of MAPS) {
     const map = schema[field];
     for (const name in map) {
-      const each = map[name];
-      if (each && !Array.isArray(each) && hasSchema(each, test)) return true;
+      const child = map[name];
+      if (child && !Array.isArray(child) && hasSchema(child, test)) return true;
     }
   }
   return false;

@@ -71,14 +71,14 @@ export function coerceEmbedded(
         if (has(resource, key) && typeof resource[key] !== "string")
           throw new EmbeddedFieldError(invalid(child(path, key), printValue(resource[key]), "must be a string"));
       if (!has(resource, "metadata")) return;
-      const at = child(path, "metadata");
+      const fieldPath = child(path, "metadata");
       try {
-        const { metadata, strictErrors: errors } = read(resource.metadata, at);
+        const { metadata, strictErrors: errors } = read(resource.metadata, fieldPath);
         const { creationTimestamp, ...rest } = metadata;
         resource.metadata = creationTimestamp ? metadata : rest;
         for (const error of errors) strictErrors.push(error);
       } catch (error) {
-        throw new EmbeddedFieldError(invalid(at, printValue(resource.metadata), expectedMessage(error)));
+        throw new EmbeddedFieldError(invalid(fieldPath, printValue(resource.metadata), expectedMessage(error)));
       }
     });
   } catch (error) {
@@ -99,15 +99,18 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
     for (const key of ["apiVersion", "kind"] as const) {
       const value = resource[key];
       if (value === undefined) continue;
-      const at = child(path, key);
-      if (typeof value !== "string") errors.push(invalid(at, printValue(value), "must be a string"));
-      else if (value === "") errors.push(invalid(at, value, "must not be empty"));
+      const fieldPath = child(path, key);
+      if (typeof value !== "string") errors.push(invalid(fieldPath, printValue(value), "must be a string"));
+      else if (value === "") errors.push(invalid(fieldPath, value, "must not be empty"));
       else if (key === "apiVersion") {
-        if (value.split("/").length > 2) errors.push(invalid(at, value, `unexpected GroupVersion string: ${value}`));
+        if (value.split("/").length > 2)
+          errors.push(invalid(fieldPath, value, `unexpected GroupVersion string: ${value}`));
       } else {
         const messages = isDNS1035Label(value.toLowerCase());
         if (messages.length > 0)
-          errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${messages.join(",")}`));
+          errors.push(
+            invalid(fieldPath, value, `may have mixed case, but should otherwise match: ${messages.join(",")}`),
+          );
       }
     }
     if (!has(resource, "metadata")) return;

@@ -15,9 +15,9 @@ export function finalizerWarnings({ metadata }: ApiObject, old?: ApiObject): str
   return [...added].sort().flatMap((name) => {
     const warnings = isQualifiedName(name);
     if (!name.includes("/") && !STANDARD.has(name)) {
-      const how = name.includes(".") ? " including a path (/)" : "";
+      const hint = name.includes(".") ? " including a path (/)" : "";
       warnings.push(
-        `prefer a domain-qualified finalizer name${how} to avoid accidental conflicts with other finalizer writers`,
+        `prefer a domain-qualified finalizer name${hint} to avoid accidental conflicts with other finalizer writers`,
       );
     }
     return warnings.map((warning) => `metadata.finalizers: ${quote(name)}: ${warning}`);

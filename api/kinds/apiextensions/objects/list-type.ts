@@ -47,9 +47,9 @@ function duplicateIndexes(values: readonly unknown[]): number[] {
     const value = values[i];
     const isScalar = typeof value !== "object" || value === null;
     const [seen, key] = isScalar ? [scalars, value] : [texts, canonicalJson(value)];
-    const times = seen.get(key) ?? 0;
-    seen.set(key, times + 1);
-    if (times === 1) found.push(i);
+    const count = seen.get(key) ?? 0;
+    seen.set(key, count + 1);
+    if (count === 1) found.push(i);
   }
   return found;
 }
@@ -72,11 +72,13 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
       if (item !== null && has(item as JsonMap, key)) setOwnProperty(result, key, (item as JsonMap)[key]);
     return result;
   };
-  const [only = "", ...others] = keys;
+  const [firstKey = "", ...others] = keys;
   // most map lists have a single string key
   const identities =
     others.length > 0
       ? items.map(keysOf)
-      : items.map((item) => (item === null || !has(item as JsonMap, only) ? undefined : (item as JsonMap)[only]));
+      : items.map((item) =>
+          item === null || !has(item as JsonMap, firstKey) ? undefined : (item as JsonMap)[firstKey],
+        );
   for (const i of duplicateIndexes(identities)) errors.push(duplicate(`${path}[${i}]`, printValue(keysOf(items[i]))));
 }

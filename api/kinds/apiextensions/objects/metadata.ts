@@ -22,20 +22,20 @@ const TEXTS: ReadonlySet<string> = new Set([
 
 /** Returns Go's unmarshal error if a metadata field has the wrong type. */
 export function validateMetadataTypes(metadata: unknown): string | undefined {
-  const wrong = (value: unknown, field: string, type: string): string =>
+  const typeError = (value: unknown, field: string, type: string): string =>
     `json: cannot unmarshal ${jsonKind(value)} into Go ${field ? `struct field ObjectMeta.${field}` : "value"} of type ${type}`;
   if (metadata === null) return undefined;
-  if (!isMap(metadata)) return wrong(metadata, "", "v1.ObjectMeta");
+  if (!isMap(metadata)) return typeError(metadata, "", "v1.ObjectMeta");
   for (const [field, value] of Object.entries(metadata)) {
     if (value === null || value === undefined) continue;
     if (field === "labels" || field === "annotations") {
-      if (!isMap(value)) return wrong(value, field, "map[string]string");
-      for (const text of Object.values(value)) if (typeof text !== "string") return wrong(text, field, "string");
+      if (!isMap(value)) return typeError(value, field, "map[string]string");
+      for (const text of Object.values(value)) if (typeof text !== "string") return typeError(text, field, "string");
     } else if (LISTS.has(field)) {
-      if (!Array.isArray(value)) return wrong(value, field, "[]string");
+      if (!Array.isArray(value)) return typeError(value, field, "[]string");
     } else if (NUMBERS.has(field)) {
-      if (typeof value !== "number") return wrong(value, field, "int64");
-    } else if (TEXTS.has(field) && typeof value !== "string") return wrong(value, field, "string");
+      if (typeof value !== "number") return typeError(value, field, "int64");
+    } else if (TEXTS.has(field) && typeof value !== "string") return typeError(value, field, "string");
   }
   return undefined;
 }

@@ -74,16 +74,23 @@ function pruneValue(
   if (!isMap(value)) return;
   for (const key in value) {
     // fields that `additionalProperties: false` forbids are rejected, not dropped
-    const below = schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
+    const childSchema =
+      schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
     const item = value[key];
     if (item === undefined) continue;
-    if (item === null && !walk.keepsNulls && typeof below === "object" && !below.props.nullable && !hasDefault(below))
+    if (
+      item === null &&
+      !walk.keepsNulls &&
+      typeof childSchema === "object" &&
+      !childSchema.props.nullable &&
+      !hasDefault(childSchema)
+    )
       delete value[key];
     else if (resource && RESOURCE_FIELDS.has(key)) continue;
-    else if (below) {
+    else if (childSchema) {
       if (typeof item !== "object" || item === null) continue;
       // `additionalProperties: true` allows any value, but drops the fields in it
-      const next = below === true ? undefined : below;
+      const next = childSchema === true ? undefined : childSchema;
       path.push(key);
       pruneValue(
         item,

@@ -46,15 +46,16 @@ function maxElements({ props }: Structural): number {
 }
 
 const isUnbounded = (cardinality: number): boolean => cardinality === Number.POSITIVE_INFINITY;
-const times = (a: number, b: number): number => (isUnbounded(a) || isUnbounded(b) ? Number.POSITIVE_INFINITY : a * b);
+const multiplyCosts = (a: number, b: number): number =>
+  isUnbounded(a) || isUnbounded(b) ? Number.POSITIVE_INFINITY : a * b;
 
 const HINT =
   "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
 
-function costExceededMessage(what: string, cost: number, limit: number): string {
+function costExceededMessage(description: string, cost: number, limit: number): string {
   const factor = cost / limit;
   const factorText = factor > 100 ? "more than 100x" : `${formatFixed(factor, factor < 1.5 ? 6 : 1, false)}x`;
-  return `${what} exceeds budget by factor of ${factorText} ${HINT}`;
+  return `${description} exceeds budget by factor of ${factorText} ${HINT}`;
 }
 
 class RuleValidator {
@@ -67,9 +68,9 @@ class RuleValidator {
     private readonly nodes: SchemasWithRules["nodes"],
   ) {}
 
-  private charge(path: string, cost: number, what: string): void {
+  private charge(path: string, cost: number, description: string): void {
     if (!this.options.anyCost && cost > EXPRESSION_LIMIT)
-      this.errors.push(forbidden(path, costExceededMessage(what, cost, EXPRESSION_LIMIT)));
+      this.errors.push(forbidden(path, costExceededMessage(description, cost, EXPRESSION_LIMIT)));
     this.total += cost;
     if (cost >= TOTAL_LIMIT / 100) this.expensive.push({ path, cost });
   }
@@ -84,7 +85,7 @@ class RuleValidator {
     const rules = props["x-kubernetes-validations"] ?? [];
     const inScope = rules.length > 0 || context.declared !== undefined;
     const declared = inScope ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node))) : undefined;
-    const cardinality = times(context.cardinality, maxElements(node));
+    const cardinality = multiplyCosts(context.cardinality, maxElements(node));
     const findUncorrelatable = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
       context.uncorrelatablePath ?? (known.includes(type) ? undefined : path);
     const inner = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
@@ -118,7 +119,7 @@ class RuleValidator {
 
   private validateRule(
     { source, rule, message, usesOld }: CompiledRule<RuleExpression>,
-    at: string,
+    fieldPath: string,
     declared: DeclType,
     { cardinality, uncorrelatablePath }: CelSchemaContext,
   ): void {
@@ -126,27 +127,36 @@ class RuleValidator {
     const sizes = sizesOf(declared, this.options.boundedNames);
     // Without a limit in the schema, the size of a request limits the number of values.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
-    if ("error" in rule) this.errors.push(invalid(`${at}.rule`, printRule(source), rule.error));
-    else this.charge(`${at}.rule`, times(estimateCost(rule.checked, sizes).max, maxValues), "estimated rule cost");
+    if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));
+    else
+      this.charge(
+        `${fieldPath}.rule`,
+        multiplyCosts(estimateCost(rule.checked, sizes).max, maxValues),
+        "estimated rule cost",
+      );
     if (message && "error" in message)
-      this.errors.push(invalid(`${at}.messageExpression`, printRule(source), message.error));
+      this.errors.push(invalid(`${fieldPath}.messageExpression`, printRule(source), message.error));
     else if (message)
       this.charge(
-        `${at}.messageExpression`,
+        `${fieldPath}.messageExpression`,
         estimateCost(message.checked, sizes).max,
         "estimated messageExpression cost",
       );
     if (usesOld && uncorrelatablePath !== undefined)
       this.errors.push(
         invalid(
-          `${at}.rule`,
+          `${fieldPath}.rule`,
           source.rule,
           `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelatablePath}`,
         ),
       );
     if (!usesOld && source.optionalOldSelf !== undefined)
       this.errors.push(
-        invalid(`${at}.optionalOldSelf`, source.optionalOldSelf, "may not be set if oldSelf is not used in rule"),
+        invalid(
+          `${fieldPath}.optionalOldSelf`,
+          source.optionalOldSelf,
+          "may not be set if oldSelf is not used in rule",
+        ),
       );
   }
 
@@ -155,8 +165,8 @@ class RuleValidator {
     const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);
     const contributed = "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
     this.errors.push(...mostExpensive.map((item) => forbidden(item.path, contributed)));
-    const what = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-    this.errors.push(forbidden(path, costExceededMessage(what, this.total, TOTAL_LIMIT)));
+    const description = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
+    this.errors.push(forbidden(path, costExceededMessage(description, this.total, TOTAL_LIMIT)));
     return this.errors;
   }
 }

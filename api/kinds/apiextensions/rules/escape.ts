@@ -27,12 +27,12 @@ export function escapeName(name: string): string | undefined {
 export function unescapeName(name: string): string | undefined {
   if (!name.includes("__")) return name;
   let ok = true;
-  const plain = name.replace(/__[^_]+__/g, (sequence) => {
+  const unescaped = name.replace(/__[^_]+__/g, (sequence) => {
     const char = SEQUENCES.get(sequence);
     if (char !== undefined) return char;
     const word = sequence.slice(2, -2);
     if (!RESERVED.has(word) || sequence.length !== name.length) ok = false;
     return word;
   });
-  return ok ? plain : undefined;
+  return ok ? unescaped : undefined;
 }

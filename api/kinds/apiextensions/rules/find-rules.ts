@@ -16,10 +16,10 @@ function containsRules(parts: readonly JSONSchemaProps[] | undefined): boolean {
   return (
     parts?.some((part) => {
       const { properties = {}, additionalProperties: additional, items, allOf } = part;
-      const below = [...Object.values(properties), additional, items].filter(
+      const children = [...Object.values(properties), additional, items].filter(
         (subschema): subschema is JSONSchemaProps => typeof subschema === "object" && !Array.isArray(subschema),
       );
-      return hasDirectRules(part) || containsRules(allOf) || containsRules(below);
+      return hasDirectRules(part) || containsRules(allOf) || containsRules(children);
     }) ?? false
   );
 }

@@ -48,7 +48,7 @@ const NO_HISTORY: ValueHistory = {};
 function childHistory(
   { own, around }: ValueHistory,
   now: unknown,
-  find: (own: CorrelatedValue) => CorrelatedValue | undefined,
+  find: (correlated: CorrelatedValue) => CorrelatedValue | undefined,
 ): ValueHistory {
   return own ? { own: find(own), around: { before: own, now } } : { around };
 }
@@ -126,8 +126,8 @@ class Evaluation {
     if (!items) return;
     const before = Array.isArray(old) ? new CorrelatedValue(old, node.props) : undefined;
     value.forEach((item, i) => {
-      const around = childHistory(history, value, (own) => own.item(item));
-      this.walk(items, `${path}[${i}]`, item, before?.item(item)?.value, around);
+      const itemHistory = childHistory(history, value, (own) => own.item(item));
+      this.walk(items, `${path}[${i}]`, item, before?.item(item)?.value, itemHistory);
     });
   }
 
@@ -139,16 +139,16 @@ class Evaluation {
     history: ValueHistory,
   ): void {
     const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
-    const around = (key: string): ValueHistory => {
+    const fieldHistory = (key: string): ValueHistory => {
       // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a
       // change.
       if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
       return childHistory(history, value, (own) => own.field(value, key));
     };
     if (additional)
-      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), around(key));
+      for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), fieldHistory(key));
     for (const [key, checks] of properties)
-      if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), around(key));
+      if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), fieldHistory(key));
   }
 
   private evaluateRules(
@@ -168,7 +168,7 @@ class Evaluation {
     }
     const self = read(value);
     const oldSelf = usesOld && old !== undefined ? read(old) : undefined;
-    const plain: Readonly<Record<string, CelValue>> = oldSelf === undefined ? { self } : { self, oldSelf };
+    const variables: Readonly<Record<string, CelValue>> = oldSelf === undefined ? { self } : { self, oldSelf };
     for (const compiled of list) {
       const { rule, source } = compiled;
       if (!rule) continue;
@@ -179,7 +179,7 @@ class Evaluation {
       const { optionalOldSelf = false } = source;
       if (compiled.usesOld && old === undefined && !optionalOldSelf) continue;
       const result = rule.program.run(
-        optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : plain,
+        optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : variables,
       );
       if (!this.charge(result)) {
         fail("validation failed due to running out of cost budget, no further validation rules will be run");
@@ -198,7 +198,7 @@ class Evaluation {
           this.stop();
         } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
       } else if (result.value !== true)
-        this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
+        this.report(compiled, { node, path, value }, variables, !compiled.usesOld && isUnchanged(history, value));
     }
   }
 
@@ -210,17 +210,17 @@ class Evaluation {
     isRatcheted: boolean,
   ): void {
     const { source, field } = compiled;
-    const at = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
+    const fieldPath = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
     const add = (error: FieldError): void => {
       if (isRatcheted) this.warnings.push(`${error.field}: ${error.message}`);
       else this.errors.push(error);
     };
     const message = this.message(compiled, variables);
     if (typeof message === "object") {
-      add(invalid(at, node.props.type ?? "", message.error));
+      add(invalid(fieldPath, node.props.type ?? "", message.error));
       this.stop();
     }
-    add(ruleError(at, node, value, message ?? defaultMessage(source), source.reason));
+    add(ruleError(fieldPath, node, value, message ?? defaultMessage(source), source.reason));
   }
 
   /**

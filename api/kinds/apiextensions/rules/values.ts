@@ -83,10 +83,10 @@ const unlessNull =
     return read ? read(value) : value;
   };
 
-function objectReader(node: Structural, use: FieldUsage, keepListTypes: boolean): ValueReader | undefined {
+function objectReader(node: Structural, usage: FieldUsage, keepListTypes: boolean): ValueReader | undefined {
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
-    const part = use.isEntire ? ENTIRE_VALUE : use.fields.get(name);
+    const part = usage.isEntire ? ENTIRE_VALUE : usage.fields.get(name);
     const read = part && createValueReader(property, part, keepListTypes);
     if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
   }
@@ -145,7 +145,7 @@ function listReader(node: Structural, keepListTypes: boolean): ValueReader | und
  */
 export function createValueReader(
   schema: Structural,
-  use: FieldUsage,
+  usage: FieldUsage,
   keepListTypes: boolean,
   isResource = isEmbedded(schema),
 ): ValueReader | undefined {
@@ -154,7 +154,7 @@ export function createValueReader(
   switch (props.type) {
     case "object":
       if (typeof schema.additional === "object") return mapReader(schema.additional, keepListTypes);
-      return objectReader(isResource ? withObjectMeta(schema) : schema, use, keepListTypes);
+      return objectReader(isResource ? withObjectMeta(schema) : schema, usage, keepListTypes);
     case "array":
       return listReader(schema, keepListTypes);
     case "string":
@@ -178,17 +178,17 @@ function hasExactWrapper(value: unknown): boolean {
   return false;
 }
 
-function plain(value: unknown): unknown {
+function toPlain(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map(plain);
+  if (Array.isArray(value)) return value.map(toPlain);
   if (value instanceof NumberText) return /^-?\d{1,40}$/.test(value.text) ? int64(BigInt(value.text)) : value.value;
   if (value instanceof RawText) return JSON.parse(value.text);
   const entries = value instanceof ExactEntries ? value.list : Object.entries(value);
-  return Object.fromEntries(entries.map(([key, item]) => [key, plain(item)]));
+  return Object.fromEntries(entries.map(([key, item]) => [key, toPlain(item)]));
 }
 
-function usesExactWrapper(value: unknown, { isEntire: whole, fields }: FieldUsage): boolean {
-  if (whole || typeof value !== "object" || value === null || isExactWrapper(value)) return hasExactWrapper(value);
+function usesExactWrapper(value: unknown, { isEntire, fields }: FieldUsage): boolean {
+  if (isEntire || typeof value !== "object" || value === null || isExactWrapper(value)) return hasExactWrapper(value);
   for (const [name, use] of fields) if (usesExactWrapper((value as Record<string, unknown>)[name], use)) return true;
   return false;
 }
@@ -198,4 +198,4 @@ function usesExactWrapper(value: unknown, { isEntire: whole, fields }: FieldUsag
  * read contain no wrappers, which is the common case.
  */
 export const plainValue = (value: unknown, use: FieldUsage): unknown =>
-  usesExactWrapper(value, use) ? plain(value) : value;
+  usesExactWrapper(value, use) ? toPlain(value) : value;

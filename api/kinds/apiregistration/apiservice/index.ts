@@ -56,9 +56,9 @@ export const apiService: Kind<APIService> = {
       column("Available", "string", "Whether this service is available."),
       AGE_COLUMN,
     ],
-    (o) => {
-      const { service } = o.spec ?? {};
-      return [service ? `${service.namespace ?? ""}/${service.name ?? ""}` : "Local", availability(o)];
+    (apiService) => {
+      const { service } = apiService.spec ?? {};
+      return [service ? `${service.namespace ?? ""}/${service.name ?? ""}` : "Local", availability(apiService)];
     },
   ),
 };

@@ -14,10 +14,10 @@ export class ScheduleError extends Error {}
 /** When a schedule fires. */
 export interface Schedule {
   /**
-   * Returns the first moment after `at` (milliseconds since the epoch), or undefined if there is none within five
+   * Returns the first moment after `after` (milliseconds since the epoch), or undefined if there is none within five
    * years.
    */
-  next(at: number): number | undefined;
+  next(after: number): number | undefined;
 }
 
 interface CronBounds {
@@ -45,18 +45,18 @@ interface CronField {
 function toNumber(text: string): number {
   if (!/^[+-]?\d+$/.test(text))
     throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`);
-  const n = wholeNumber(text);
-  if (n >= 2n ** 63n || n < -(2n ** 63n))
+  const number = wholeNumber(text);
+  if (number >= 2n ** 63n || number < -(2n ** 63n))
     throw new ScheduleError(
       `failed to parse int from ${text}: strconv.Atoi: parsing ${quote(text)}: value out of range`,
     );
-  if (n < 0n) throw new ScheduleError(`negative number (${n}) not allowed: ${text}`);
-  return Number(n);
+  if (number < 0n) throw new ScheduleError(`negative number (${number}) not allowed: ${text}`);
+  return Number(number);
 }
 
 function numberOrName(text: string, { names, min }: CronBounds): number {
-  const at = names?.indexOf(text.toLowerCase()) ?? -1;
-  return at < 0 ? toNumber(text) : at + min;
+  const after = names?.indexOf(text.toLowerCase()) ?? -1;
+  return after < 0 ? toNumber(text) : after + min;
 }
 
 /** Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`. */
@@ -188,52 +188,52 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
  */
 function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));
-  let at = Math.floor(from / 1000) * 1000 + 1000;
+  let after = Math.floor(from / 1000) * 1000 + 1000;
   // The first time a field advances, all smaller fields are reset.
   let moved = false;
-  const limit = localTime(at).getUTCFullYear() + 5;
+  const limit = localTime(after).getUTCFullYear() + 5;
   search: for (;;) {
-    let local = localTime(at);
+    let local = localTime(after);
     if (local.getUTCFullYear() > limit) return undefined;
     while (!fields.month.values.has(local.getUTCMonth() + 1)) {
-      if (!moved) at = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
+      if (!moved) after = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
       moved = true;
-      local = localTime(at);
-      at = fromLocal(
+      local = localTime(after);
+      after = fromLocal(
         zone,
         Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY),
       );
-      local = localTime(at);
+      local = localTime(after);
       if (local.getUTCMonth() === 0) continue search;
     }
     while (!dayMatches(fields, local)) {
-      if (!moved) at = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
+      if (!moved) after = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
       moved = true;
-      at = fromLocal(zone, localTime(at).getTime() + DAY);
+      after = fromLocal(zone, localTime(after).getTime() + DAY);
       // Correct the hour on days when a daylight saving change skips midnight.
-      const hour = localTime(at).getUTCHours();
-      if (hour !== 0) at += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
-      local = localTime(at);
+      const hour = localTime(after).getUTCHours();
+      if (hour !== 0) after += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
+      local = localTime(after);
       if (local.getUTCDate() === 1) continue search;
     }
     while (!fields.hour.values.has(local.getUTCHours())) {
-      if (!moved) at = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
+      if (!moved) after = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
       moved = true;
-      at += HOUR;
-      local = localTime(at);
+      after += HOUR;
+      local = localTime(after);
       if (local.getUTCHours() === 0) continue search;
     }
     while (!fields.minute.values.has(local.getUTCMinutes())) {
-      if (!moved) at -= at % MINUTE;
+      if (!moved) after -= after % MINUTE;
       moved = true;
-      at += MINUTE;
-      local = localTime(at);
+      after += MINUTE;
+      local = localTime(after);
       if (local.getUTCMinutes() === 0) continue search;
     }
     // Schedules have no seconds field, so they always fire at second 0.
     const second = local.getUTCSeconds();
-    if (second === 0) return at;
+    if (second === 0) return after;
     moved = true;
-    at += (60 - second) * 1000;
+    after += (60 - second) * 1000;
   }
 }

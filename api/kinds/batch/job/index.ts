@@ -16,11 +16,14 @@ import { validateJob, validateJobUpdate } from "./validate.js";
 
 /** Source: pkg/api/job WarningsForJobSpec. `path` is the spec's. */
 export function jobSpecWarnings(spec: Partial<JobSpec> | undefined, path: string): string[] {
-  const many =
+  const hasManyCompletions =
     spec?.completionMode === "Indexed" && (spec.completions ?? 0) > 100_000 && (spec.parallelism ?? 0) > 10_000;
   const text =
     "In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail";
-  return [...(many ? [`${path}: ${text}`] : []), ...podTemplateWarnings(spec?.template, `${path}.template`)];
+  return [
+    ...(hasManyCompletions ? [`${path}: ${text}`] : []),
+    ...podTemplateWarnings(spec?.template, `${path}.template`),
+  ];
 }
 
 export const job: Kind<Job> = {

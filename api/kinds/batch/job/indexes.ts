@@ -69,9 +69,10 @@ export function overlapAt(completed: string, failed: string, completions: number
   let j = 0;
   while (i < a.length && j < b.length) {
     const interval = a[i];
-    const f = b[j];
-    if (interval[0] <= f[1] && f[0] <= interval[1]) return Math.max(interval[0], f[0]);
-    if (interval[0] <= f[0]) i++;
+    const otherInterval = b[j];
+    if (interval[0] <= otherInterval[1] && otherInterval[0] <= interval[1])
+      return Math.max(interval[0], otherInterval[0]);
+    if (interval[0] <= otherInterval[0]) i++;
     else j++;
   }
   return undefined;

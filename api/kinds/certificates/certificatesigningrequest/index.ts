@@ -25,10 +25,10 @@ function populateTimestamps(
   for (const condition of conditionsOf(object)) {
     condition.lastUpdateTime ??= formatTime(now);
     if (condition.lastTransitionTime) continue;
-    const same = conditionsOf(old).find(
+    const existing = conditionsOf(old).find(
       (o) => o.type === condition.type && o.status === condition.status && o.lastTransitionTime,
     );
-    condition.lastTransitionTime = same?.lastTransitionTime ?? formatTime(now);
+    condition.lastTransitionTime = existing?.lastTransitionTime ?? formatTime(now);
   }
 }
 

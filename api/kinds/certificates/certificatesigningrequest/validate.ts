@@ -126,7 +126,7 @@ function validateCertificate(certificate: string | undefined): string | undefine
     try {
       const reader = new DerReader(bytes);
       if (reader.atEnd) return "found CERTIFICATE PEM block containing 0 certificates";
-      while (!reader.atEnd) new X509Certificate(reader.any().full);
+      while (!reader.atEnd) new X509Certificate(reader.any().encoded);
     } catch {
       return "x509: malformed certificate";
     }

@@ -21,8 +21,8 @@ export const componentStatus: Kind<ComponentStatus> = {
       column("Message", "string", "Message of the component conditions"),
       column("Error", "string", "Error of the component conditions"),
     ],
-    (o) => {
-      const healthy = (o.conditions ?? []).find((condition) => condition.type === "Healthy");
+    (component) => {
+      const healthy = (component.conditions ?? []).find((condition) => condition.type === "Healthy");
       const status = healthy ? (healthy.status === "True" ? "Healthy" : "Unhealthy") : "Unknown";
       return [status, healthy?.message ?? "", healthy?.error ?? ""];
     },

@@ -84,15 +84,15 @@ function warnings(object: Endpoints): string[] {
 function formatEndpoints(object: Endpoints): string {
   const subsets = subsetsOf(object);
   if (subsets.length === 0) return "<none>";
-  const all = subsets.flatMap(({ addresses = [], ports = [] }) =>
+  const formatted = subsets.flatMap(({ addresses = [], ports = [] }) =>
     ports.length === 0
       ? addresses.map((address) => address.ip)
       : ports.flatMap((port) =>
           addresses.map((address) => `${address.ip.includes(":") ? `[${address.ip}]` : address.ip}:${port.port ?? 0}`),
         ),
   );
-  const printed = all.slice(0, 3).join(",");
-  return all.length > 3 ? `${printed} + ${all.length - 3} more...` : printed;
+  const printed = formatted.slice(0, 3).join(",");
+  return formatted.length > 3 ? `${printed} + ${formatted.length - 3} more...` : printed;
 }
 
 export const endpoints: Kind<Endpoints> = {

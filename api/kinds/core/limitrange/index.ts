@@ -15,8 +15,8 @@ function defaultItem(item: LimitRangeItem): void {
   for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio])
     roundAmounts(list);
   if (item.type !== "Container") return;
-  const given: WritableResourceList = item.default ?? {};
-  const limits: WritableResourceList = { ...item.max, ...given };
+  const defaults: WritableResourceList = item.default ?? {};
+  const limits: WritableResourceList = { ...item.max, ...defaults };
   const requests: WritableResourceList = {
     ...item.min,
     ...limits,

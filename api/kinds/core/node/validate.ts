@@ -81,13 +81,13 @@ export function validateNode(object: Node): FieldError[] {
   const cidrs = podCIDRsOf(object);
   for (const [i, cidr] of cidrs.entries()) errors.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
   if (cidrs.length > 1) {
-    const bad = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
-    if (bad >= 0) {
-      const reason = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
+    const invalidIndex = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
+    if (invalidIndex >= 0) {
+      const reason = `invalid CIDR[${invalidIndex}]: <nil> (invalid CIDR address: ${cidrs[invalidIndex]})`;
       errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
     }
     const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
-    if (bad >= 0 || ipv6Count === 0 || ipv6Count === cidrs.length || cidrs.length > 2)
+    if (invalidIndex >= 0 || ipv6Count === 0 || ipv6Count === cidrs.length || cidrs.length > 2)
       errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
   }
   return errors;

@@ -112,7 +112,7 @@ function storageos(source: NonNullable<PartialVolumeSpec["storageos"]>, path: st
 }
 
 type PlainSource = keyof typeof PLAIN_SOURCES;
-const plain =
+const sharedSourceRule =
   (name: PlainSource) =>
   (spec: PartialVolumeSpec, _: string, path: string): FieldError[] =>
     PLAIN_SOURCES[name](spec as Volume, path);
@@ -127,30 +127,35 @@ interface VolumeSourceRule {
 
 /** Volume sources in upstream's order. The first source that is set is validated, and any others are errors. */
 const SOURCES: readonly VolumeSourceRule[] = [
-  { field: "hostPath", check: plain("hostPath") },
-  { field: "gcePersistentDisk", path: "persistentDisk", extra: "gcePersistentDisk", check: plain("gcePersistentDisk") },
-  { field: "awsElasticBlockStore", check: plain("awsElasticBlockStore") },
+  { field: "hostPath", check: sharedSourceRule("hostPath") },
+  {
+    field: "gcePersistentDisk",
+    path: "persistentDisk",
+    extra: "gcePersistentDisk",
+    check: sharedSourceRule("gcePersistentDisk"),
+  },
+  { field: "awsElasticBlockStore", check: sharedSourceRule("awsElasticBlockStore") },
   { field: "glusterfs", check: (spec, _, at) => glusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, at) },
-  { field: "flocker", check: plain("flocker") },
-  { field: "nfs", check: plain("nfs") },
-  { field: "rbd", check: plain("rbd") },
-  { field: "quobyte", check: plain("quobyte") },
-  { field: "cephfs", extra: "cephFS", check: plain("cephfs") },
+  { field: "flocker", check: sharedSourceRule("flocker") },
+  { field: "nfs", check: sharedSourceRule("nfs") },
+  { field: "rbd", check: sharedSourceRule("rbd") },
+  { field: "quobyte", check: sharedSourceRule("quobyte") },
+  { field: "cephfs", extra: "cephFS", check: sharedSourceRule("cephfs") },
   { field: "iscsi", check: (spec, name, at) => iscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, at) },
   { field: "cinder", check: (spec, _, at) => cinder(spec.cinder as CinderPersistentVolumeSource, at) },
-  { field: "fc", check: plain("fc") },
-  { field: "flexVolume", check: plain("flexVolume") },
+  { field: "fc", check: sharedSourceRule("fc") },
+  { field: "flexVolume", check: sharedSourceRule("flexVolume") },
   { field: "azureFile", check: (spec, _, at) => azureFile(spec.azureFile as AzureFilePersistentVolumeSource, at) },
-  { field: "vsphereVolume", check: plain("vsphereVolume") },
-  { field: "photonPersistentDisk", check: plain("photonPersistentDisk") },
-  { field: "portworxVolume", check: plain("portworxVolume") },
-  { field: "azureDisk", check: plain("azureDisk") },
-  { field: "scaleIO", check: plain("scaleIO") },
+  { field: "vsphereVolume", check: sharedSourceRule("vsphereVolume") },
+  { field: "photonPersistentDisk", check: sharedSourceRule("photonPersistentDisk") },
+  { field: "portworxVolume", check: sharedSourceRule("portworxVolume") },
+  { field: "azureDisk", check: sharedSourceRule("azureDisk") },
+  { field: "scaleIO", check: sharedSourceRule("scaleIO") },
   {
     field: "local",
-    check: (spec, _, at, root) => {
+    check: (spec, _, sourcePath, root) => {
       const path = spec.local?.path ?? "";
-      const errors = path ? validatePathNoBacksteps(path, `${at}.path`) : [required(`${at}.path`)];
+      const errors = path ? validatePathNoBacksteps(path, `${sourcePath}.path`) : [required(`${sourcePath}.path`)];
       return spec.nodeAffinity
         ? errors
         : [...errors, required(`${root}.nodeAffinity`, "Local volume requires node affinity")];

@@ -55,12 +55,12 @@ function validateCapacity(resources: Record<string, string> | undefined): FieldE
       : null;
     errors.push(notSupported("spec.capacity", badValue, ["storage"]));
   }
-  for (const [name, q] of entries) {
+  for (const [name, quantity] of entries) {
     const path = `spec.capacity[${name}]`;
-    const whole = int64Value(String(q), 0);
-    if (whole < 0) errors.push(invalid(path, whole, "must be a valid resource quantity"));
-    if (compareQuantity(String(q), "0") <= 0)
-      errors.push(invalid(path, canonicalQuantity(String(q)), "must be greater than zero"));
+    const integer = int64Value(String(quantity), 0);
+    if (integer < 0) errors.push(invalid(path, integer, "must be a valid resource quantity"));
+    if (compareQuantity(String(quantity), "0") <= 0)
+      errors.push(invalid(path, canonicalQuantity(String(quantity)), "must be greater than zero"));
   }
   return errors;
 }
@@ -161,9 +161,9 @@ export const validatePersistentVolume = (object: PersistentVolume): FieldError[]
 
 /** Converts the volume source to upstream's internal PersistentVolumeSource, with all fields in Go's order. */
 function internalSource(spec: PersistentVolume["spec"], release: Release): Record<string, unknown> {
-  const all = internal("PersistentVolumeSpec", spec ?? {}, release);
+  const internalSpec = internal("PersistentVolumeSpec", spec ?? {}, release);
   const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
-  return Object.fromEntries(Object.entries(all).filter(([name]) => names.has(name.toLowerCase())));
+  return Object.fromEntries(Object.entries(internalSpec).filter(([name]) => names.has(name.toLowerCase())));
 }
 
 const sourceOf = (spec: PersistentVolume["spec"]): object =>

@@ -152,8 +152,8 @@ export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: Pe
   for (const [name, quantity] of sortedAmounts(status.allocatedResources)) {
     const path = "status.allocatedResources";
     const key = validateResourceKey(name, path);
-    const bad = key.length > 0 ? key : negative(quantity, `${path}[${name}]`);
-    errors.push(...(bad.length > 0 ? bad : validateAmount("storage", quantity, `${path}[${name}]`)));
+    const entryErrors = key.length > 0 ? key : negative(quantity, `${path}[${name}]`);
+    errors.push(...(entryErrors.length > 0 ? entryErrors : validateAmount("storage", quantity, `${path}[${name}]`)));
   }
   return errors;
 }

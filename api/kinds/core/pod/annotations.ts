@@ -44,25 +44,32 @@ export function validatePodAnnotations(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const all = annotations ?? {};
+  const podAnnotations = annotations ?? {};
   const errors: FieldError[] = [];
-  if (MIRROR_POD in all && !spec.nodeName)
+  if (MIRROR_POD in podAnnotations && !spec.nodeName)
     errors.push(
-      invalid(`${path}[${MIRROR_POD}]`, all[MIRROR_POD], "must set spec.nodeName if mirror pod annotation is set"),
+      invalid(
+        `${path}[${MIRROR_POD}]`,
+        podAnnotations[MIRROR_POD],
+        "must set spec.nodeName if mirror pod annotation is set",
+      ),
     );
-  if (all[TOLERATIONS]) errors.push(...validateTolerationsAnnotation(all[TOLERATIONS], path, options));
-  if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(all))
-    errors.push(invalid(`${path}[${DELETION_COST}]`, all[DELETION_COST], "must be a 32bit integer"));
-  if (all[SECCOMP_POD] !== undefined) errors.push(...validateSeccompValue(all[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
-  const keys = Object.keys(all).sort();
+  if (podAnnotations[TOLERATIONS])
+    errors.push(...validateTolerationsAnnotation(podAnnotations[TOLERATIONS], path, options));
+  if (!options.allowInvalidPodDeletionCost && !isValidDeletionCost(podAnnotations))
+    errors.push(invalid(`${path}[${DELETION_COST}]`, podAnnotations[DELETION_COST], "must be a 32bit integer"));
+  if (podAnnotations[SECCOMP_POD] !== undefined)
+    errors.push(...validateSeccompValue(podAnnotations[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
+  const keys = Object.keys(podAnnotations).sort();
   for (const key of keys)
-    if (key.startsWith(SECCOMP_CONTAINER_PREFIX)) errors.push(...validateSeccompValue(all[key], `${path}.${key}`));
+    if (key.startsWith(SECCOMP_CONTAINER_PREFIX))
+      errors.push(...validateSeccompValue(podAnnotations[key], `${path}.${key}`));
   let names: Set<string | undefined> | undefined;
   for (const key of keys) {
     if (!key.startsWith(APPARMOR_PREFIX)) continue;
     names ??= new Set(visitContainers(spec, "").map(([container]) => container.name));
     const container = key.slice(APPARMOR_PREFIX.length);
-    const profile = all[key];
+    const profile = podAnnotations[key];
     if (!names.has(container)) errors.push(invalid(`${path}[${key}]`, container, "container not found"));
     if (!["", "runtime/default", "unconfined"].includes(profile) && !profile.startsWith("localhost/"))
       errors.push(invalid(`${path}[${key}]`, profile, `invalid AppArmor profile name: ${quote(profile)}`));
@@ -98,18 +105,20 @@ function validateProfileMatch(
   annotation: string,
   field: SeccompProfile | AppArmorProfile,
   path: string,
-  what: "seccomp" | "apparmor",
+  profileKind: "seccomp" | "apparmor",
 ): FieldError[] {
-  const type = [forbidden(`${path}.type`, `${what} type in annotation and field must match`)];
+  const type = [forbidden(`${path}.type`, `${profileKind} type in annotation and field must match`)];
   switch (field.type) {
     case "Unconfined":
       return annotation === "unconfined" ? [] : type;
     case "RuntimeDefault":
-      return annotation === "runtime/default" || (what === "seccomp" && annotation === "docker/default") ? [] : type;
+      return annotation === "runtime/default" || (profileKind === "seccomp" && annotation === "docker/default")
+        ? []
+        : type;
     case "Localhost":
       if (!annotation.startsWith("localhost/")) return type;
       if (field.localhostProfile === undefined || annotation.slice("localhost/".length) !== field.localhostProfile)
-        return [forbidden(`${path}.localhostProfile`, `${what} profile in annotation and field must match`)];
+        return [forbidden(`${path}.localhostProfile`, `${profileKind} profile in annotation and field must match`)];
       return [];
     default:
       return [];
@@ -130,14 +139,14 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
         "seccomp",
       ),
     );
-  for (const [container, at] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of visitContainers(spec, path)) {
     const annotation = annotations[SECCOMP_CONTAINER_PREFIX + container.name];
     if (container.securityContext?.seccompProfile && annotation !== undefined)
       errors.push(
         ...validateProfileMatch(
           annotation,
           container.securityContext.seccompProfile,
-          `${at}.securityContext.seccompProfile`,
+          `${containerPath}.securityContext.seccompProfile`,
           "seccomp",
         ),
       );
@@ -149,11 +158,13 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
   const errors: FieldError[] = [];
-  for (const [container, at] of visitContainers(spec, path)) {
+  for (const [container, containerPath] of visitContainers(spec, path)) {
     const profile = container.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
     const annotation = annotations[APPARMOR_PREFIX + container.name];
     if (profile && annotation !== undefined)
-      errors.push(...validateProfileMatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
+      errors.push(
+        ...validateProfileMatch(annotation, profile, `${containerPath}.securityContext.appArmorProfile`, "apparmor"),
+      );
   }
   return errors;
 }

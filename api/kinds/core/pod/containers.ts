@@ -287,7 +287,7 @@ export function validateEphemeralContainers(path: string, ctx: ContainerContext)
 }
 
 /** Rejects whitespace around an image name. Applies to pods but not to templates. */
-export const validateImageSpaces = (c: { image?: string }, path: string): FieldError[] =>
-  c.image && c.image.trim() !== c.image
-    ? [invalid(`${path}.image`, c.image, "must not have leading or trailing whitespace")]
+export const validateImageSpaces = (container: { image?: string }, path: string): FieldError[] =>
+  container.image && container.image.trim() !== container.image
+    ? [invalid(`${path}.image`, container.image, "must not have leading or trailing whitespace")]
     : [];

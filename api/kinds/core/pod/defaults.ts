@@ -52,20 +52,20 @@ function defaultEnv(env: EnvVar): void {
   if (env.valueFrom?.fileKeyRef) env.valueFrom.fileKeyRef.optional ??= false;
 }
 
-function defaultContainer(mutable: Mutable<Container>): void {
-  mutable.imagePullPolicy ||= pullPolicy(mutable.image);
-  mutable.terminationMessagePath ||= "/dev/termination-log";
-  mutable.terminationMessagePolicy ||= "File";
-  for (const port of mutable.ports ?? []) port.protocol ||= "TCP";
-  for (const env of mutable.env ?? []) defaultEnv(env);
+function defaultContainer(container: Mutable<Container>): void {
+  container.imagePullPolicy ||= pullPolicy(container.image);
+  container.terminationMessagePath ||= "/dev/termination-log";
+  container.terminationMessagePolicy ||= "File";
+  for (const port of container.ports ?? []) port.protocol ||= "TCP";
+  for (const env of container.env ?? []) defaultEnv(env);
   // Resources are a plain struct upstream: a missing value equals an empty one.
-  mutable.resources ??= {};
-  defaultRequirements(mutable.resources);
-  defaultProbe(mutable.livenessProbe);
-  defaultProbe(mutable.readinessProbe);
-  defaultProbe(mutable.startupProbe);
-  defaultHTTPGet(mutable.lifecycle?.postStart?.httpGet);
-  defaultHTTPGet(mutable.lifecycle?.preStop?.httpGet);
+  container.resources ??= {};
+  defaultRequirements(container.resources);
+  defaultProbe(container.livenessProbe);
+  defaultProbe(container.readinessProbe);
+  defaultProbe(container.startupProbe);
+  defaultHTTPGet(container.lifecycle?.postStart?.httpGet);
+  defaultHTTPGet(container.lifecycle?.preStop?.httpGet);
 }
 
 function hasSource(volume: Volume): boolean {
@@ -95,20 +95,20 @@ export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO 
 }
 
 /** A volume without a source becomes an emptyDir. */
-function defaultVolume(mutable: Mutable<Volume>): void {
-  if (!hasSource(mutable)) mutable.emptyDir = {};
-  defaultSharedSources(mutable);
-  if (mutable.image) mutable.image.pullPolicy ||= pullPolicy(mutable.image.reference);
-  if (mutable.secret) mutable.secret.defaultMode ??= 0o644;
-  if (mutable.downwardAPI) mutable.downwardAPI.defaultMode ??= 0o644;
-  for (const item of mutable.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
-  if (mutable.configMap) mutable.configMap.defaultMode ??= 0o644;
-  if (mutable.projected) mutable.projected.defaultMode ??= 0o644;
-  for (const source of mutable.projected?.sources ?? []) {
+function defaultVolume(volume: Mutable<Volume>): void {
+  if (!hasSource(volume)) volume.emptyDir = {};
+  defaultSharedSources(volume);
+  if (volume.image) volume.image.pullPolicy ||= pullPolicy(volume.image.reference);
+  if (volume.secret) volume.secret.defaultMode ??= 0o644;
+  if (volume.downwardAPI) volume.downwardAPI.defaultMode ??= 0o644;
+  for (const item of volume.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
+  if (volume.configMap) volume.configMap.defaultMode ??= 0o644;
+  if (volume.projected) volume.projected.defaultMode ??= 0o644;
+  for (const source of volume.projected?.sources ?? []) {
     for (const item of source.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
     if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600;
   }
-  const template = mutable.ephemeral?.volumeClaimTemplate;
+  const template = volume.ephemeral?.volumeClaimTemplate;
   if (template) {
     template.spec ??= emptyStruct();
     const claim = template.spec;

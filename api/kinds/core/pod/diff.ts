@@ -31,10 +31,16 @@ function indexLines(b: readonly string[]): Map<string, number[]> {
 interface ComparedLines {
   readonly a: readonly string[];
   readonly b: readonly string[];
-  readonly at: ReadonlyMap<string, readonly number[]>;
+  readonly indexesByLine: ReadonlyMap<string, readonly number[]>;
 }
 
-function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo: number, bhi: number): DiffMatch {
+function longestMatch(
+  { a, b, indexesByLine: at }: ComparedLines,
+  alo: number,
+  ahi: number,
+  blo: number,
+  bhi: number,
+): DiffMatch {
   let bestA = alo;
   let bestB = blo;
   let size = 0;
@@ -44,9 +50,9 @@ function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo
     for (const j of at.get(a[i]) ?? []) {
       if (j < blo) continue;
       if (j >= bhi) break;
-      const k = (lengths.get(j - 1) ?? 0) + 1;
-      next.set(j, k);
-      if (k > size) [bestA, bestB, size] = [i - k + 1, j - k + 1, k];
+      const matchLength = (lengths.get(j - 1) ?? 0) + 1;
+      next.set(j, matchLength);
+      if (matchLength > size) [bestA, bestB, size] = [i - matchLength + 1, j - matchLength + 1, matchLength];
     }
     lengths = next;
   }
@@ -61,7 +67,7 @@ function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo
 }
 
 function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
-  const lines: ComparedLines = { a, b, at: indexLines(b) };
+  const lines: ComparedLines = { a, b, indexesByLine: indexLines(b) };
   const matches: DiffMatch[] = [];
   const collect = (alo: number, ahi: number, blo: number, bhi: number): void => {
     const match = longestMatch(lines, alo, ahi, blo, bhi);
@@ -95,26 +101,32 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
 }
 
 /** Groups changes into hunks with `n` lines of context. */
-function groupIntoHunks(codes: OpCode[], n: number): OpCode[][] {
+function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
   const first = codes[0];
   if (first?.[0] === "equal")
-    codes[0] = ["equal", Math.max(first[1], first[2] - n), first[2], Math.max(first[3], first[4] - n), first[4]];
+    codes[0] = [
+      "equal",
+      Math.max(first[1], first[2] - contextLines),
+      first[2],
+      Math.max(first[3], first[4] - contextLines),
+      first[4],
+    ];
   const last = codes[codes.length - 1];
   if (last?.[0] === "equal")
     codes[codes.length - 1] = [
       "equal",
       last[1],
-      Math.min(last[2], last[1] + n),
+      Math.min(last[2], last[1] + contextLines),
       last[3],
-      Math.min(last[4], last[3] + n),
+      Math.min(last[4], last[3] + contextLines),
     ];
   const groups: OpCode[][] = [];
   let group: OpCode[] = [];
   for (const [tag, i1, i2, j1, j2] of codes) {
-    if (tag === "equal" && i2 - i1 > n + n) {
-      group.push([tag, i1, Math.min(i2, i1 + n), j1, Math.min(j2, j1 + n)]);
+    if (tag === "equal" && i2 - i1 > contextLines + contextLines) {
+      group.push([tag, i1, Math.min(i2, i1 + contextLines), j1, Math.min(j2, j1 + contextLines)]);
       groups.push(group);
-      group = [[tag, Math.max(i1, i2 - n), i2, Math.max(j1, j2 - n), j2]];
+      group = [[tag, Math.max(i1, i2 - contextLines), i2, Math.max(j1, j2 - contextLines), j2]];
     } else group.push([tag, i1, i2, j1, j2]);
   }
   if (group.length > 0 && !(group.length === 1 && group[0]?.[0] === "equal")) groups.push(group);

@@ -85,14 +85,14 @@ export function validateObjectFieldSelector(
 function validateDivisor(resource: string, divisor: string | undefined, path: string): FieldError[] {
   const value = divisor === undefined ? "0" : canonicalQuantity(String(divisor));
   if (value === "0") return [];
-  const bytes = (what: string): FieldError[] =>
+  const bytes = (description: string): FieldError[] =>
     BYTE_DIVISORS.includes(value)
       ? []
       : [
           invalid(
             `${path}.divisor`,
             resource,
-            `only divisor's values 1, 1k, 1M, 1G, 1T, 1P, 1E, 1Ki, 1Mi, 1Gi, 1Ti, 1Pi, 1Ei are supported with the ${what} resource`,
+            `only divisor's values 1, 1k, 1M, 1G, 1T, 1P, 1E, 1Ki, 1Mi, 1Gi, 1Ti, 1Pi, 1Ei are supported with the ${description} resource`,
           ),
         ];
   if (/^(limits|requests)\.cpu$/.test(resource))
@@ -199,12 +199,12 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
-  for (const [container, at] of visitContainers(spec, path, (item) => item.env))
+  for (const [container, containerPath] of visitContainers(spec, path, (item) => item.env))
     for (const [i, ev] of container.env?.entries() ?? []) {
       const ref = ev.valueFrom?.fileKeyRef;
       if (!ref) continue;
       volumes ??= new Map((spec.volumes ?? []).map((volume) => [volume.name ?? "", volume]));
-      const field = `${at}.env[${i}].valueFrom.fileKeyRef.volumeName`;
+      const field = `${containerPath}.env[${i}].valueFrom.fileKeyRef.volumeName`;
       const name = ref.volumeName ?? "";
       const volume = volumes.get(name);
       if (!volume) errors.push(notFound(field, name));

@@ -9,7 +9,7 @@ import type { Release } from "../../releases/types.js";
 import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
 
 export interface InternalField {
-  readonly go: string;
+  readonly goName: string;
   readonly json: string;
   /**
    * The field's type code:
@@ -90,7 +90,7 @@ export function internalFields(type: string, release?: Release): readonly Intern
       );
   }
   return different.split(" ").map((part) => {
-    const [go = "", json = "", kind = ""] = part.split(":");
-    return { go, json: json || go.charAt(0).toLowerCase() + go.slice(1), type: kind };
+    const [goName = "", json = "", kind = ""] = part.split(":");
+    return { goName, json: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: kind };
   });
 }

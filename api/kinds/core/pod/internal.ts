@@ -37,7 +37,7 @@ const types = new Map<string, ReadonlyMap<string, string>>();
 function typesOf(type: string): ReadonlyMap<string, string> {
   let found = types.get(type);
   if (!found) {
-    found = new Map(internalFields(type).map((field) => (field.go === "~" ? ["~", ""] : [field.json, field.type])));
+    found = new Map(internalFields(type).map((field) => (field.goName === "~" ? ["~", ""] : [field.json, field.type])));
     types.set(type, found);
   }
   return found;
@@ -85,11 +85,11 @@ function labelSelector(selector: unknown): unknown {
   return result;
 }
 
-const sortedMap = (map: Record<string, unknown>, f: (value: unknown) => unknown): Record<string, unknown> =>
+const sortedMap = (map: Record<string, unknown>, transform: (value: unknown) => unknown): Record<string, unknown> =>
   Object.fromEntries(
     Object.keys(map)
       .sort()
-      .map((key) => [key, f(map[key])]),
+      .map((key) => [key, transform(map[key])]),
   );
 
 function convert(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
@@ -145,8 +145,8 @@ export function internal(type: string, value: unknown, release = DEFAULT_RELEASE
   const source = internalStruct(type, value);
   const result: Record<string, unknown> = {};
   for (const field of fieldsOf(type, release)) {
-    if (field.go === "~") Object.assign(result, internalMetadata(source.metadata));
-    else result[field.go] = convert(field.type, source[field.json], release);
+    if (field.goName === "~") Object.assign(result, internalMetadata(source.metadata));
+    else result[field.goName] = convert(field.type, source[field.json], release);
   }
   return result;
 }

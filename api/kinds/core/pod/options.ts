@@ -60,12 +60,12 @@ const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
   );
 
 function usesIndivisibleHugePages(spec: PodSpec): boolean {
-  const bad = (list: Readonly<Record<string, string>> | undefined) =>
+  const hasInvalidEntry = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
   return (
     visitContainers(spec, "").some(
-      ([container]) => bad(container.resources?.limits) || bad(container.resources?.requests),
-    ) || bad(spec.overhead)
+      ([container]) => hasInvalidEntry(container.resources?.limits) || hasInvalidEntry(container.resources?.requests),
+    ) || hasInvalidEntry(spec.overhead)
   );
 }
 

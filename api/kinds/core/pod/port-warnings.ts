@@ -19,7 +19,7 @@ function conflict(a: ContainerPort, b: ContainerPort): string {
 
 interface IndexedPort {
   readonly order: number;
-  readonly at: string;
+  readonly path: string;
   readonly port: ContainerPort;
 }
 
@@ -37,9 +37,9 @@ class PortIndex {
       .sort((a, b) => a.order - b.order);
   }
 
-  add(at: string, port: ContainerPort): void {
+  add(path: string, port: ContainerPort): void {
     const { containerPort = 0, protocol = "", hostPort = 0, hostIP = "" } = port;
-    const entry = { order: this.count++, at, port };
+    const entry = { order: this.count++, path, port };
     for (const name of hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`]) {
       const key = `${containerPort}/${protocol} ${name}`;
       const list = this.lists.get(key);
@@ -61,7 +61,7 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
       const itemPath = `${cPath}.ports[${i}]`;
       if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
       for (const other of ports.findConflicts(port)) {
-        result.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.at}`);
+        result.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.path}`);
         if (result.length >= MAX_WARNINGS) return result;
       }
       ports.add(itemPath, port);

@@ -57,19 +57,19 @@ function ended(state: NonNullable<ContainerState["terminated"]>): string {
 function initReason(
   pod: Pod,
   status: PodStatus,
-  all: Restarts,
+  totalRestarts: Restarts,
   sidecars: Restarts,
   ready: { count: number },
 ): string | undefined {
   const specs = new Map((pod.spec.initContainers ?? []).map((container) => [container.name, container]));
-  for (const [i, c] of (status.initContainerStatuses ?? []).entries()) {
-    const sidecar = isSidecar(specs.get(c.name));
-    all.add(c.restartCount, c.lastState);
-    if (sidecar) sidecars.add(c.restartCount, c.lastState);
-    const { terminated, waiting } = c.state ?? {};
+  for (const [i, containerStatus] of (status.initContainerStatuses ?? []).entries()) {
+    const sidecar = isSidecar(specs.get(containerStatus.name));
+    totalRestarts.add(containerStatus.restartCount, containerStatus.lastState);
+    if (sidecar) sidecars.add(containerStatus.restartCount, containerStatus.lastState);
+    const { terminated, waiting } = containerStatus.state ?? {};
     if (terminated && (terminated.exitCode ?? 0) === 0) continue;
-    if (sidecar && c.started) {
-      if (c.ready) ready.count++;
+    if (sidecar && containerStatus.started) {
+      if (containerStatus.ready) ready.count++;
       continue;
     }
     if (terminated) return `Init:${ended(terminated)}`;
@@ -83,14 +83,14 @@ function containersReason(status: PodStatus, start: string, restarts: Restarts, 
   let reason = start;
   let running = false;
   let failure = "";
-  for (const c of [...(status.containerStatuses ?? [])].reverse()) {
-    restarts.add(c.restartCount, c.lastState);
-    const state = c.state ?? {};
+  for (const containerStatus of [...(status.containerStatuses ?? [])].reverse()) {
+    restarts.add(containerStatus.restartCount, containerStatus.lastState);
+    const state = containerStatus.state ?? {};
     if (state.waiting?.reason) reason = state.waiting.reason;
     else if (state.terminated) {
       reason = ended(state.terminated);
       if (state.terminated.exitCode) failure = reason;
-    } else if (c.ready && state.running) {
+    } else if (containerStatus.ready && state.running) {
       running = true;
       ready.count++;
     }

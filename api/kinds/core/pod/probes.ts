@@ -35,10 +35,10 @@ function validateHandler(
     ["grpc", (at) => validatePortNumOrName(handler.grpc?.port ?? 0, `${at}.port`)],
     [
       "sleep",
-      (at) => {
+      (path) => {
         const seconds = handler.sleep?.seconds ?? 0;
         if (grace === undefined || (seconds >= 0 && seconds <= grace)) return [];
-        return [invalid(at, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${grace})`)];
+        return [invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${grace})`)];
       },
     ],
   ];

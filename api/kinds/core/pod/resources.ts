@@ -162,11 +162,11 @@ function validateClaimNames(
       seen.add(key);
     }
     if (!podClaims.has(name)) {
-      const which = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
+      const claimList = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
       const error = notFound(itemPath, name);
       errors.push({
         ...error,
-        message: `${error.message}: must be one of the names in pod.spec.resourceClaims${which}`,
+        message: `${error.message}: must be one of the names in pod.spec.resourceClaims${claimList}`,
       });
     }
   }
@@ -183,11 +183,11 @@ function validateRequirements(
   const errors: FieldError[] = [];
   if (!resources.limits && !resources.requests && !resources.claims) return errors;
   const limits = (resources.limits ?? {}) as ResourceAmounts;
-  const hugePages = (name: string, quantity: string, at: string): void => {
+  const hugePages = (name: string, quantity: string, fieldPath: string): void => {
     if (isHugePageName(name) && !allowIndivisible && !isHugePageDivisible(name, quantity))
       errors.push(
         invalid(
-          at,
+          fieldPath,
           canonicalQuantity(quantity),
           `${canonicalQuantity(quantity)} is not positive integer multiple of ${name}`,
         ),
@@ -321,10 +321,10 @@ export function podQOS(spec: PodSpec, features = DEFAULT_RELEASE.features): QOSC
     (!features.PodLevelResourcesFixKubeletQOSClass ||
       Object.keys({ ...resources.requests, ...resources.limits }).some(isPodLevelResource));
   const consumers = isPodLevel ? [spec] : [...(spec.initContainers ?? []), ...(spec.containers ?? [])];
-  const [first = "BestEffort", ...others] = consumers.flatMap((consumer) =>
+  const [first = "BestEffort", ...otherClasses] = consumers.flatMap((consumer) =>
     ["cpu", "memory"].map((name) => qosOfResource(consumer.resources, name)),
   );
-  return others.every((other) => other === first) ? first : "Burstable";
+  return otherClasses.every((other) => other === first) ? first : "Burstable";
 }
 
 function qosOfResource(resources: ResourceRequirements | undefined, name: string): QOSClass {

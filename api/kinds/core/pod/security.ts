@@ -225,12 +225,12 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
     (container) => ofPod !== undefined || container.securityContext?.windowsOptions,
   );
   let count = 0;
-  for (const [container, at] of containers) {
+  for (const [container, containerPath] of containers) {
     const ofContainer = container.securityContext?.windowsOptions?.hostProcess;
     if (ofPod !== undefined && ofContainer !== undefined && ofPod !== ofContainer)
       errors.push(
         invalid(
-          `${at}.securityContext.windowsOptions.hostProcess`,
+          `${containerPath}.securityContext.windowsOptions.hostProcess`,
           ofContainer,
           `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
         ),
@@ -309,9 +309,9 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
     const errors = spec.securityContext?.windowsOptions
       ? [forbidden(`${path}.securityContext.windowsOptions`, text)]
       : [];
-    for (const [container, at] of visitContainers(spec, path))
+    for (const [container, containerPath] of visitContainers(spec, path))
       if (container.securityContext?.windowsOptions)
-        errors.push(forbidden(`${at}.securityContext.windowsOptions`, text));
+        errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, text));
     return errors;
   }
   if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
@@ -337,9 +337,9 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
           : value !== undefined && value !== null;
     if (set) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
   }
-  for (const [container, at] of visitContainers(spec, path))
+  for (const [container, containerPath] of visitContainers(spec, path))
     for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS)
       if (container.securityContext?.[field] !== undefined)
-        errors.push(forbidden(`${at}.securityContext.${field}`, NOT_ON_WINDOWS));
+        errors.push(forbidden(`${containerPath}.securityContext.${field}`, NOT_ON_WINDOWS));
   return errors;
 }

@@ -48,7 +48,7 @@ import { validateVolumes } from "./volumes.js";
 const MAX_INT32 = 2147483647;
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
 
-const named = (value: string | undefined, path: string): FieldError[] =>
+const validateOptionalName = (value: string | undefined, path: string): FieldError[] =>
   value ? validateDNS1123Subdomain(value, path) : [];
 
 function validateResourceClaims(
@@ -185,8 +185,8 @@ export function validatePodSpec(
     ...validateWindowsHostProcess(spec, path),
     ...validateHostUsers(spec, path, options),
     ...validateHostnameOverride(spec, path),
-    ...named(spec.serviceAccountName || spec.serviceAccount, `${path}.serviceAccountName`),
-    ...named(spec.nodeName, `${path}.nodeName`),
+    ...validateOptionalName(spec.serviceAccountName || spec.serviceAccount, `${path}.serviceAccountName`),
+    ...validateOptionalName(spec.nodeName, `${path}.nodeName`),
   ];
   const deadline = spec.activeDeadlineSeconds;
   if (deadline !== undefined && (deadline < 1 || deadline > MAX_INT32))
@@ -199,7 +199,7 @@ export function validatePodSpec(
     for (const [j, host] of (alias.hostnames ?? []).entries())
       errors.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
   }
-  errors.push(...named(spec.priorityClassName, `${path}.priorityClassName`));
+  errors.push(...validateOptionalName(spec.priorityClassName, `${path}.priorityClassName`));
   const runtimeClass = spec.runtimeClassName;
   if (runtimeClass !== undefined) errors.push(...validateDNS1123Subdomain(runtimeClass, `${path}.runtimeClassName`));
   if (spec.preemptionPolicy !== undefined)

@@ -132,14 +132,19 @@ function validateIPs(
   path: string,
   type: string,
 ): FieldError[] {
-  const known = (old ?? []).map((o) => o.ip ?? "");
-  const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, known));
+  const oldIPs = (old ?? []).map((o) => o.ip ?? "");
+  const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, oldIPs));
   if (ips && ips.length > 1) {
-    const all = ips.map((ip) => ip.ip ?? "");
-    const bad = all.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
-    if (bad >= 0)
-      errors.push(internal(path, `failed to check for dual stack with error:invalid IP[${bad}]: ${all[bad]}`));
-    const dual = bad < 0 && all.some(isIPv4String) && all.some(isIPv6String);
+    const addresses = ips.map((ip) => ip.ip ?? "");
+    const invalidIndex = addresses.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
+    if (invalidIndex >= 0)
+      errors.push(
+        internal(
+          path,
+          `failed to check for dual stack with error:invalid IP[${invalidIndex}]: ${addresses[invalidIndex]}`,
+        ),
+      );
+    const dual = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
     if (!dual || ips.length > 2)
       errors.push(invalid(path, showInternal(`[]${type}`, ips), "may specify no more than one IP for each IP family"));
   }
@@ -203,7 +208,7 @@ function validateAllocated(
       const name = allocated.name ?? "";
       if (container) {
         const claim = name.startsWith("claim:");
-        const known = claim
+        const isDeclared = claim
           ? (container.resources?.claims ?? []).some(
               (claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ""}`,
             ) ||
@@ -212,7 +217,7 @@ function validateAllocated(
         const text = claim
           ? `must match one of the container's resource claims ${claimFormat}`
           : "must match one of the container's resource requests";
-        if (!known) errors.push(invalid(`${itemPath}.name`, typed(name), text));
+        if (!isDeclared) errors.push(invalid(`${itemPath}.name`, typed(name), text));
       }
       const seen = new Set<string>();
       for (const [k, health] of (allocated.resources ?? []).entries()) {
@@ -249,17 +254,17 @@ function validateConditions(status: PodStatus): FieldError[] {
 function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   const errors: FieldError[] = [];
   const seen = new Set<string>();
-  for (const [i, s] of (status.resourceClaimStatuses ?? []).entries()) {
+  for (const [i, claimStatus] of (status.resourceClaimStatuses ?? []).entries()) {
     const itemPath = `status.resourceClaimStatuses[${i}]`;
-    if (!(pod.spec.resourceClaims ?? []).some((claim) => (claim.name ?? "") === (s.name ?? "")))
+    if (!(pod.spec.resourceClaims ?? []).some((claim) => (claim.name ?? "") === (claimStatus.name ?? "")))
       errors.push(
-        invalid(`${itemPath}.name`, s.name ?? "", "must match the name of an entry in `spec.resourceClaims`"),
+        invalid(`${itemPath}.name`, claimStatus.name ?? "", "must match the name of an entry in `spec.resourceClaims`"),
       );
-    if (seen.has(s.name ?? "")) errors.push(duplicate(`${itemPath}.name`, s.name ?? ""));
-    seen.add(s.name ?? "");
-    if (s.resourceClaimName !== undefined)
-      for (const text of nameIsDNSSubdomain(s.resourceClaimName, false))
-        errors.push(invalid(`${itemPath}.resourceClaimName`, typed(s.resourceClaimName), text));
+    if (seen.has(claimStatus.name ?? "")) errors.push(duplicate(`${itemPath}.name`, claimStatus.name ?? ""));
+    seen.add(claimStatus.name ?? "");
+    if (claimStatus.resourceClaimName !== undefined)
+      for (const text of nameIsDNSSubdomain(claimStatus.resourceClaimName, false))
+        errors.push(invalid(`${itemPath}.resourceClaimName`, typed(claimStatus.resourceClaimName), text));
   }
   const extended = status.extendedResourceClaimStatus;
   if (!extended) return errors;
@@ -378,8 +383,8 @@ function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): Field
       features,
     ),
   );
-  for (const [i, c] of (status.ephemeralContainerStatuses ?? []).entries())
-    if (c.allocatedResourcesStatus?.length)
+  for (const [i, containerStatus] of (status.ephemeralContainerStatuses ?? []).entries())
+    if (containerStatus.allocatedResourcesStatus?.length)
       errors.push(
         forbidden(
           `status.ephemeralContainerStatuses[${i}].allocatedResourcesStatus`,

@@ -11,14 +11,14 @@ export function visitContainers(
   path: string,
   has?: (container: Container) => unknown,
 ): [container: Container, path: string][] {
-  const at = path === "" ? "" : `${path}.`;
+  const prefix = path === "" ? "" : `${path}.`;
   const result: [Container, string][] = [];
   for (const list of LISTS)
     for (const [i, container] of spec[list]?.entries() ?? [])
-      if (!has || has(container)) result.push([container, `${at}${list}[${i}]`]);
+      if (!has || has(container)) result.push([container, `${prefix}${list}[${i}]`]);
   return result;
 }
 
 /** Whether an init container runs beside the others for the pod's whole life. */
-export const isSidecar = (pick: Pick<Container, "restartPolicy"> | undefined): boolean =>
-  pick?.restartPolicy === "Always";
+export const isSidecar = (container: Pick<Container, "restartPolicy"> | undefined): boolean =>
+  container?.restartPolicy === "Always";

@@ -119,109 +119,111 @@ export function validateCSIDriverName(name: string | undefined, path: string): F
 
 /** Validators for volume sources, keyed by JSON field name. */
 export const PLAIN_SOURCES = {
-  hostPath: (volume, at) => {
+  hostPath: (volume, sourcePath) => {
     const source = volume.hostPath;
-    if (!source?.path) return [required(`${at}.path`)];
+    if (!source?.path) return [required(`${sourcePath}.path`)];
     const type = source.type;
     return [
-      ...validatePathNoBacksteps(source.path, `${at}.path`),
+      ...validatePathNoBacksteps(source.path, `${sourcePath}.path`),
       ...(type !== undefined && type !== null && !HOST_PATH_TYPES.includes(type)
-        ? [notSupported(`${at}.type`, type, HOST_PATH_TYPES)]
+        ? [notSupported(`${sourcePath}.type`, type, HOST_PATH_TYPES)]
         : []),
     ];
   },
-  gitRepo: (volume, at) => [
-    ...requireField(volume.gitRepo?.repository, `${at}.repository`),
-    ...validateLocalDescendingPath(volume.gitRepo?.directory ?? "", `${at}.directory`),
+  gitRepo: (volume, sourcePath) => [
+    ...requireField(volume.gitRepo?.repository, `${sourcePath}.repository`),
+    ...validateLocalDescendingPath(volume.gitRepo?.directory ?? "", `${sourcePath}.directory`),
   ],
-  gcePersistentDisk: (volume, at) => [
-    ...requireField(volume.gcePersistentDisk?.pdName, `${at}.pdName`),
-    ...partition(volume.gcePersistentDisk?.partition, `${at}.partition`),
+  gcePersistentDisk: (volume, sourcePath) => [
+    ...requireField(volume.gcePersistentDisk?.pdName, `${sourcePath}.pdName`),
+    ...partition(volume.gcePersistentDisk?.partition, `${sourcePath}.partition`),
   ],
-  awsElasticBlockStore: (volume, at) => [
-    ...requireField(volume.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
-    ...partition(volume.awsElasticBlockStore?.partition, `${at}.partition`),
+  awsElasticBlockStore: (volume, sourcePath) => [
+    ...requireField(volume.awsElasticBlockStore?.volumeID, `${sourcePath}.volumeID`),
+    ...partition(volume.awsElasticBlockStore?.partition, `${sourcePath}.partition`),
   ],
-  nfs: (volume, at) => {
+  nfs: (volume, sourcePath) => {
     const path = volume.nfs?.path ?? "";
     return [
-      ...requireField(volume.nfs?.server, `${at}.server`),
-      ...requireField(path, `${at}.path`),
-      ...(path.startsWith("/") ? [] : [invalid(`${at}.path`, path, "must be an absolute path")]),
+      ...requireField(volume.nfs?.server, `${sourcePath}.server`),
+      ...requireField(path, `${sourcePath}.path`),
+      ...(path.startsWith("/") ? [] : [invalid(`${sourcePath}.path`, path, "must be an absolute path")]),
     ];
   },
   iscsi: (volume, at) => validateISCSI(volume.iscsi as ISCSIVolumeSource, at),
-  glusterfs: (volume, at) => [
-    ...requireField(volume.glusterfs?.endpoints, `${at}.endpoints`),
-    ...requireField(volume.glusterfs?.path, `${at}.path`),
+  glusterfs: (volume, sourcePath) => [
+    ...requireField(volume.glusterfs?.endpoints, `${sourcePath}.endpoints`),
+    ...requireField(volume.glusterfs?.path, `${sourcePath}.path`),
   ],
-  flocker: (volume, at) => {
+  flocker: (volume, sourcePath) => {
     const { datasetName: name = "", datasetUUID: uuid = "" } = volume.flocker ?? {};
     return [
-      ...(name || uuid ? [] : [required(at, "one of datasetName and datasetUUID is required")]),
+      ...(name || uuid ? [] : [required(sourcePath, "one of datasetName and datasetUUID is required")]),
       ...(name && uuid
-        ? [invalid(at, "resource", "datasetName and datasetUUID can not be specified simultaneously")]
+        ? [invalid(sourcePath, "resource", "datasetName and datasetUUID can not be specified simultaneously")]
         : []),
-      ...(name.includes("/") ? [invalid(`${at}.datasetName`, name, "must not contain '/'")] : []),
+      ...(name.includes("/") ? [invalid(`${sourcePath}.datasetName`, name, "must not contain '/'")] : []),
     ];
   },
-  rbd: (volume, at) => [
-    ...requireField(volume.rbd?.monitors?.length, `${at}.monitors`),
-    ...requireField(volume.rbd?.image, `${at}.image`),
+  rbd: (volume, sourcePath) => [
+    ...requireField(volume.rbd?.monitors?.length, `${sourcePath}.monitors`),
+    ...requireField(volume.rbd?.image, `${sourcePath}.image`),
   ],
-  cinder: (volume, at) => [
-    ...requireField(volume.cinder?.volumeID, `${at}.volumeID`),
-    ...(volume.cinder?.secretRef ? requireField(volume.cinder.secretRef.name, `${at}.secretRef.name`) : []),
+  cinder: (volume, sourcePath) => [
+    ...requireField(volume.cinder?.volumeID, `${sourcePath}.volumeID`),
+    ...(volume.cinder?.secretRef ? requireField(volume.cinder.secretRef.name, `${sourcePath}.secretRef.name`) : []),
   ],
   cephfs: (volume, at) => requireField(volume.cephfs?.monitors?.length, `${at}.monitors`),
   quobyte: (volume, at) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, at),
-  fc: (volume, at) => {
+  fc: (volume, sourcePath) => {
     const { targetWWNs = [], wwids = [], lun } = volume.fc ?? {};
     const errors: FieldError[] = [];
     const wwns = targetWWNs ?? [];
     const ids = wwids ?? [];
     if (wwns.length === 0 && ids.length === 0)
-      errors.push(required(`${at}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
+      errors.push(required(`${sourcePath}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
     if (wwns.length > 0 && ids.length > 0)
-      errors.push(invalid(`${at}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"));
+      errors.push(
+        invalid(`${sourcePath}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"),
+      );
     if (wwns.length > 0 && lun === undefined)
-      errors.push(required(`${at}.lun`, "lun is required if targetWWNs is specified"));
+      errors.push(required(`${sourcePath}.lun`, "lun is required if targetWWNs is specified"));
     else if (wwns.length > 0 && lun !== undefined && (lun < 0 || lun > 255))
-      errors.push(invalid(`${at}.lun`, lun, inclusiveRange(0, 255)));
+      errors.push(invalid(`${sourcePath}.lun`, lun, inclusiveRange(0, 255)));
     return errors;
   },
-  flexVolume: (volume, at) => [
-    ...requireField(volume.flexVolume?.driver, `${at}.driver`),
-    ...validateFlexOptions(volume.flexVolume?.options, at),
+  flexVolume: (volume, sourcePath) => [
+    ...requireField(volume.flexVolume?.driver, `${sourcePath}.driver`),
+    ...validateFlexOptions(volume.flexVolume?.options, sourcePath),
   ],
-  azureFile: (volume, at) => [
-    ...requireField(volume.azureFile?.secretName, `${at}.secretName`),
-    ...requireField(volume.azureFile?.shareName, `${at}.shareName`),
+  azureFile: (volume, sourcePath) => [
+    ...requireField(volume.azureFile?.secretName, `${sourcePath}.secretName`),
+    ...requireField(volume.azureFile?.shareName, `${sourcePath}.shareName`),
   ],
   vsphereVolume: (volume, at) => requireField(volume.vsphereVolume?.volumePath, `${at}.volumePath`),
   photonPersistentDisk: (volume, at) => requireField(volume.photonPersistentDisk?.pdID, `${at}.pdID`),
   portworxVolume: (volume, at) => requireField(volume.portworxVolume?.volumeID, `${at}.volumeID`),
   azureDisk: (volume, at) => validateAzureDisk(volume.azureDisk as AzureDiskVolumeSource, at),
-  storageos: (volume, at) => {
+  storageos: (volume, sourcePath) => {
     const { volumeName = "", volumeNamespace = "", secretRef } = volume.storageos ?? {};
     return [
-      ...validateRequired(volumeName, isDNS1123Label, `${at}.volumeName`),
-      ...(volumeNamespace ? validateDNS1123Label(volumeNamespace, `${at}.volumeNamespace`) : []),
-      ...(secretRef ? requireField(secretRef.name, `${at}.secretRef.name`) : []),
+      ...validateRequired(volumeName, isDNS1123Label, `${sourcePath}.volumeName`),
+      ...(volumeNamespace ? validateDNS1123Label(volumeNamespace, `${sourcePath}.volumeNamespace`) : []),
+      ...(secretRef ? requireField(secretRef.name, `${sourcePath}.secretRef.name`) : []),
     ];
   },
-  scaleIO: (volume, at) => [
-    ...requireField(volume.scaleIO?.gateway, `${at}.gateway`),
-    ...requireField(volume.scaleIO?.system, `${at}.system`),
-    ...requireField(volume.scaleIO?.volumeName, `${at}.volumeName`),
+  scaleIO: (volume, sourcePath) => [
+    ...requireField(volume.scaleIO?.gateway, `${sourcePath}.gateway`),
+    ...requireField(volume.scaleIO?.system, `${sourcePath}.system`),
+    ...requireField(volume.scaleIO?.volumeName, `${sourcePath}.volumeName`),
   ],
-  csi: (volume, at) => {
-    const errors = validateCSIDriverName(volume.csi?.driver, `${at}.driver`);
+  csi: (volume, sourcePath) => {
+    const errors = validateCSIDriverName(volume.csi?.driver, `${sourcePath}.driver`);
     const ref = volume.csi?.nodePublishSecretRef;
     if (!ref) return errors;
     // Upstream omits the reference's own field from the path of a missing name.
-    if (!ref.name) errors.push(required(`${at}.nodePublishSecretRef.name`));
-    else errors.push(...validateDNS1123Subdomain(ref.name, `${at}.name`));
+    if (!ref.name) errors.push(required(`${sourcePath}.nodePublishSecretRef.name`));
+    else errors.push(...validateDNS1123Subdomain(ref.name, `${sourcePath}.name`));
     return errors;
   },
 } satisfies Record<string, VolumeSourceCheck>;

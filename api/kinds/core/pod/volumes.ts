@@ -71,13 +71,13 @@ function validateProjected(
     const itemPath = `${path}.sources[${i}]`;
     let count = 0;
     for (const field of ["secret", "configMap"] as const) {
-      const named = source[field];
-      if (!named) continue;
+      const reference = source[field];
+      if (!reference) continue;
       count++;
-      if (!named.name) errors.push(required(`${itemPath}.${field}.name`));
-      for (const [j, item] of (named.items ?? []).entries()) {
+      if (!reference.name) errors.push(required(`${itemPath}.${field}.name`));
+      for (const [j, item] of (reference.items ?? []).entries()) {
         errors.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
-        if (item.path) errors.push(...reserve(item.path, named.name ?? ""));
+        if (item.path) errors.push(...reserve(item.path, reference.name ?? ""));
       }
     }
     if (source.downwardAPI) {
@@ -124,7 +124,7 @@ function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldEr
 }
 
 /**
- * A volume source's field and validator. `at` overrides the field name in validation errors, and `forbiddenAt`
+ * A volume source's field and validator. `sourcePath` overrides the field name in validation errors, and `forbiddenAt`
  * overrides it in "more than 1 volume type" errors.
  */
 type SourceRule = readonly [
@@ -138,9 +138,9 @@ type SourceRule = readonly [
 const SOURCES: readonly SourceRule[] = [
   [
     "emptyDir",
-    (volume, at) =>
+    (volume, sourcePath) =>
       volume.emptyDir?.sizeLimit && isNegativeAmount(volume.emptyDir.sizeLimit)
-        ? [forbidden(`${at}.sizeLimit`, "SizeLimit field must be a valid resource quantity")]
+        ? [forbidden(`${sourcePath}.sizeLimit`, "SizeLimit field must be a valid resource quantity")]
         : [],
   ],
   ["hostPath", PLAIN_SOURCES.hostPath],
@@ -149,10 +149,10 @@ const SOURCES: readonly SourceRule[] = [
   ["awsElasticBlockStore", PLAIN_SOURCES.awsElasticBlockStore],
   [
     "secret",
-    (volume, at) => [
-      ...(volume.secret?.secretName ? [] : [required(`${at}.secretName`)]),
-      ...validateMode(volume.secret?.defaultMode, `${at}.defaultMode`),
-      ...validateItems(volume.secret?.items, at),
+    (volume, sourcePath) => [
+      ...(volume.secret?.secretName ? [] : [required(`${sourcePath}.secretName`)]),
+      ...validateMode(volume.secret?.defaultMode, `${sourcePath}.defaultMode`),
+      ...validateItems(volume.secret?.items, sourcePath),
     ],
   ],
   ["nfs", PLAIN_SOURCES.nfs],
@@ -169,9 +169,9 @@ const SOURCES: readonly SourceRule[] = [
   ["quobyte", PLAIN_SOURCES.quobyte],
   [
     "downwardAPI",
-    (volume, at) => [
-      ...validateMode(volume.downwardAPI?.defaultMode, `${at}.defaultMode`),
-      ...(volume.downwardAPI?.items ?? []).flatMap((file) => validateDownwardFile(file, at)),
+    (volume, sourcePath) => [
+      ...validateMode(volume.downwardAPI?.defaultMode, `${sourcePath}.defaultMode`),
+      ...(volume.downwardAPI?.items ?? []).flatMap((file) => validateDownwardFile(file, sourcePath)),
     ],
     "downwardAPI",
     "downwarAPI",
@@ -180,10 +180,10 @@ const SOURCES: readonly SourceRule[] = [
   ["flexVolume", PLAIN_SOURCES.flexVolume],
   [
     "configMap",
-    (volume, at) => [
-      ...(volume.configMap?.name ? [] : [required(`${at}.name`)]),
-      ...validateMode(volume.configMap?.defaultMode, `${at}.defaultMode`),
-      ...validateItems(volume.configMap?.items, at),
+    (volume, sourcePath) => [
+      ...(volume.configMap?.name ? [] : [required(`${sourcePath}.name`)]),
+      ...validateMode(volume.configMap?.defaultMode, `${sourcePath}.defaultMode`),
+      ...validateItems(volume.configMap?.items, sourcePath),
     ],
   ],
   ["azureFile", PLAIN_SOURCES.azureFile],
@@ -198,9 +198,11 @@ const SOURCES: readonly SourceRule[] = [
   ["ephemeral", (volume, at) => validateEphemeral(volume.ephemeral as EphemeralVolumeSource, at)],
   [
     "image",
-    (volume, at, options) => [
-      ...(!options.allowEmptyImageVolumeReference && !volume.image?.reference ? [required(`${at}.reference`)] : []),
-      ...validatePullPolicy(volume.image?.pullPolicy, `${at}.pullPolicy`),
+    (volume, sourcePath, options) => [
+      ...(!options.allowEmptyImageVolumeReference && !volume.image?.reference
+        ? [required(`${sourcePath}.reference`)]
+        : []),
+      ...validatePullPolicy(volume.image?.pullPolicy, `${sourcePath}.pullPolicy`),
     ],
   ],
 ];
@@ -221,9 +223,9 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
   const errors: FieldError[] = [];
   let count = 0;
   const name = volume.name ?? "";
-  for (const [field, check, at = field, forbiddenAt = at] of sourcesOf(volume)) {
+  for (const [field, check, sourcePath = field, forbiddenAt = sourcePath] of sourcesOf(volume)) {
     if (count > 0) errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
-    else errors.push(...check(volume, `${path}.${at}`, options));
+    else errors.push(...check(volume, `${path}.${sourcePath}`, options));
     if (
       field === "iscsi" &&
       volume.iscsi?.initiatorName !== undefined &&

@@ -113,21 +113,21 @@ function repeated<T>(
 ): string[] {
   const seen = new Set<string>();
   return (items ?? []).flatMap((item, i) => {
-    const k = key(item);
-    const hit = seen.has(k);
-    seen.add(k);
-    return hit ? [text(i, k)] : [];
+    const itemKey = key(item);
+    const hit = seen.has(itemKey);
+    seen.add(itemKey);
+    return hit ? [text(i, itemKey)] : [];
   });
 }
 
-function hiddenVariables(env: readonly EnvVar[], at: string): string[] {
+function hiddenVariables(env: readonly EnvVar[], fieldPath: string): string[] {
   const result: string[] = [];
   const names = new Set<string>();
   for (const [i, { name: rawName, value, valueFrom }] of env.entries()) {
     const name = rawName ?? "";
     if (names.has(name) && (valueFrom || value === `$(${name})` || !value?.includes(`$(${name})`)))
       result.push(
-        `${at}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`,
+        `${fieldPath}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`,
       );
     names.add(name);
   }
@@ -146,7 +146,7 @@ function containerWarnings(
   const bytes = ["memory", "ephemeral-storage"];
   const has = (container: Container): unknown =>
     meta.annotations || container.env || container.resources?.limits || container.resources?.requests;
-  for (const [container, at] of visitContainers(spec, path, has)) {
+  for (const [container, fieldPath] of visitContainers(spec, path, has)) {
     const seccomp = SECCOMP_CONTAINER_PREFIX + container.name;
     if (!container.securityContext?.seccompProfile && meta.annotations?.[seccomp] !== undefined)
       result.push(
@@ -161,14 +161,18 @@ function containerWarnings(
     if (container.resources?.limits || container.resources?.requests)
       for (const name of bytes)
         result.push(
-          ...fractionalBytes(container.resources.limits as Record<string, string>, [name], `${at}.resources.limits`),
+          ...fractionalBytes(
+            container.resources.limits as Record<string, string>,
+            [name],
+            `${fieldPath}.resources.limits`,
+          ),
           ...fractionalBytes(
             container.resources.requests as Record<string, string>,
             [name],
-            `${at}.resources.requests`,
+            `${fieldPath}.resources.requests`,
           ),
         );
-    if (container.env) result.push(...hiddenVariables(container.env, at));
+    if (container.env) result.push(...hiddenVariables(container.env, fieldPath));
   }
   return result;
 }

@@ -111,12 +111,16 @@ export function validateReplicaCounters(
   fields: readonly ReplicaCounter[],
   readyName: string,
 ): FieldError[] {
-  const n = (field: ReplicaCounter): number => Number(status[field] ?? 0);
+  const getCount = (field: ReplicaCounter): number => Number(status[field] ?? 0);
   const errors = fields.flatMap((field) =>
-    n(field) > n("replicas") ? [invalid(`status.${field}`, n(field), "cannot be greater than status.replicas")] : [],
+    getCount(field) > getCount("replicas")
+      ? [invalid(`status.${field}`, getCount(field), "cannot be greater than status.replicas")]
+      : [],
   );
-  if (n("availableReplicas") > n("readyReplicas"))
-    errors.push(invalid("status.availableReplicas", n("availableReplicas"), `cannot be greater than ${readyName}`));
+  if (getCount("availableReplicas") > getCount("readyReplicas"))
+    errors.push(
+      invalid("status.availableReplicas", getCount("availableReplicas"), `cannot be greater than ${readyName}`),
+    );
   return errors;
 }
 

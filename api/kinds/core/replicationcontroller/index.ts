@@ -113,8 +113,10 @@ function validateNonConvertible(object: ReplicationController, old: ReplicationC
         return [
           { ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` },
         ];
-      const same = internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector);
-      return same ? [] : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
+      const isUnchanged = internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector);
+      return isUnchanged
+        ? []
+        : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
     });
 }
 

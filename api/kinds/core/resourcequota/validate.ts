@@ -48,7 +48,7 @@ const uncovered = (scope: string, hard: WritableResourceList | undefined): numbe
 const conflicts = (scopes: readonly string[]): number =>
   EXCLUSIVE.filter((pair) => pair.every((scope) => scopes.includes(scope))).length;
 
-const times = (n: number, error: FieldError): FieldError[] => new Array<FieldError>(n).fill(error);
+const repeatError = (n: number, error: FieldError): FieldError[] => new Array<FieldError>(n).fill(error);
 
 function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   const scopes = spec.scopes ?? [];
@@ -56,9 +56,9 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   return [
     ...scopes.flatMap((scope) => [
       ...(SCOPES.includes(scope) ? [] : [fail("unsupported scope")]),
-      ...times(uncovered(scope, spec.hard), fail("unsupported scope applied to resource")),
+      ...repeatError(uncovered(scope, spec.hard), fail("unsupported scope applied to resource")),
     ]),
-    ...times(scopes.length > 0 ? conflicts(scopes) : 0, fail("conflicting scopes")),
+    ...repeatError(scopes.length > 0 ? conflicts(scopes) : 0, fail("conflicting scopes")),
   ];
 }
 
@@ -84,7 +84,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
   for (const { scopeName, operator, values = [] } of requirements) {
     if (!SCOPES.includes(scopeName)) errors.push(invalid(`${path}.scopeName`, typed(scopeName), "unsupported scope"));
     errors.push(
-      ...times(
+      ...repeatError(
         uncovered(scopeName, spec.hard),
         invalid(path, printSelector(selector), "unsupported scope applied to resource"),
       ),
@@ -114,7 +114,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
     } else errors.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
   }
   const clash = conflicts(requirements.map((requirement) => requirement.scopeName));
-  return [...errors, ...times(clash, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
+  return [...errors, ...repeatError(clash, invalid(path, spec.scopes ?? null, "conflicting scopes"))];
 }
 
 const validateSpec = (spec: PartialQuotaSpec): FieldError[] => [

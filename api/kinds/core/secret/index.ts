@@ -24,10 +24,10 @@ const COLUMNS = [
 /** stringData is write-only: its values replace those in data, and it is never stored. */
 function defaults(object: Secret): void {
   if (!object.type) object.type = "Opaque";
-  const plain: Record<string, string> | undefined = object.stringData;
-  if (plain && Object.keys(plain).length > 0) {
+  const stringData: Record<string, string> | undefined = object.stringData;
+  if (stringData && Object.keys(stringData).length > 0) {
     object.data ??= {};
-    for (const [key, value] of Object.entries(plain))
+    for (const [key, value] of Object.entries(stringData))
       setOwnProperty(object.data, key, Buffer.from(value, "utf8").toString("base64"));
   }
   delete object.stringData;

@@ -9,14 +9,14 @@ const INTEGER = 0x02;
 const VERSION = 0xa0;
 
 /** Reads the next element's content. Throws a "malformed" error if its tag is not `lead`. */
-function readElement(reader: DerReader, lead: number, what: string): Buffer {
+function readElement(reader: DerReader, lead: number, description: string): Buffer {
   try {
-    const { full, content } = reader.any();
+    const { encoded: full, content } = reader.any();
     if (full[0] === lead) return content;
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
   }
-  throw new DerError(`x509: malformed ${what}`);
+  throw new DerError(`x509: malformed ${description}`);
 }
 
 function check(der: Buffer): void {

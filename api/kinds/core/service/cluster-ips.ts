@@ -36,22 +36,22 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
   if ((spec.ipFamilyPolicy ?? null) !== null && !POLICIES.includes(spec.ipFamilyPolicy as string))
     out.push(notSupported("spec.ipFamilyPolicy", spec.ipFamilyPolicy, POLICIES));
 
-  let bad = false;
+  let hasInvalidIP = false;
   for (const [i, ip] of ips.entries()) {
     if (i === 0 && ip === "None") {
       if (ips.length > 1) {
-        bad = true;
+        hasInvalidIP = true;
         out.push(invalid(field, ips, "'None' must be the first and only value"));
       }
       continue;
     }
     const errors = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
-    bad ||= errors.length > 0;
+    hasInvalidIP ||= errors.length > 0;
     out.push(...errors);
   }
   if (ips.length > 2) out.push(invalid(field, ips, "may only hold up to 2 values"));
   // After an invalid address, further checks would only add confusing errors.
-  if (bad) return out;
+  if (hasInvalidIP) return out;
   if (ips.length > 1) {
     // Values from the stored Service skip validation, so the list can still contain "None".
     const unparsed = ips.findIndex((ip) => !parseIPSloppy(ip));
@@ -73,13 +73,13 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
 
 const IMMUTABLE_MESSAGE = "may not change once set";
 
-function releasedSecondary(spec: PartialServiceSpec, what: string): FieldError[] {
+function releasedSecondary(spec: PartialServiceSpec, description: string): FieldError[] {
   if (spec.ipFamilyPolicy === "SingleStack") return [];
   return [
     invalid(
       "spec.ipFamilyPolicy",
       spec.ipFamilyPolicy && typed(spec.ipFamilyPolicy),
-      `must be set to 'SingleStack' when releasing the secondary ${what}`,
+      `must be set to 'SingleStack' when releasing the secondary ${description}`,
     ),
   ];
 }

@@ -43,8 +43,8 @@ function externalIP(object: Service): string {
       const ingressAddresses = [
         ...new Set(ingress.map((i) => i.ip || i.hostname || "").filter((text) => text !== "")),
       ].sort();
-      const all = [...ingressAddresses, ...externalIPs];
-      return all.length > 0 ? all.join(",") : "<pending>";
+      const addresses = [...ingressAddresses, ...externalIPs];
+      return addresses.length > 0 ? addresses.join(",") : "<pending>";
     }
     case "ExternalName":
       return object.spec.externalName ?? "";

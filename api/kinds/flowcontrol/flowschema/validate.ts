@@ -24,18 +24,18 @@ function wildcardList(
   list: readonly string[] | null | undefined,
   path: string,
   emptyMessage: string,
-  what: string,
+  description: string,
 ): FieldError[] {
   if (!list?.length) return [required(path, emptyMessage)];
   return list.length > 1 && list.includes("*")
-    ? [invalid(path, list, `if '*' is present, must not specify other ${what}`)]
+    ? [invalid(path, list, `if '*' is present, must not specify other ${description}`)]
     : [];
 }
 
 function validateVerbs(verbs: readonly string[] | null | undefined, path: string): FieldError[] {
   const errors = wildcardList(verbs, path, "verbs must contain at least one value", "verbs");
-  const known = !verbs?.length || verbs.includes("*") || verbs.every((verb) => VERBS.includes(verb));
-  return known ? errors : [...errors, notSupported(path, verbs, VERBS)];
+  const areVerbsValid = !verbs?.length || verbs.includes("*") || verbs.every((verb) => VERBS.includes(verb));
+  return areVerbsValid ? errors : [...errors, notSupported(path, verbs, VERBS)];
 }
 
 function validateServiceAccount(account: ServiceAccountSubject, path: string): FieldError[] {

@@ -100,9 +100,13 @@ function validateMandatory(object: PriorityLevelConfiguration, name: string): Fi
   if (!fixed) return [];
   const spec = name === "exempt" ? { ...object.spec, exempt: fixed.exempt } : object.spec;
   if (internalEqual("PriorityLevelConfigurationSpec", spec, fixed)) return [];
-  const which = name === "exempt" ? "spec of 'exempt' except the 'spec.exempt' field" : `spec of '${name}'`;
+  const mandatoryPart = name === "exempt" ? "spec of 'exempt' except the 'spec.exempt' field" : `spec of '${name}'`;
   return [
-    invalid("spec", showInternal("PriorityLevelConfigurationSpec", object.spec), `${which} must equal the fixed value`),
+    invalid(
+      "spec",
+      showInternal("PriorityLevelConfigurationSpec", object.spec),
+      `${mandatoryPart} must equal the fixed value`,
+    ),
   ];
 }
 

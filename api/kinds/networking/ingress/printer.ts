@@ -9,13 +9,13 @@ const SHOWN_HOSTS = 3;
 function hosts(object: Ingress): string {
   const rules = object.spec?.rules ?? [];
   const names: string[] = [];
-  let more = false;
+  let hasMore = false;
   for (const rule of rules) {
-    if (names.length === SHOWN_HOSTS) more = true;
-    if (!more && rule.host) names.push(rule.host);
+    if (names.length === SHOWN_HOSTS) hasMore = true;
+    if (!hasMore && rule.host) names.push(rule.host);
   }
   if (names.length === 0) return "*";
-  return more ? `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : names.join(",");
+  return hasMore ? `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : names.join(",");
 }
 
 /**

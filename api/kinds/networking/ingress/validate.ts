@@ -154,13 +154,13 @@ export const loadBalancerIngress = (object: Ingress): readonly IngressLoadBalanc
   object.status?.loadBalancer?.ingress ?? [];
 
 export function validateIngressStatusUpdate(object: Ingress, old: Ingress): FieldError[] {
-  const known = loadBalancerIngress(old).flatMap((point) => point.ip || []);
+  const oldIPs = loadBalancerIngress(old).flatMap((point) => point.ip || []);
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...loadBalancerIngress(object).flatMap(({ ip, hostname }, i) => {
       const itemPath = `status.loadBalancer.ingress[${i}]`;
       return [
-        ...(ip ? isValidIPForLegacyField(`${itemPath}.ip`, ip, true, known) : []),
+        ...(ip ? isValidIPForLegacyField(`${itemPath}.ip`, ip, true, oldIPs) : []),
         ...(hostname ? validateDNS1123Subdomain(hostname, `${itemPath}.hostname`) : []),
         ...(hostname && parseIPSloppy(hostname)
           ? [invalid(`${itemPath}.hostname`, hostname, "must be a DNS name, not an IP address")]

@@ -57,8 +57,8 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
     errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.cidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
-    const inside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    if (!inside || cidr.prefix >= except.prefix)
+    const isInside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
+    if (!isInside || cidr.prefix >= except.prefix)
       errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
   }
   return errors;

@@ -13,8 +13,8 @@ export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
 };
 
 export const hostPathVolumes: PodSecurityCheck = ({ spec }) => {
-  const bad = (spec.volumes ?? []).filter(({ hostPath }) => hostPath).map(({ name }) => name);
-  return bad.length > 0 ? { reason: "hostPath volumes", detail: formatNames("volume", bad) } : undefined;
+  const violating = (spec.volumes ?? []).filter(({ hostPath }) => hostPath).map(({ name }) => name);
+  return violating.length > 0 ? { reason: "hostPath volumes", detail: formatNames("volume", violating) } : undefined;
 };
 
 /** Builds the start of a violation message, such as `container "a" uses hostPort`. */
@@ -24,10 +24,10 @@ const describeUsage = (names: readonly string[], what: string, values: readonly 
 export const hostPorts: PodSecurityCheck = ({ containers }) => {
   const portsOf = ({ ports }: Container): string[] =>
     (ports ?? []).flatMap(({ hostPort }) => (hostPort ? [String(hostPort)] : []));
-  const bad = containers.filter((container) => portsOf(container).length > 0);
-  if (bad.length === 0) return undefined;
-  const ports = sorted(bad.flatMap(portsOf));
-  return { reason: "hostPort", detail: `${describeUsage(namesOf(bad), "hostPort", ports)} ${ports.join(", ")}` };
+  const violating = containers.filter((container) => portsOf(container).length > 0);
+  if (violating.length === 0) return undefined;
+  const ports = sorted(violating.flatMap(portsOf));
+  return { reason: "hostPort", detail: `${describeUsage(namesOf(violating), "hostPort", ports)} ${ports.join(", ")}` };
 };
 
 /**
@@ -46,19 +46,22 @@ function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Con
 }
 
 export const probeHosts: PodSecurityCheck = ({ containers }) => {
-  const bad = containers.filter((container) => hostsOf(container).length > 0);
-  if (bad.length === 0) return undefined;
-  const hosts = sorted(bad.flatMap(hostsOf));
-  const what = "probe or lifecycle host";
-  return { reason: what, detail: `${describeUsage(sorted(namesOf(bad)), what, hosts)} ${quoted(hosts)}` };
+  const violating = containers.filter((container) => hostsOf(container).length > 0);
+  if (violating.length === 0) return undefined;
+  const hosts = sorted(violating.flatMap(hostsOf));
+  const description = "probe or lifecycle host";
+  return {
+    reason: description,
+    detail: `${describeUsage(sorted(namesOf(violating)), description, hosts)} ${quoted(hosts)}`,
+  };
 };
 
 export const windowsHostProcess: PodSecurityCheck = ({ setters }) => {
-  const bad = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
-  return bad.length > 0
+  const violating = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
+  return violating.length > 0
     ? {
         reason: "hostProcess",
-        detail: `${describeSetters(bad)} must not set securityContext.windowsOptions.hostProcess=true`,
+        detail: `${describeSetters(violating)} must not set securityContext.windowsOptions.hostProcess=true`,
       }
     : undefined;
 };

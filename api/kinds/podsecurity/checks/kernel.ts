@@ -31,19 +31,19 @@ const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]]
 export function sysctls(version: number): PodSecurityCheck {
   const allowed = SAFE_SYSCTLS.flatMap(([since, names]) => (since <= version ? names : []));
   return ({ spec }) => {
-    const bad = (spec.securityContext?.sysctls ?? [])
+    const violating = (spec.securityContext?.sysctls ?? [])
       .map(({ name }) => name ?? "")
       .filter((name) => !allowed.includes(name));
-    return bad.length > 0 ? { reason: "forbidden sysctls", detail: bad.join(", ") } : undefined;
+    return violating.length > 0 ? { reason: "forbidden sysctls", detail: violating.join(", ") } : undefined;
   };
 }
 
 export const procMount: PodSecurityCheck = ({ containers }) => {
-  const bad = containers.filter(({ securityContext }) => (securityContext?.procMount ?? "Default") !== "Default");
-  if (bad.length === 0) return undefined;
-  const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ""));
+  const violating = containers.filter(({ securityContext }) => (securityContext?.procMount ?? "Default") !== "Default");
+  if (violating.length === 0) return undefined;
+  const types = sorted(violating.map(({ securityContext }) => securityContext?.procMount ?? ""));
   return {
     reason: "procMount",
-    detail: `${formatNames("container", namesOf(bad))} must not set securityContext.procMount to ${quoted(types)}`,
+    detail: `${formatNames("container", namesOf(violating))} must not set securityContext.procMount to ${quoted(types)}`,
   };
 };

@@ -6,21 +6,21 @@ import type { Container } from "../../schema/api/core.v1.js";
 import { formatNames, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
 
 export const privileged: PodSecurityCheck = ({ containers }) => {
-  const bad = containers.filter(({ securityContext }) => securityContext?.privileged);
-  return bad.length > 0
+  const violating = containers.filter(({ securityContext }) => securityContext?.privileged);
+  return violating.length > 0
     ? {
         reason: "privileged",
-        detail: `${formatNames("container", namesOf(bad))} must not set securityContext.privileged=true`,
+        detail: `${formatNames("container", namesOf(violating))} must not set securityContext.privileged=true`,
       }
     : undefined;
 };
 
 export const privilegeEscalation: PodSecurityCheck = ({ containers }) => {
-  const bad = containers.filter(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
-  if (bad.length === 0) return undefined;
+  const violating = containers.filter(({ securityContext }) => securityContext?.allowPrivilegeEscalation !== false);
+  if (violating.length === 0) return undefined;
   return {
     reason: "allowPrivilegeEscalation != false",
-    detail: `${formatNames("container", namesOf(bad))} must set securityContext.allowPrivilegeEscalation=false`,
+    detail: `${formatNames("container", namesOf(violating))} must set securityContext.allowPrivilegeEscalation=false`,
   };
 };
 
@@ -47,9 +47,9 @@ function describeForbiddenCapabilities(
 ): string | undefined {
   const forbiddenOf = ({ securityContext }: Container): string[] =>
     (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
-  const bad = containers.filter((container) => forbiddenOf(container).length > 0);
-  if (bad.length === 0) return undefined;
-  return `${formatNames("container", namesOf(bad))} must not include ${quoted(sorted(bad.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
+  const violating = containers.filter((container) => forbiddenOf(container).length > 0);
+  if (violating.length === 0) return undefined;
+  return `${formatNames("container", namesOf(violating))} must not include ${quoted(sorted(violating.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
 }
 
 export const nonDefaultCapabilities: PodSecurityCheck = ({ containers }) => {

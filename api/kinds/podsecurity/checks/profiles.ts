@@ -23,22 +23,24 @@ const isAllowedAppArmor = (profile: string): boolean =>
   profile === "" || profile === "runtime/default" || profile.startsWith("localhost/");
 
 export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
-  const bad = setters.filter(({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type));
+  const violating = setters.filter(
+    ({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type),
+  );
   const badAnnotations = Object.entries(annotations).filter(
     ([key, value]) => key.startsWith(APPARMOR) && !isAllowedAppArmor(value),
   );
-  if (bad.length + badAnnotations.length === 0) return undefined;
-  const who = [
-    ...(bad.length > 0 ? [describeSetters(bad)] : []),
+  if (violating.length + badAnnotations.length === 0) return undefined;
+  const subjects = [
+    ...(violating.length > 0 ? [describeSetters(violating)] : []),
     ...(badAnnotations.length > 0 ? [plural("annotation", badAnnotations)] : []),
   ].join(" and ");
   const values = [
-    ...sorted(bad.map(({ context }) => context.appArmorProfile?.type ?? "")),
+    ...sorted(violating.map(({ context }) => context.appArmorProfile?.type ?? "")),
     ...badAnnotations.map(([key, value]) => `${key}=${quote(value)}`).sort(),
   ];
   return {
     reason: plural("forbidden AppArmor profile", values),
-    detail: `${who} must not set AppArmor profile type to ${quoted(values)}`,
+    detail: `${subjects} must not set AppArmor profile type to ${quoted(values)}`,
   };
 };
 
@@ -49,21 +51,21 @@ export const seLinuxOptions =
   ({ setters }) => {
     const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
-    const bad = setters.filter(
+    const violating = setters.filter(
       (setter) =>
         isBadType(typeOf(setter)) || setter.context.seLinuxOptions?.user || setter.context.seLinuxOptions?.role,
     );
-    if (bad.length === 0) return undefined;
-    const types = sorted(bad.map(typeOf).filter(isBadType));
+    if (violating.length === 0) return undefined;
+    const types = sorted(violating.map(typeOf).filter(isBadType));
     const details = [
       ...(types.length > 0 ? [formatNames("type", types)] : []),
       ...(["user", "role"] as const)
-        .filter((field) => bad.some(({ context }) => context.seLinuxOptions?.[field]))
+        .filter((field) => violating.some(({ context }) => context.seLinuxOptions?.[field]))
         .map((field) => `${field} may not be set`),
     ];
     return {
       reason: "seLinuxOptions",
-      detail: `${describeSetters(bad)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
+      detail: `${describeSetters(violating)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
     };
   };
 
@@ -76,23 +78,23 @@ const isAllowedSeccomp = (profile: string): boolean =>
 /** Checks the annotations that specified seccomp profiles before Kubernetes 1.19. */
 export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }) => {
   const keys = [SECCOMP_POD, ...namesOf(containers).map((name) => SECCOMP_CONTAINER + name)];
-  const bad = sorted(
+  const violating = sorted(
     keys
       .filter((key) => annotations[key] !== undefined && !isAllowedSeccomp(annotations[key]))
       .map((key) => `${key}=${quote(annotations[key])}`),
   );
-  return bad.length > 0
-    ? { reason: SECCOMP, detail: `forbidden ${plural("annotation", bad)} ${bad.join(", ")}` }
+  return violating.length > 0
+    ? { reason: SECCOMP, detail: `forbidden ${plural("annotation", violating)} ${violating.join(", ")}` }
     : undefined;
 };
 
 export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | undefined {
-  const bad = setters.filter(({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type));
-  if (bad.length === 0) return undefined;
-  const types = sorted(bad.map(({ context }) => context.seccompProfile?.type ?? ""));
+  const violating = setters.filter(({ context }) => context.seccompProfile && !isConfined(context.seccompProfile.type));
+  if (violating.length === 0) return undefined;
+  const types = sorted(violating.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {
     reason: SECCOMP,
-    detail: `${describeSetters(bad)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+    detail: `${describeSetters(violating)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
   };
 }
 

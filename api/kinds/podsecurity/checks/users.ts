@@ -5,9 +5,9 @@ import { describeSetters, formatNames, namesOf, type PodSecurityCheck } from "..
 
 export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) => {
   const reason = "runAsNonRoot != true";
-  const bad = setters.filter(({ context }) => context.runAsNonRoot === false);
-  if (bad.length > 0)
-    return { reason, detail: `${describeSetters(bad)} must not set securityContext.runAsNonRoot=false` };
+  const violating = setters.filter(({ context }) => context.runAsNonRoot === false);
+  if (violating.length > 0)
+    return { reason, detail: `${describeSetters(violating)} must not set securityContext.runAsNonRoot=false` };
   if (spec.securityContext?.runAsNonRoot) return undefined;
   const unset = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
   return unset.length > 0
@@ -19,8 +19,8 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) =>
 };
 
 export const runAsRoot: PodSecurityCheck = ({ setters }) => {
-  const bad = setters.filter(({ context }) => context.runAsUser === 0);
-  return bad.length > 0
-    ? { reason: "runAsUser=0", detail: `${describeSetters(bad)} must not set runAsUser=0` }
+  const violating = setters.filter(({ context }) => context.runAsUser === 0);
+  return violating.length > 0
+    ? { reason: "runAsUser=0", detail: `${describeSetters(violating)} must not set runAsUser=0` }
     : undefined;
 };

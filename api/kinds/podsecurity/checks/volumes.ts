@@ -18,15 +18,15 @@ const ALLOWED = [
 const typeOf = ({ name: _, ...sources }: Volume): string => Object.keys(sources)[0] ?? "unknown";
 
 export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
-  const bad = (spec.volumes ?? []).filter((volume) => !ALLOWED.some((source) => volume[source]));
-  if (bad.length === 0) return undefined;
-  const types = sorted(bad.map(typeOf));
-  const who = `${formatNames(
+  const violating = (spec.volumes ?? []).filter((volume) => !ALLOWED.some((source) => volume[source]));
+  if (violating.length === 0) return undefined;
+  const types = sorted(violating.map(typeOf));
+  const subjects = `${formatNames(
     "volume",
-    bad.map(({ name }) => name),
-  )} ${bad.length === 1 ? "uses" : "use"}`;
+    violating.map(({ name }) => name),
+  )} ${violating.length === 1 ? "uses" : "use"}`;
   return {
     reason: "restricted volume types",
-    detail: `${who} ${plural("restricted volume type", types)} ${quoted(types)}`,
+    detail: `${subjects} ${plural("restricted volume type", types)} ${quoted(types)}`,
   };
 };

@@ -60,9 +60,9 @@ function validateOptions(
   for (let i = 1; i < options.length; i++)
     if (compareQuantity(options[i - 1], options[i]) > 0)
       errors.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
-  const rule = (option: string, at: string): FieldError[] =>
+  const rule = (option: string, fieldPath: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
-      ? [invalid(at, text(option), `option is larger than capacity value: ${text(capacity)}`)]
+      ? [invalid(fieldPath, text(option), `option is larger than capacity value: ${text(capacity)}`)]
       : [];
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));

@@ -38,9 +38,9 @@ function validateSystemPriorityClass({
   value = 0,
   globalDefault = false,
 }: PriorityClass): string | undefined {
-  const known = SYSTEM_PRIORITY_CLASSES.find((c) => c.name === name);
-  if (!known) return `${name} is not a known system priority class`;
-  if (known.value !== value) return `value of ${name} PriorityClass must be ${known.value}`;
+  const systemClass = SYSTEM_PRIORITY_CLASSES.find((c) => c.name === name);
+  if (!systemClass) return `${name} is not a known system priority class`;
+  if (systemClass.value !== value) return `value of ${name} PriorityClass must be ${systemClass.value}`;
   return globalDefault ? `globalDefault of ${name} PriorityClass must be false` : undefined;
 }
 

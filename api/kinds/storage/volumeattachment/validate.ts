@@ -88,7 +88,7 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
 export function validateVolumeAttachmentUpdate(object: VolumeAttachment, old: VolumeAttachment): FieldError[] {
   const spec: Partial<VolumeAttachmentSpec> = object.spec ?? {};
   const oldSpec: Partial<VolumeAttachmentSpec> = old.spec ?? {};
-  const same =
+  const isUnchanged =
     (spec.attacher ?? "") === (oldSpec.attacher ?? "") &&
     (spec.nodeName ?? "") === (oldSpec.nodeName ?? "") &&
     (spec.source?.persistentVolumeName ?? null) === (oldSpec.source?.persistentVolumeName ?? null) &&
@@ -96,6 +96,6 @@ export function validateVolumeAttachmentUpdate(object: VolumeAttachment, old: Vo
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateVolumeAttachment(object),
-    ...(same ? [] : [invalid("spec", internalSpec(spec), FIELD_IS_IMMUTABLE)]),
+    ...(isUnchanged ? [] : [invalid("spec", internalSpec(spec), FIELD_IS_IMMUTABLE)]),
   ];
 }

@@ -48,10 +48,10 @@ const listMembers = (names: readonly string[]): string => names.map((name) => `\
 function validateUnion(members: readonly TaggedField[], struct: unknown, path: string): FieldError[] {
   const present = members.filter((field) => !isUnset(field, asStruct(struct)[field.name])).map(({ name }) => name);
   if (members.length === 0 || present.length === 1) return [];
-  const all = listMembers(members.map(({ name }) => name));
+  const memberList = listMembers(members.map(({ name }) => name));
   return present.length === 0
-    ? [invalid(path, "", `must specify one of: ${all}`)]
-    : [invalid(path, `{${present.join(", ")}}`, `must specify exactly one of: ${all}`)];
+    ? [invalid(path, "", `must specify one of: ${memberList}`)]
+    : [invalid(path, `{${present.join(", ")}}`, `must specify exactly one of: ${memberList}`)];
 }
 
 function validateMode(field: TaggedField, struct: unknown, path: string): FieldError[] {

@@ -117,9 +117,9 @@ export const mutateCustomResources: AgnhostRule = (request) =>
 const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
 export const definitions: AgnhostRule = ({ resource, object }) => {
-  const given = formatResource(resource);
-  if (!DEFINITIONS.includes(given))
-    return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${given}`);
+  const actual = formatResource(resource);
+  if (!DEFINITIONS.includes(actual))
+    return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${actual}`);
   return object?.metadata?.labels?.["webhook-e2e-test"] === "webhook-disallow"
     ? verdictWithMessage(false, "the crd contains unwanted label")
     : { allowed: true };

@@ -6,7 +6,7 @@ import { BLOCK, encodeHeader, type Member, paddingBytes } from "./member.js";
 
 export interface ArchiveOptions {
   /** Stores the targets of links instead of the links. */
-  readonly follow: boolean;
+  readonly followLinks: boolean;
   isExcluded(path: string): boolean;
   onMember(member: Member): Promise<void>;
   warn(text: string): Promise<void>;
@@ -34,12 +34,12 @@ export async function* createArchive(
   const users = readUsers(files);
   const groups = readGroups(files);
   let isWarned = false;
-  let written = 0;
+  let bytesWritten = 0;
 
   async function* archivePath(path: string): AsyncGenerator<Uint8Array, void> {
     if (options.isExcluded(path)) return;
     const found = await tryOrReport(process, path, () => {
-      const stat = options.follow ? files.stat(path) : files.lstat(path);
+      const stat = options.followLinks ? files.stat(path) : files.lstat(path);
       return {
         stat,
         handle: stat.kind === "file" ? files.open(path, { read: true }) : undefined,
@@ -79,8 +79,8 @@ export async function* createArchive(
 
   for (const path of paths)
     for await (const bytes of archivePath(path)) {
-      written += bytes.length;
+      bytesWritten += bytes.length;
       if (bytes.length > 0) yield bytes;
     }
-  yield new Uint8Array(Math.ceil((written + 2 * BLOCK) / RECORD) * RECORD - written);
+  yield new Uint8Array(Math.ceil((bytesWritten + 2 * BLOCK) / RECORD) * RECORD - bytesWritten);
 }

@@ -40,12 +40,12 @@ function computeChecksum(header: Buffer): number {
   return sum;
 }
 
-function writeNumber(header: Buffer, at: number, length: number, value: number): void {
-  if (value < 8 ** (length - 1)) header.write(`${value.toString(8).padStart(length - 1, "0")}\0`, at, "latin1");
+function writeNumber(header: Buffer, offset: number, length: number, value: number): void {
+  if (value < 8 ** (length - 1)) header.write(`${value.toString(8).padStart(length - 1, "0")}\0`, offset, "latin1");
   else {
     // GNU's format for large numbers: a first byte of 0x80, then binary
-    header[at] = 0x80;
-    header.writeUIntBE(value, at + length - 6, 6);
+    header[offset] = 0x80;
+    header.writeUIntBE(value, offset + length - 6, 6);
   }
 }
 
@@ -92,14 +92,14 @@ export interface MemberHeader extends Omit<Member, "kind"> {
   readonly flag: string;
 }
 
-const readString = (header: Buffer, at: number, length: number): string => {
-  const end = header.indexOf(0, at);
-  return header.toString("utf8", at, end < 0 || end > at + length ? at + length : end);
+const readString = (header: Buffer, offset: number, length: number): string => {
+  const end = header.indexOf(0, offset);
+  return header.toString("utf8", offset, end < 0 || end > offset + length ? offset + length : end);
 };
 
-function readNumber(header: Buffer, at: number, length: number): number {
-  if (header[at] & 0x80) return header.readUIntBE(at + length - 6, 6);
-  return Number.parseInt(readString(header, at, length).trim() || "0", 8);
+function readNumber(header: Buffer, offset: number, length: number): number {
+  if (header[offset] & 0x80) return header.readUIntBE(offset + length - 6, 6);
+  return Number.parseInt(readString(header, offset, length).trim() || "0", 8);
 }
 
 /** Parses a tar header. Returns undefined if the block is invalid. */

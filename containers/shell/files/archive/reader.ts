@@ -23,13 +23,13 @@ async function skip(input: ProgramInput, length: number): Promise<void> {
 /** Parses the records of a pax extended header, such as `25 path=a/long/name\n`. */
 function parsePaxRecords(text: Buffer): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
-  for (let at = 0; at < text.length; ) {
-    const space = text.indexOf(32, at);
-    const length = Number(text.toString("latin1", at, space));
-    if (space < 0 || !(length > space - at)) break;
-    const [, name, value] = /^([^=]*)=(.*)\n$/s.exec(text.toString("utf8", space + 1, at + length)) ?? [];
+  for (let index = 0; index < text.length; ) {
+    const space = text.indexOf(32, index);
+    const length = Number(text.toString("latin1", index, space));
+    if (space < 0 || !(length > space - index)) break;
+    const [, name, value] = /^([^=]*)=(.*)\n$/s.exec(text.toString("utf8", space + 1, index + length)) ?? [];
     if (name !== undefined) records.set(name, value);
-    at += length;
+    index += length;
   }
   return records;
 }
@@ -60,10 +60,10 @@ function applyExtensions(header: MemberHeader, { name, target, pax }: ArchiveExt
   };
 }
 
-/** Passes each member with its bytes to `use`, and skips bytes that are not read. Throws ArchiveError. */
+/** Passes each member with its bytes to `consume`, and skips bytes that are not read. Throws ArchiveError. */
 export async function readArchive(
   input: ProgramInput,
-  use: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
+  consume: (member: Member, bytes: AsyncGenerator<Uint8Array, void>) => Promise<void>,
 ): Promise<void> {
   let extensions: ArchiveExtension = {};
   for (let isFirst = true; ; isFirst = false) {
@@ -98,7 +98,7 @@ export async function readArchive(
         yield piece;
       }
     })();
-    if (member) await use(member, bytes);
+    if (member) await consume(member, bytes);
     await skip(input, left + paddingBytes(size).length);
   }
 }

@@ -189,9 +189,9 @@ class FindParser {
         )) === 0;
     let paths: string[] = [];
     const flush = async (): Promise<void> => {
-      const all = paths;
+      const batch = paths;
       paths = [];
-      if (all.length > 0 && (await runCommand(process, [...args.slice(0, -1), ...all])) !== 0) walk.code = 1;
+      if (batch.length > 0 && (await runCommand(process, [...args.slice(0, -1), ...batch])) !== 0) walk.code = 1;
     };
     walk.finalizers.push(flush);
     return async ({ path }) => {

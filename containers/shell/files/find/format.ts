@@ -65,13 +65,13 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
       stat.kind === "link" ? LETTERS[files.kind(path) ?? "link"].replace("l", "N") : LETTERS[stat.kind],
   };
   return (file) =>
-    format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (all: string, ...groups: string[]) => {
+    format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (match: string, ...groups: string[]) => {
       const [escaped, left, width, letter, plain, name] = groups;
       if (escaped !== undefined)
-        return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? all);
+        return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? match);
       const text =
         name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
-      if (text === undefined) return all;
+      if (text === undefined) return match;
       return left
         ? String(text).padEnd(checkedWidth(Number(width)))
         : String(text).padStart(checkedWidth(Number(width)));

@@ -77,8 +77,8 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, ValuedTest>> = {
   ipath: patternTest(wholePath, true),
   type: (text) => {
     const letters = text.split(",");
-    const wrong = letters.find((letter) => !/^[bcdflps]$/.test(letter));
-    if (wrong !== undefined) throw new UsageError(`invalid argument '${wrong}' to '-type'`);
+    const invalid = letters.find((letter) => !/^[bcdflps]$/.test(letter));
+    if (invalid !== undefined) throw new UsageError(`invalid argument '${invalid}' to '-type'`);
     const kinds = letters.map((letter) => KINDS[letter]);
     return ({ stat }) => kinds.includes(stat.kind);
   },

@@ -135,9 +135,9 @@ export const trap: ShellBuiltin = async (shell, args) => {
       if (event in SIGNALS) return SIGNALS[event as Signal];
       return event === "EXIT" ? 0 : 99;
     };
-    const all = [...shell.traps.entries()].sort(([a], [b]) => numberOf(a) - numberOf(b));
+    const traps = [...shell.traps.entries()].sort(([a], [b]) => numberOf(a) - numberOf(b));
     const nameOf = (event: TrapEvent): string => (shell.isBash && event in SIGNALS ? `SIG${event}` : event);
-    const lines = all.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);
+    const lines = traps.map(([event, action]) => `trap -- '${action.replaceAll("'", "'\\''")}' ${nameOf(event)}\n`);
     await shell.process.stdout.write(lines.join(""));
     return 0;
   }

@@ -10,9 +10,9 @@ export const history: ShellBuiltin = async (shell, args) => {
   const { lines, first } = history;
   if (word === "-c") lines.splice(0);
   else if (word === "-d") {
-    const at = Number(value) < 0 ? lines.length + Number(value) : Number(value) - first;
-    if (!(at in lines)) throw new ShellError(`${value}: history position out of range`, 1);
-    lines.splice(at, 1);
+    const index = Number(value) < 0 ? lines.length + Number(value) : Number(value) - first;
+    if (!(index in lines)) throw new ShellError(`${value}: history position out of range`, 1);
+    lines.splice(index, 1);
   } else if (word === "-s") lines.splice(-1, 1, args.slice(2).join(" "));
   else if (word === "-w") {
     const path = value ?? shell.get("HISTFILE");

@@ -50,10 +50,10 @@ export const wait: ShellBuiltin = async (shell, args) => {
 
 export const jobs: ShellBuiltin = async (shell, args) => {
   const isNumbers = args.includes("-p");
-  const all = shell.jobs.list();
-  for (const job of all) {
+  const jobs = shell.jobs.list();
+  for (const job of jobs) {
     const state = describeJobState(job);
-    const mark = job === all.at(-1) ? "+" : job === all.at(-2) ? "-" : " ";
+    const mark = job === jobs.at(-1) ? "+" : job === jobs.at(-2) ? "-" : " ";
     await shell.process.stdout.write(isNumbers ? `${job.children[0].pid}\n` : formatJobLine(shell, job, state, mark));
     if (job.status !== undefined) shell.jobs.remove(job);
   }

@@ -33,13 +33,13 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
   for (let read = 0; read < skipped + max; read++) {
     const { text, status } = await readUpTo(shell, source, { end, max: Number.POSITIVE_INFINITY });
     if (text === "" && status !== 0) break;
-    const at = read - skipped;
-    if (at < 0) continue;
+    const index = read - skipped;
+    if (index < 0) continue;
     const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(end));
-    if (call !== undefined && (at + 1) % quantum === 0)
-      await shell.evaluate(`${call} ${origin + at} ${quoteForTrace(line, "bash")}`);
+    if (call !== undefined && (index + 1) % quantum === 0)
+      await shell.evaluate(`${call} ${origin + index} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
-    lines.set(String(origin + at), line);
+    lines.set(String(origin + index), line);
     if (status !== 0) break;
   }
   memory.free();

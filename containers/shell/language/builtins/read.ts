@@ -38,23 +38,23 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
   };
   while (memory.size < max) {
     let stop = (): void => {};
-    const taken = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
+    const pendingRead = new Promise<{ readonly bytes: Uint8Array | undefined }>((resolve) => {
       stop = source.take((bytes) => resolve({ bytes }));
     });
-    const next = await shell.traps.interruptible(timer ? Promise.race([taken, timer.exited]) : taken);
+    const next = await shell.traps.interruptible(timer ? Promise.race([pendingRead, timer.exited]) : pendingRead);
     if (typeof next !== "object") {
       stop();
       return done(next === undefined ? shell.traps.status : TIMED_OUT);
     }
     const { bytes } = next;
     if (!bytes) return done(1);
-    const room = bytes.subarray(0, max - memory.size);
-    const at = room.indexOf(end);
-    const length = at < 0 ? room.length : at;
-    const used = at < 0 ? length : at + 1;
+    const allowedBytes = bytes.subarray(0, max - memory.size);
+    const index = allowedBytes.indexOf(end);
+    const length = index < 0 ? allowedBytes.length : index;
+    const used = index < 0 ? length : index + 1;
     if (used < bytes.length) source.untake(bytes.subarray(used));
     chunks.push(bytes.subarray(0, length));
-    if (at >= 0) return done(0);
+    if (index >= 0) return done(0);
     memory.grow(length);
     if (memory.size > MAX_LINE_LENGTH) throw new OutOfMemory();
   }
@@ -68,25 +68,25 @@ export async function readUpTo(shell: Shell, source: ByteSource, { end, max, tim
 function splitLine(line: string, count: number, separators: string): string[] {
   const isBlank = (char: string): boolean => separators.includes(char) && /[ \t\n]/.test(char);
   const fields: string[] = [];
-  let at = 0;
+  let index = 0;
   const skipBlanks = (): void => {
-    while (at < line.length && isBlank(line[at])) at++;
+    while (index < line.length && isBlank(line[index])) index++;
   };
   skipBlanks();
-  while (at < line.length && fields.length < count - 1) {
-    const from = at;
-    while (at < line.length && !separators.includes(line[at])) at += line[at] === "\0" ? 2 : 1;
-    fields.push(line.slice(from, at));
+  while (index < line.length && fields.length < count - 1) {
+    const from = index;
+    while (index < line.length && !separators.includes(line[index])) index += line[index] === "\0" ? 2 : 1;
+    fields.push(line.slice(from, index));
     skipBlanks();
-    if (at < line.length && separators.includes(line[at])) {
-      at++;
+    if (index < line.length && separators.includes(line[index])) {
+      index++;
       skipBlanks();
     }
   }
-  if (at < line.length) {
+  if (index < line.length) {
     let end = line.length;
-    while (end > at && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
-    const last = line.slice(at, end);
+    while (end > index && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
+    const last = line.slice(index, end);
     // a single separator at the end is not a part of the last field
     const hasLoneTrailingSeparator =
       last !== "" &&
@@ -103,12 +103,12 @@ export const read: ShellBuiltin = async (shell, args) => {
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
-  const wrong =
+  const invalid =
     options.rest.find((name) => !isName(name) && !isBash) ??
     options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
-  if (wrong !== undefined)
+  if (invalid !== undefined)
     throw new ShellError(
-      [`${wrong}: bad variable name`, `'${wrong}': bad variable name`, `\`${wrong}': not a valid identifier`],
+      [`${invalid}: bad variable name`, `'${invalid}': bad variable name`, `\`${invalid}': not a valid identifier`],
       [2, 1, 1],
     );
   const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));

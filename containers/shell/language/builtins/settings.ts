@@ -126,12 +126,12 @@ export const shift: ShellBuiltin = (shell, args) => {
 };
 
 export const getopts: ShellBuiltin = async (shell, args) => {
-  const [, letters, name, ...given] = args;
+  const [, letters, name, ...explicitArgs] = args;
   if (name === undefined) throw new ShellError("usage: getopts optstring var [arg]");
-  const words = given.length > 0 ? given : shell.positional;
+  const words = explicitArgs.length > 0 ? explicitArgs : shell.positional;
   let index = Number(shell.get("OPTIND") ?? 1);
-  const place = shell.getoptsPosition;
-  let offset = place.index === index ? place.offset : 1;
+  const scanPosition = shell.getoptsPosition;
+  let offset = scanPosition.index === index ? scanPosition.offset : 1;
   const end = (letter: string, code: number): number => {
     shell.variables.set(name, letter);
     shell.variables.set("OPTIND", String(index));
@@ -188,9 +188,9 @@ export const umask: ShellBuiltin = async (shell, args) => {
   const { files, stdout } = shell.process;
   const [word] = args.slice(1).filter((arg) => arg !== "-S");
   if (word === undefined) {
-    const rights = ["u", "g", "o"].map((who, i) => {
+    const rights = ["u", "g", "o"].map((userClass, i) => {
       const bits = 7 & ~(files.umask >> (6 - 3 * i));
-      return `${who}=${bits & 4 ? "r" : ""}${bits & 2 ? "w" : ""}${bits & 1 ? "x" : ""}`;
+      return `${userClass}=${bits & 4 ? "r" : ""}${bits & 2 ? "w" : ""}${bits & 1 ? "x" : ""}`;
     });
     await stdout.write(args[1] === "-S" ? `${rights.join(",")}\n` : `${files.umask.toString(8).padStart(4, "0")}\n`);
     return 0;

@@ -51,12 +51,12 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     for (const name of validNames) setShopt(shell, name, wanted);
     return status;
   }
-  const shown =
+  const visibleNames =
     names.length > 0 ? validNames : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
   const lineOf = (name: string): string =>
     letters.includes("p")
       ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`
       : `${name.padEnd(15)}\t${isEnabled(name) ? "on" : "off"}\n`;
-  if (!letters.includes("q")) await shell.process.stdout.write(shown.map(lineOf).join(""));
+  if (!letters.includes("q")) await shell.process.stdout.write(visibleNames.map(lineOf).join(""));
   return status || (names.every(isEnabled) ? 0 : 1);
 };

@@ -14,10 +14,10 @@ export const dirs: ShellBuiltin = async (shell, args) => {
     return 0;
   }
   const home = shell.get("HOME") ?? "";
-  const short = (path: string): string =>
+  const abbreviate = (path: string): string =>
     home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
-  const all = [logicalWorkingDir(shell), ...shell.directoryStack].map(short);
-  await shell.process.stdout.write(`${all.join(args.includes("-p") ? "\n" : " ")}\n`);
+  const directories = [logicalWorkingDir(shell), ...shell.directoryStack].map(abbreviate);
+  await shell.process.stdout.write(`${directories.join(args.includes("-p") ? "\n" : " ")}\n`);
   return 0;
 };
 

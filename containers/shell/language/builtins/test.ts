@@ -25,7 +25,7 @@ type IsSet = (name: string) => boolean;
 
 /** Reads and evaluates the words of `test`. */
 class TestEvaluator {
-  private at = 0;
+  private position = 0;
 
   constructor(
     private readonly process: Process,
@@ -41,7 +41,7 @@ class TestEvaluator {
 
   read(): boolean {
     const result = this.parseOr();
-    const [next] = this.words.slice(this.at);
+    const [next] = this.words.slice(this.position);
     if (next === undefined) return result;
     const { length } = this.words;
     const bash =
@@ -51,7 +51,7 @@ class TestEvaluator {
           ? `${this.words[1]}: binary operator expected`
           : "too many arguments";
     throw new TestSyntaxError([
-      `${this.words[this.at - 1] ?? next}: unexpected operator`,
+      `${this.words[this.position - 1] ?? next}: unexpected operator`,
       `${next}: unknown operand`,
       bash,
     ]);
@@ -59,7 +59,8 @@ class TestEvaluator {
 
   private parseOr(): boolean {
     return parseBinaryOperators([["-o"], ["-a"]], {
-      acceptOperator: (operators) => (operators.includes(this.words[this.at]) ? this.words[this.at++] : undefined),
+      acceptOperator: (operators) =>
+        operators.includes(this.words[this.position]) ? this.words[this.position++] : undefined,
       parseOperand: () => this.not(),
       createNode: (operator, left, right) => (operator === "-o" ? left || right : left && right),
     });
@@ -67,40 +68,44 @@ class TestEvaluator {
 
   private not(): boolean {
     let isNegated = false;
-    while (this.words[this.at] === "!" && this.at + 1 < this.words.length && !this.isBinary(this.words[this.at + 1])) {
-      this.at++;
+    while (
+      this.words[this.position] === "!" &&
+      this.position + 1 < this.words.length &&
+      !this.isBinary(this.words[this.position + 1])
+    ) {
+      this.position++;
       isNegated = !isNegated;
     }
     return this.parsePrimary() !== isNegated;
   }
 
   private parsePrimary(): boolean {
-    const { words, at } = this;
+    const { words, position: at } = this;
     const word = words[at];
     const operator = words[at + 1];
     const right = words[at + 2];
     if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
     if (right !== undefined && this.isBinary(operator)) {
-      this.at += 3;
+      this.position += 3;
       if (Object.hasOwn(NUMBER_COMPARISONS, operator)) return NUMBER_COMPARISONS[operator](number(word), number(right));
       return COMPARISONS[operator](this.process, word, right, this.dialect === "bash");
     }
     if (word === "(" && operator !== undefined) {
-      this.at++;
+      this.position++;
       const result = this.parseOr();
-      if (words[this.at++] !== ")")
+      if (words[this.position++] !== ")")
         throw new TestSyntaxError(["closing paren expected", "closing paren expected", "`)' expected"]);
       return result;
     }
     if (operator !== undefined && word === "-v" && this.isSet) {
-      this.at += 2;
+      this.position += 2;
       return this.isSet(operator);
     }
     if (operator !== undefined && Object.hasOwn(TESTS, word)) {
-      this.at += 2;
+      this.position += 2;
       return TESTS[word](this.process, operator);
     }
-    this.at++;
+    this.position++;
     return word !== "";
   }
 }

@@ -138,8 +138,8 @@ const NON_ATTRIBUTE_FLAGS = "fFgInprtx";
 /** Prints functions, for `declare -f` and `declare -F`. */
 async function showFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
   const { functions, process } = shell;
-  const shown = names.length > 0 ? names : [...functions.keys()].sort();
-  const texts = shown.map(
+  const visibleNames = names.length > 0 ? names : [...functions.keys()].sort();
+  const texts = visibleNames.map(
     (name) =>
       functions.get(name) &&
       (hasBodies ? `${name} () \n${functions.get(name)?.text}\n` : `${names.length > 0 ? "" : "declare -f "}${name}\n`),
@@ -176,10 +176,10 @@ export const declare: ShellBuiltin = async (shell, args) => {
   const signs = args
     .slice(1, args.length - words.length)
     .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
-  const wrong = signs.find(
+  const invalid = signs.find(
     ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
   );
-  if (wrong && shell.isBash) throw new ShellError(`-${wrong.letter}: invalid option`, 2);
+  if (invalid && shell.isBash) throw new ShellError(`-${invalid.letter}: invalid option`, 2);
   if (/[fF]/.test(letters)) return showFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
   if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, createAttributeFilter(letters));

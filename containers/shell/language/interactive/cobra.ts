@@ -42,9 +42,9 @@ export function parseCompletions(output: string): Suggestions {
   const found = lines.filter((line) => line !== "" && !line.startsWith(HELP));
   if (has(BY_EXTENSION)) return { all: [], hasFiles: true, extensions: found };
   if (has(FOLDERS)) return { all: [], hasFolders: true };
-  const all = found.map((line): Suggestion => {
-    const [text, about] = line.split(/\t(.*)/s, 2);
-    return about ? { text, about } : { text };
+  const suggestions = found.map((line): Suggestion => {
+    const [text, description] = line.split(/\t(.*)/s, 2);
+    return description ? { text, about: description } : { text };
   });
-  return { all, isOpen: has(NO_SPACE), hasFiles: !has(NO_FILES) };
+  return { all: suggestions, isOpen: has(NO_SPACE), hasFiles: !has(NO_FILES) };
 }

@@ -42,13 +42,13 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
   const { all, isOpen } = await suggest(shell, typed, start, before, ui);
   if (all.length === 0) return "\x07";
-  const full = commonPrefix(all.map(({ text }) => text));
+  const completion = commonPrefix(all.map(({ text }) => text));
   const isOnly = all.length === 1;
   const space = line.textNearCursor(1) === " " ? "" : " ";
-  const end = isOnly && !full.endsWith("/") && !isOpen ? quote + space : "";
-  const rest = full.slice(start.length);
-  const more = (quote !== "" || full.startsWith("$") ? rest : escaped(rest)) + end;
-  if (more !== "") return line.insert(more);
+  const end = isOnly && !completion.endsWith("/") && !isOpen ? quote + space : "";
+  const rest = completion.slice(start.length);
+  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escaped(rest)) + end;
+  if (insertion !== "") return line.insert(insertion);
   if (isOnly || !ui.isAgain) return "\x07";
   const isWanted =
     all.length < QUERY_THRESHOLD || (await ui.confirm(`Display all ${all.length} possibilities? (y or n)`));

@@ -199,11 +199,11 @@ export class Editor {
   private lastArgument(state: LineEditState): string {
     const { line, lastKey, argument } = state;
     const isAgain = lastKey === "Alt+." || lastKey === "Alt+_";
-    const back = isAgain ? argument.back + 1 : 1;
-    const before = this.history.lines.at(-back);
+    const stepsBack = isAgain ? argument.back + 1 : 1;
+    const before = this.history.lines.at(-stepsBack);
     if (before === undefined) return "\x07";
     const word = /(?:"[^"]*"|'[^']*'|\\.|[^\s"'\\])+(?=\s*$)/s.exec(before)?.[0] ?? "";
-    state.argument = { back, length: [...word].length };
+    state.argument = { back: stepsBack, length: [...word].length };
     return line.replace(isAgain ? -argument.length : 0, word);
   }
 
@@ -245,16 +245,16 @@ export class Editor {
   private async search({ line, keys }: LineEditState): Promise<void> {
     const before = line.text;
     let query = "";
-    let back = 0;
+    let stepsBack = 0;
     await this.show(line.set(""));
     for (;;) {
       const hits = query === "" ? [] : this.history.lines.filter((text) => text.includes(query)).reverse();
-      const hit = hits[Math.min(back, hits.length - 1)];
+      const hit = hits[Math.min(stepsBack, hits.length - 1)];
       const text = `(${query !== "" && hit === undefined ? "failed " : ""}reverse-i-search)\`${query}': ${hit?.replaceAll("\n", " ") ?? ""}`;
       await this.show(`\r\x1b[J${prefixWithin(text, Math.max(20, this.stream.terminal.columns - 1))}`);
       const key = await keys.peek();
       if (!key) return;
-      if (key.name === "^R") back++;
+      if (key.name === "^R") stepsBack++;
       else if (key.name === "backspace") query = query.slice(0, -1);
       else if (isTyped(key)) query += key.name;
       else {

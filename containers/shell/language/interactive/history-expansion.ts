@@ -28,17 +28,17 @@ function selectWords(line: string, [, sign, from, to, rest]: readonly (string | 
   return Number(from) < words.length && end <= words.length ? words.slice(Number(from), end).join(" ") : undefined;
 }
 
-function applyModifier(text: string, [all, letter, , old = "", replacement = ""]: readonly string[]): string {
+function applyModifier(text: string, [match, letter, , old = "", replacement = ""]: readonly string[]): string {
   if (letter === "h") return text.replace(/\/[^/]*$/, "");
   if (letter === "t") return text.replace(/^.*\//s, "");
   if (letter === "r") return text.replace(/\.[^./]*$/, "");
   if (letter === "e") return /\.[^./]*$/.exec(text)?.[0] ?? "";
   if (letter === "p") return text;
-  return all.startsWith(":g") ? text.replaceAll(old, replacement) : text.replace(old, () => replacement);
+  return match.startsWith(":g") ? text.replaceAll(old, replacement) : text.replace(old, () => replacement);
 }
 
-const match = (pattern: RegExp, text: string, at: number): RegExpExecArray | null => {
-  pattern.lastIndex = at;
+const match = (pattern: RegExp, text: string, index: number): RegExpExecArray | null => {
+  pattern.lastIndex = index;
   return pattern.exec(text);
 };
 
@@ -59,25 +59,25 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
   let quote = "";
   let isExpanded = false;
   let isOnlyShown = false;
-  for (let at = 0; at < line.length; ) {
-    const char = line[at];
+  for (let index = 0; index < line.length; ) {
+    const char = line[index];
     const isEvent =
       char === "!" &&
       quote !== "'" &&
-      !/(?:[[$]|\$\{)$/.test(line.slice(0, at)) &&
-      !(quote === '"' && line[at + 1] === '"');
-    const event = isEvent ? match(EVENT, line, at) : undefined;
+      !/(?:[[$]|\$\{)$/.test(line.slice(0, index)) &&
+      !(quote === '"' && line[index + 1] === '"');
+    const event = isEvent ? match(EVENT, line, index) : undefined;
     if (!event) {
       if ((char === "'" && quote !== '"') || (char === '"' && quote !== "'")) quote = quote === char ? "" : char;
       const length = char === "\\" && quote !== "'" ? 2 : 1;
-      text += line.slice(at, at + length);
-      at += length;
+      text += line.slice(index, index + length);
+      index += length;
       continue;
     }
     const words = match(WORDS, line, EVENT.lastIndex) ?? [""];
-    let end = at + event[0].length + words[0].length;
+    let end = index + event[0].length + words[0].length;
     const found = findEvent(lines, first, event);
-    if (found === undefined) return { error: `${line.slice(at, end)}: event not found` };
+    if (found === undefined) return { error: `${line.slice(index, end)}: event not found` };
     let part = selectWords(found, words);
     if (part === undefined) return { error: `${words[0]}: bad word specifier` };
     for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
@@ -87,7 +87,7 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
     }
     text += part;
     isExpanded = true;
-    at = end;
+    index = end;
   }
   return isExpanded ? { text, isOnlyShown } : undefined;
 }

@@ -56,9 +56,9 @@ export function onOneLine(text: string): string {
   if (lines.length === 1 || lines.some(isOpen)) return text;
   return lines
     .filter((line) => line !== "")
-    .reduce((all, line) => {
-      if (all.endsWith("\\")) return `${all.slice(0, -1)}${line}`;
-      return `${all}${/(?:^|[\s;])(?:do|then|else|in|\{)$|[;&|(]$/.test(all) ? " " : "; "}${line}`;
+    .reduce((joined, line) => {
+      if (joined.endsWith("\\")) return `${joined.slice(0, -1)}${line}`;
+      return `${joined}${/(?:^|[\s;])(?:do|then|else|in|\{)$|[;&|(]$/.test(joined) ? " " : "; "}${line}`;
     });
 }
 

@@ -14,8 +14,10 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
   const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
   const folder = (): string => {
     const home = shell.get("HOME") ?? "";
-    const at = logicalWorkingDir(shell);
-    return home.length > 1 && (at === home || at.startsWith(`${home}/`)) ? `~${at.slice(home.length)}` : at;
+    const directory = logicalWorkingDir(shell);
+    return home.length > 1 && (directory === home || directory.startsWith(`${home}/`))
+      ? `~${directory.slice(home.length)}`
+      : directory;
   };
   const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
   const escapes: Readonly<Record<string, () => string>> = {
@@ -41,9 +43,9 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
   // dash only expands `$` in a prompt
   const escaped = shell.isDash
     ? text
-    : text.replace(/\\(?:([0-7]{3})|(.))/g, (all, octal?: string, letter?: string) => {
+    : text.replace(/\\(?:([0-7]{3})|(.))/g, (match, octal?: string, letter?: string) => {
         if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
-        return letter && Object.hasOwn(escapes, letter) ? escapes[letter]().replace(/[\\$`]/g, "\\$&") : all;
+        return letter && Object.hasOwn(escapes, letter) ? escapes[letter]().replace(/[\\$`]/g, "\\$&") : match;
       });
   return drive(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
 }

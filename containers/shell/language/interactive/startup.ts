@@ -17,10 +17,10 @@ export async function runStartupFiles(
 ): Promise<void> {
   const { files } = shell.process;
   const home = shell.get("HOME") ?? "";
-  const [own] = [".bash_profile", ".bash_login", ".profile"]
+  const [profile] = [".bash_profile", ".bash_login", ".profile"]
     .map((name) => `${home}/${name}`)
     .filter((path) => files.kind(path) === "file");
-  const profiles = hasNoProfile ? [] : ["/etc/profile", ...(own === undefined ? [] : [own])];
+  const profiles = hasNoProfile ? [] : ["/etc/profile", ...(profile === undefined ? [] : [profile])];
   const paths = isLogin ? profiles : rcFile === undefined ? ["/etc/bash.bashrc", `${home}/.bashrc`] : [rcFile];
   for (const path of paths) {
     if (path === "" || files.kind(path) !== "file") continue;

@@ -60,11 +60,11 @@ async function runCompleter(
   );
   if (!child) return "";
   // Read without `process.until`, because ^C may abandon this read before the program exits.
-  const take = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
+  const readChunk = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.take(resolve));
   const read = async (): Promise<string> => {
     const chunks: Uint8Array[] = [];
     let size = 0;
-    for (let bytes = await take(); bytes && size < MAX_OUTPUT; bytes = await take()) {
+    for (let bytes = await readChunk(); bytes && size < MAX_OUTPUT; bytes = await readChunk()) {
       chunks.push(bytes);
       size += bytes.length;
     }
@@ -122,9 +122,9 @@ export async function suggest(
   }
   if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: suggestCommands(shell, start) };
   const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
-  const all = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
-  if (all.length > 0) return { ...found, all };
-  if (found && !found.hasFiles && !found.hasFolders) return { all };
+  const suggestions = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
+  if (suggestions.length > 0) return { ...found, all: suggestions };
+  if (found && !found.hasFiles && !found.hasFolders) return { all: suggestions };
   const isFolder = !found && !isTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
   return { all: suggestPaths(shell, start, isFolder ? { hasFolders: true } : found) };
 }

@@ -22,11 +22,11 @@ export function typedWords(text: string): TypedWords {
     if (word !== undefined) isTarget = false;
     word = undefined;
   };
-  for (let at = 0; at < text.length; at++) {
-    const char = text[at];
+  for (let index = 0; index < text.length; index++) {
+    const char = text[index];
     if (quote !== "" && char === quote) quote = "";
-    else if (char === "\\" && quote !== "'" && at + 1 < text.length)
-      word = (word ?? "") + (text[++at] === "\n" ? "" : text[at]);
+    else if (char === "\\" && quote !== "'" && index + 1 < text.length)
+      word = (word ?? "") + (text[++index] === "\n" ? "" : text[index]);
     else if (quote === "" && (char === "'" || char === '"')) {
       quote = char;
       word ??= "";

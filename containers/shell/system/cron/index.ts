@@ -38,9 +38,9 @@ class Crond {
     for (const user of files.names(this.folder).filter((name) => users.has(name))) {
       const path = `${this.folder}/${user}`;
       if (files.kind(path) !== "file" || files.stat(path).uid !== 0) continue;
-      const { jobs: own, invalidFields: wrong }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
+      const { jobs: userJobs, invalidFields: wrong }: Crontab = readCrontab(Buffer.from(files.read(path)).toString());
       for (const field of wrong) await this.log(`user ${user}: parse error at ${field}`);
-      jobs.push(...own.map((job) => ({ ...job, user })));
+      jobs.push(...userJobs.map((job) => ({ ...job, user })));
     }
     return jobs;
   }

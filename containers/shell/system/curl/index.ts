@@ -25,8 +25,11 @@ how to fix it, please visit the webpage mentioned above.`;
 function toCurlTlsError({ verifyFailure, message }: TlsError, host: string): CurlError {
   if (verifyFailure === undefined) return new CurlError(35, `TLS connect error: ${message}`);
   if (verifyFailure === "chain") return new CurlError(60, `SSL certificate problem: ${message}${UNTRUSTED}`);
-  const what = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
-  return new CurlError(60, `SSL: no alternative certificate subject name matches target ${what} '${host}'${UNTRUSTED}`);
+  const hostKind = /^[\d.]+$/.test(host) ? "ipv4 address" : host.startsWith("[") ? "ipv6 address" : "host name";
+  return new CurlError(
+    60,
+    `SSL: no alternative certificate subject name matches target ${hostKind} '${host}'${UNTRUSTED}`,
+  );
 }
 
 /** The step that has timed out, in curl's wording. */

@@ -43,12 +43,12 @@ const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
 /** Loads curl's TLS settings. Throws CurlError 58 or 77 if a file cannot be read. */
 function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrust {
-  const given = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
+  const caFile = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
   const isReadable = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");
   const isOpen = options.has("k");
-  if (given !== undefined && !isOpen && !(isReadable(given) && isPem(files.read(given))))
-    throw new CurlError(77, `error adding trust anchors from file: ${given}`);
-  const ca = given ?? BUNDLE;
+  if (caFile !== undefined && !isOpen && !(isReadable(caFile) && isPem(files.read(caFile))))
+    throw new CurlError(77, `error adding trust anchors from file: ${caFile}`);
+  const ca = caFile ?? BUNDLE;
   const [cert, key = cert] = [options.value("E"), options.value("key")];
   if (cert !== undefined && !isReadable(cert))
     throw new CurlError(
@@ -103,7 +103,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
   }
   const method =
     options.value("X") ?? (options.has("I") ? "HEAD" : upload !== undefined ? "PUT" : body ? "POST" : "GET");
-  const given = options.values("H").map((line) => {
+  const customHeaders = options.values("H").map((line) => {
     const [, name = line, value = ""] = /^([^:;]*)[:;]\s*(.*)$/s.exec(line) ?? [];
     return [name, value] as const;
   });
@@ -126,7 +126,7 @@ export async function buildRequest(process: Process, options: CommandOptions, te
   return {
     method,
     url,
-    headers: joinHeaders(defaultHeaders, given).filter(([, value]) => value !== ""),
+    headers: joinHeaders(defaultHeaders, customHeaders).filter(([, value]) => value !== ""),
     body,
     ...trust,
   };

@@ -50,8 +50,8 @@ const VALUES: Readonly<Record<string, (transfer: Transfer) => string | number>> 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\" };
 
 export const writeOut = (format: string, transfer: Transfer): string =>
-  format.replace(/%\{(\w+)\}|%%|\\([nrt\\])/g, (all, name: string | undefined, letter: string | undefined) => {
+  format.replace(/%\{(\w+)\}|%%|\\([nrt\\])/g, (match, name: string | undefined, letter: string | undefined) => {
     if (letter !== undefined) return ESCAPES[letter];
     if (name === undefined) return "%";
-    return Object.hasOwn(VALUES, name) ? String(VALUES[name](transfer)) : all;
+    return Object.hasOwn(VALUES, name) ? String(VALUES[name](transfer)) : match;
   });

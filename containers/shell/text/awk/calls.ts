@@ -53,27 +53,30 @@ export function compileCall(compiler: ExpressionCompiler, { name, args, line }: 
   });
 }
 
-function compileLength(compiler: ExpressionCompiler, [of = RECORD]: readonly AwkExpression[]): void {
-  if (of.kind === "name") {
-    const cell = compiler.resolveVariable(of.name);
+function compileLength(compiler: ExpressionCompiler, [operand = RECORD]: readonly AwkExpression[]): void {
+  if (operand.kind === "name") {
+    const cell = compiler.resolveVariable(operand.name);
     compiler.emit((machine) => {
       const variable = cell(machine);
       machine.push(variable.value instanceof Map ? variable.value.size : machine.text(requireScalar(variable)).length);
     });
     return;
   }
-  compiler.compileExpression(of);
+  compiler.compileExpression(operand);
   compiler.emit((machine) => machine.push(machine.popText().length));
 }
 
-function compileSplit(compiler: ExpressionCompiler, [text, into, separator]: readonly AwkExpression[]): void {
-  if (into.kind !== "name") throw new CommandError("split: second argument is no array");
-  const cell = compiler.resolveVariable(into.name);
+function compileSplit(compiler: ExpressionCompiler, [text, target, separator]: readonly AwkExpression[]): void {
+  if (target.kind !== "name") throw new CommandError("split: second argument is no array");
+  const cell = compiler.resolveVariable(target.name);
   compiler.compileExpression(text);
   if (separator) compiler.compilePattern(separator);
   compiler.emit((machine) => {
-    const by = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
-    const parts = splitFields(machine.popText(), by instanceof Regex ? by : machine.text(by as AwkValue));
+    const fieldSeparator = separator ? machine.stack.pop() : machine.globalVariable("FS").value;
+    const parts = splitFields(
+      machine.popText(),
+      fieldSeparator instanceof Regex ? fieldSeparator : machine.text(fieldSeparator as AwkValue),
+    );
     const array = requireArray(cell(machine));
     array.clear();
     for (const [i, part] of parts.entries()) machine.setElement(array, String(i + 1), new InputText(part));

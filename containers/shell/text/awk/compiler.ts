@@ -113,28 +113,28 @@ export class ExpressionCompiler {
         return;
       }
       case "choice": {
-        const no = { at: 0 };
+        const elseLabel = { at: 0 };
         const end = { at: 0 };
         this.compileExpression(node.condition);
-        this.jumpIf(false, no);
+        this.jumpIf(false, elseLabel);
         this.compileExpression(node.whenTrue);
         this.jump(end);
-        this.bindLabel(no);
+        this.bindLabel(elseLabel);
         this.compileExpression(node.whenFalse);
         this.bindLabel(end);
         return;
       }
       case "and":
       case "or": {
-        const short = { at: 0 };
+        const shortCircuitLabel = { at: 0 };
         const end = { at: 0 };
         const shortcut = node.kind === "or";
         this.compileExpression(node.left);
-        this.jumpIf(shortcut, short);
+        this.jumpIf(shortcut, shortCircuitLabel);
         this.compileExpression(node.right);
         this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
         this.jump(end);
-        this.bindLabel(short);
+        this.bindLabel(shortCircuitLabel);
         this.emit((machine) => machine.push(shortcut ? 1 : 0));
         this.bindLabel(end);
         return;

@@ -98,11 +98,11 @@ export class AwkParser extends ExpressionParser {
 
   private parseIf(): AwkStatement {
     const condition = this.condition();
-    const yes = this.body();
+    const whenTrue = this.body();
     // an `else` may be on a later line
     this.skipTerminators();
-    if (!this.accept("else")) return { kind: "if", condition, whenTrue: yes };
-    return { kind: "if", condition, whenTrue: yes, whenFalse: this.body() };
+    if (!this.accept("else")) return { kind: "if", condition, whenTrue: whenTrue };
+    return { kind: "if", condition, whenTrue: whenTrue, whenFalse: this.body() };
   }
 
   private loop(): AwkStatement {

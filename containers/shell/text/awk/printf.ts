@@ -8,13 +8,13 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
   let argIndex = 0;
   return format.replace(
     SPEC,
-    (all: string, flags: string, width: string | undefined, precision: string | undefined, type: string) => {
+    (match: string, flags: string, width: string | undefined, precision: string | undefined, type: string) => {
       if (type === "%") return "%";
-      const hasPoint = all.includes(".");
+      const hasPoint = match.includes(".");
       const resolveNumber = (part: string | undefined): number =>
         part === "*" ? Math.trunc(toNumber(values[argIndex++])) : Number(part ?? 0);
       const fieldWidth = resolveNumber(width);
-      const places = resolveNumber(precision);
+      const decimals = resolveNumber(precision);
       const effectiveFlags = fieldWidth < 0 ? `${flags}-` : flags;
       const size = Math.min(Math.abs(fieldWidth), MAX_WIDTH);
       if (type === "c" || type === "s") {
@@ -26,14 +26,14 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
               : text(value).slice(0, 1)
             : text(value);
         return padded(
-          hasPoint && type === "s" ? fullText.slice(0, places) : fullText,
+          hasPoint && type === "s" ? fullText.slice(0, decimals) : fullText,
           size,
           effectiveFlags.replaceAll("0", ""),
         );
       }
-      if (!/[diouxXeEfFgG]/.test(type)) return all;
+      if (!/[diouxXeEfFgG]/.test(type)) return match;
       return formatNumber(
-        `%${effectiveFlags}${size || ""}${hasPoint ? `.${places}` : ""}${type}`,
+        `%${effectiveFlags}${size || ""}${hasPoint ? `.${decimals}` : ""}${type}`,
         toNumber(values[argIndex++]),
       );
     },

@@ -7,7 +7,7 @@ import { type AwkValue, type AwkVariable, isTrue, requireArray, toText } from ".
 
 interface AwkLoop {
   readonly out: Label;
-  readonly again: Label;
+  readonly continueLabel: Label;
 }
 
 /** The start addresses of the BEGIN, main and END sections, if the program has them. */
@@ -57,28 +57,28 @@ export class Compiler extends ExpressionCompiler {
   }
 
   private rule({ patterns: [from, to], body }: AwkRule): void {
-    const inside = { at: 0 };
-    const past = { at: 0 };
+    const inRangeLabel = { at: 0 };
+    const skipLabel = { at: 0 };
     // A hidden variable records whether the range is active. The space in its name prevents clashes with user
     // variables.
     const state = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
     if (to)
       this.emit((machine) => {
-        if (state(machine).value) machine.programCounter = inside.at;
+        if (state(machine).value) machine.programCounter = inRangeLabel.at;
       });
     if (from) {
       this.compileExpression(from);
-      this.jumpIf(false, past);
+      this.jumpIf(false, skipLabel);
     }
     if (to) {
-      this.bindLabel(inside);
+      this.bindLabel(inRangeLabel);
       this.compileExpression(to);
       this.emit((machine) => {
         state(machine).value = isTrue(machine.pop()) ? 0 : 1;
       });
     }
     this.compileStatement(body);
-    this.bindLabel(past);
+    this.bindLabel(skipLabel);
   }
 
   private compileStatement(node: AwkStatement): void {
@@ -95,13 +95,13 @@ export class Compiler extends ExpressionCompiler {
         this.print(node);
         return;
       case "if": {
-        const no = { at: 0 };
+        const elseLabel = { at: 0 };
         const end = { at: 0 };
         this.compileExpression(node.condition);
-        this.jumpIf(false, no);
+        this.jumpIf(false, elseLabel);
         this.compileStatement(node.whenTrue);
         if (node.whenFalse) this.jump(end);
-        this.bindLabel(no);
+        this.bindLabel(elseLabel);
         if (node.whenFalse) this.compileStatement(node.whenFalse);
         this.bindLabel(end);
         return;
@@ -145,7 +145,7 @@ export class Compiler extends ExpressionCompiler {
       case "continue": {
         const loop = this.loops.at(-1);
         if (!loop) throw new CommandError(`${node.kind} outside of a loop`);
-        this.jump(node.kind === "break" ? loop.out : loop.again);
+        this.jump(node.kind === "break" ? loop.out : loop.continueLabel);
         return;
       }
     }
@@ -159,7 +159,7 @@ export class Compiler extends ExpressionCompiler {
     isDoWhile: isAfter,
   }: Extract<AwkStatement, { kind: "loop" }>): void {
     const top = { at: 0 };
-    const again = { at: 0 };
+    const continueLabel = { at: 0 };
     const result = { at: 0 };
     if (first) this.compileStatement(first);
     this.bindLabel(top);
@@ -167,8 +167,8 @@ export class Compiler extends ExpressionCompiler {
       this.compileExpression(condition);
       this.jumpIf(false, result);
     }
-    this.compileLoopBody({ again, out: result }, body);
-    this.bindLabel(again);
+    this.compileLoopBody({ continueLabel, out: result }, body);
+    this.bindLabel(continueLabel);
     if (step) this.compileStatement(step);
     if (condition && isAfter) {
       this.compileExpression(condition);
@@ -179,7 +179,7 @@ export class Compiler extends ExpressionCompiler {
 
   /** Iterates over the keys that exist at the start. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
-    const again = { at: 0 };
+    const continueLabel = { at: 0 };
     const result = { at: 0 };
     const cell = this.resolveVariable(name);
     const source = this.resolveVariable(array);
@@ -187,15 +187,15 @@ export class Compiler extends ExpressionCompiler {
     this.emit((machine) => {
       keys(machine).value = [...requireArray(source(machine)).keys()].reverse() as unknown as AwkValue;
     });
-    this.bindLabel(again);
+    this.bindLabel(continueLabel);
     this.emit((machine) => {
       const left = keys(machine).value as unknown as string[];
       const key = left.pop();
       if (key === undefined) machine.programCounter = result.at;
       else cell(machine).value = key;
     });
-    this.compileLoopBody({ again, out: result }, body);
-    this.jump(again);
+    this.compileLoopBody({ continueLabel, out: result }, body);
+    this.jump(continueLabel);
     this.bindLabel(result);
   }
 
@@ -221,11 +221,11 @@ export class Compiler extends ExpressionCompiler {
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
         return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
-      const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) =>
+      const [format, fieldSeparator, end] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.text(machine.globalVariable(name).value as AwkValue),
       );
       const text =
-        count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(between);
+        count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(fieldSeparator);
       return output.add(text + end);
     });
   }

@@ -21,10 +21,11 @@ export class AwkStreams {
     this.stdout = new BufferedOutput(process.stdout);
   }
 
-  output(how: ">" | ">>" | "|", name: string): BufferedOutput {
-    if (how !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
+  output(operator: ">" | ">>" | "|", name: string): BufferedOutput {
+    if (operator !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
     const open =
-      this.outputs.get(name) ?? (how === "|" ? this.commandToWrite(name) : this.fileToWrite(name, how === ">>"));
+      this.outputs.get(name) ??
+      (operator === "|" ? this.commandToWrite(name) : this.fileToWrite(name, operator === ">>"));
     this.outputs.set(name, open);
     return open.end;
   }

@@ -71,8 +71,11 @@ const sineOrCosine =
 const withGuardDigits =
   (series: Series) =>
   (value: Decimal, scale: number): Decimal => {
-    const places = scale + GUARD_DIGITS;
-    return rescale({ digits: series(rescale(value, places).digits, 10n ** BigInt(places)), scale: places }, scale);
+    const resultScale = scale + GUARD_DIGITS;
+    return rescale(
+      { digits: series(rescale(value, resultScale).digits, 10n ** BigInt(resultScale)), scale: resultScale },
+      scale,
+    );
   };
 
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {

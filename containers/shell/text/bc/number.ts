@@ -37,8 +37,8 @@ export function calculate(operator: string, left: Decimal, right: Decimal, scale
   if (operator === "+") return { digits: a + b, scale: commonScale };
   if (operator === "-") return { digits: a - b, scale: commonScale };
   if (operator === "*") {
-    const places = Math.min(left.scale + right.scale, Math.max(scale, left.scale, right.scale));
-    return rescale({ digits: left.digits * right.digits, scale: left.scale + right.scale }, places);
+    const resultScale = Math.min(left.scale + right.scale, Math.max(scale, left.scale, right.scale));
+    return rescale({ digits: left.digits * right.digits, scale: left.scale + right.scale }, resultScale);
   }
   if (operator === "^") return power(left, right, scale);
   if (right.digits === 0n) throw new CommandError("divide by zero");
@@ -50,17 +50,17 @@ export function calculate(operator: string, left: Decimal, right: Decimal, scale
     scale,
   };
   if (operator === "/") return quotient;
-  const places = Math.max(scale + right.scale, left.scale);
+  const resultScale = Math.max(scale + right.scale, left.scale);
   return rescale(
     calculate("-", left, { digits: quotient.digits * right.digits, scale: quotient.scale + right.scale }, scale),
-    places,
+    resultScale,
   );
 }
 
 function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
-  const times = Math.abs(toNumber(exponent));
-  if (times * String(base.digits).length > MAX_DIGITS) throw new CommandError("exponent is too large");
-  const result: Decimal = { digits: base.digits ** BigInt(times), scale: base.scale * times };
+  const count = Math.abs(toNumber(exponent));
+  if (count * String(base.digits).length > MAX_DIGITS) throw new CommandError("exponent is too large");
+  const result: Decimal = { digits: base.digits ** BigInt(count), scale: base.scale * count };
   if (exponent.digits < 0n) return calculate("/", fromInteger(1), result, scale);
   return rescale(result, Math.min(result.scale, Math.max(scale, base.scale)));
 }
@@ -74,8 +74,8 @@ export function integerRoot(square: bigint): bigint {
 
 export function squareRoot(value: Decimal, scale: number): Decimal {
   if (value.digits < 0n) throw new CommandError("negative number");
-  const places = Math.max(scale, value.scale);
-  return { digits: integerRoot(rescale(value, 2 * places).digits), scale: places };
+  const resultScale = Math.max(scale, value.scale);
+  return { digits: integerRoot(rescale(value, 2 * resultScale).digits), scale: resultScale };
 }
 
 /** Formats a number in a base up to 16. */

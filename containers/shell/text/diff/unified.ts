@@ -23,13 +23,13 @@ export function* formatUnifiedDiff(
     const from = changes[first].from[0] - before;
     const to = changes[first].to[0] - before;
     yield `@@ -${formatRange(from, changes[last].from[1] + after - from)} +${formatRange(to, changes[last].to[1] + after - to)} @@\n`;
-    let at = from;
+    let index = from;
     for (const change of changes.slice(first, last + 1)) {
-      for (; at < change.from[0]; at++) yield formatDiffLine(" ", oldLines, at);
-      for (; at < change.from[1]; at++) yield formatDiffLine("-", oldLines, at);
+      for (; index < change.from[0]; index++) yield formatDiffLine(" ", oldLines, index);
+      for (; index < change.from[1]; index++) yield formatDiffLine("-", oldLines, index);
       for (let i = change.to[0]; i < change.to[1]; i++) yield formatDiffLine("+", newLines, i);
     }
-    for (; at < changes[last].from[1] + after; at++) yield formatDiffLine(" ", oldLines, at);
+    for (; index < changes[last].from[1] + after; index++) yield formatDiffLine(" ", oldLines, index);
     first = last + 1;
   }
 }

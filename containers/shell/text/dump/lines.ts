@@ -29,7 +29,7 @@ export async function dump(
   let toShow = max;
   let last: Buffer | undefined;
   let isFolded = false;
-  const show = (bytes: Buffer): Promise<void> | undefined => {
+  const printLine = (bytes: Buffer): Promise<void> | undefined => {
     const isSame = !isVerbose && last !== undefined && bytes.length === width && last.equals(bytes);
     const wait = isSame ? (isFolded ? undefined : output.add("*\n")) : output.add(line(bytes, offset) + after);
     isFolded = isSame;
@@ -51,16 +51,16 @@ export async function dump(
       left = Buffer.concat([left, wanted]);
       // each byte of a line becomes a short string
       memory.resize(Math.min(left.length, width) * STRING_OVERHEAD);
-      let at = 0;
-      for (; at + width <= left.length; at += width) {
-        const wait = show(left.subarray(at, at + width));
+      let index = 0;
+      for (; index + width <= left.length; index += width) {
+        const wait = printLine(left.subarray(index, index + width));
         if (wait) await wait;
       }
-      left = left.subarray(at);
+      left = left.subarray(index);
       await output.flush();
     }
   });
-  if (left.length > 0) await show(left);
+  if (left.length > 0) await printLine(left);
   if (end && (code === 0 || offset > 0)) await output.add(`${end(offset)}\n`);
   await output.flush();
   return code;

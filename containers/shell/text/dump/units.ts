@@ -72,9 +72,9 @@ export const floatUnit = (size: number): DumpUnit => ({
   size,
   width: size === 4 ? 16 : 25,
   text(bytes) {
-    const all = Buffer.alloc(size);
-    all.set(bytes);
-    const value = size === 4 ? all.readFloatLE() : all.readDoubleLE();
+    const padded = Buffer.alloc(size);
+    padded.set(bytes);
+    const value = size === 4 ? padded.readFloatLE() : padded.readDoubleLE();
     // the fewest digits that identify the number
     let digits = 6;
     while (

@@ -1,25 +1,25 @@
 /** Moves through a line by whole characters, keeping surrogate pairs and combining marks together. */
 import { charWidth, renderChar } from "../../terminal/width.js";
 
-const isContinuation = (line: string, at: number): boolean => {
-  const code = line.charCodeAt(at);
+const isContinuation = (line: string, index: number): boolean => {
+  const code = line.charCodeAt(index);
   if (code < 0x300) return false;
   const isSecond =
-    code >= 0xdc00 && code < 0xe000 && line.charCodeAt(at - 1) >= 0xd800 && line.charCodeAt(at - 1) < 0xdc00;
-  return isSecond || charWidth(line[at]) === 0;
+    code >= 0xdc00 && code < 0xe000 && line.charCodeAt(index - 1) >= 0xd800 && line.charCodeAt(index - 1) < 0xdc00;
+  return isSecond || charWidth(line[index]) === 0;
 };
 
 /** The column of the next character, at most the line's end. */
 export function nextCharIndex(line: string, column: number): number {
-  let at = column + 1;
-  while (at < line.length && isContinuation(line, at)) at++;
-  return Math.min(at, line.length);
+  let index = column + 1;
+  while (index < line.length && isContinuation(line, index)) index++;
+  return Math.min(index, line.length);
 }
 
 export function previousCharIndex(line: string, column: number): number {
-  let at = column - 1;
-  while (at > 0 && isContinuation(line, at)) at--;
-  return Math.max(0, at);
+  let index = column - 1;
+  while (index > 0 && isContinuation(line, index)) index--;
+  return Math.max(0, index);
 }
 
 /** Whether each character is one column. */
@@ -30,11 +30,11 @@ export function toScreenColumn(line: string, column: number, tab: number): numbe
   const before = line.slice(0, column);
   if (isPrintableAscii(before)) return before.length;
   let width = 0;
-  let at = 0;
+  let index = 0;
   for (const char of before) {
-    if (at >= column) break;
+    if (index >= column) break;
     width += char === "\t" ? tab - (width % tab) : charWidth(char);
-    at += char.length;
+    index += char.length;
   }
   return width;
 }
@@ -42,13 +42,13 @@ export function toScreenColumn(line: string, column: number, tab: number): numbe
 /** Converts a screen column to an index in the line, clamped to its end. */
 export function toLineIndex(line: string, columns: number, tab: number): number {
   let width = 0;
-  let at = 0;
+  let index = 0;
   for (const char of line) {
     width += char === "\t" ? tab - (width % tab) : charWidth(char);
     if (width > columns) break;
-    at += char.length;
+    index += char.length;
   }
-  return at;
+  return index;
 }
 
 interface RowOptions {
@@ -72,24 +72,24 @@ export function renderRow(
   const nearbyText = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPrintableAscii(nearbyText)) return nearbyText.slice(0, width);
   let row = "";
-  let at = start.column;
+  let index = start.column;
   let column = start.index;
   let isHighlighted = false;
   for (const char of nearbyText) {
-    const size = char === "\t" ? tab - (at % tab) : charWidth(char);
-    if (at >= from + width && size > 0) break;
-    const isInside = at >= from && at + size <= from + width;
+    const size = char === "\t" ? tab - (index % tab) : charWidth(char);
+    if (index >= from + width && size > 0) break;
+    const isInside = index >= from && index + size <= from + width;
     const text = isInside
-      ? renderChar(char, at, tab)
-      : " ".repeat(Math.max(0, Math.min(at + size, from + width) - Math.max(at, from)));
+      ? renderChar(char, index, tab)
+      : " ".repeat(Math.max(0, Math.min(index + size, from + width) - Math.max(index, from)));
     const shouldHighlight = text !== "" && isMarked?.(column) === true;
     if (shouldHighlight !== isHighlighted) row += shouldHighlight ? "\x1b[7m" : "\x1b[27m";
     isHighlighted = shouldHighlight;
     row += text;
-    at += size;
+    index += size;
     column += char.length;
   }
-  if (isMarked?.(column) && at >= from && at < from + width) {
+  if (isMarked?.(column) && index >= from && index < from + width) {
     row += isHighlighted ? " " : "\x1b[7m ";
     isHighlighted = true;
   }

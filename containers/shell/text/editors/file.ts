@@ -8,7 +8,7 @@ import { MAX_TEXT_LENGTH } from "./buffer.js";
 export interface EditorFiles {
   /** Reads a file. Returns undefined if it does not exist. */
   read(path: string): string | undefined;
-  write(path: string, text: string, how?: { readonly append?: boolean }): void;
+  write(path: string, text: string, options?: { readonly append?: boolean }): void;
   isWritable(path: string): boolean;
 }
 

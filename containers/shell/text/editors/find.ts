@@ -35,18 +35,18 @@ export const regexSearch =
   (line) => {
     const text = toRegexText(line);
     const found: (readonly [number, number])[] = [];
-    let known = 0;
+    let scannedTo = 0;
     let column = 0;
-    const columnOf = (at: number): number => {
-      column += text === line ? at - known : fromRegexText(text.slice(known, at)).length;
-      known = at;
+    const columnOf = (index: number): number => {
+      column += text === line ? index - scannedTo : fromRegexText(text.slice(scannedTo, index)).length;
+      scannedTo = index;
       return column;
     };
-    for (let at = 0; at <= text.length; ) {
-      const match: RegexMatch | undefined = regex.find(text, at);
+    for (let index = 0; index <= text.length; ) {
+      const match: RegexMatch | undefined = regex.find(text, index);
       if (!match) break;
       found.push([columnOf(match.start), columnOf(match.end)]);
-      at = match.end > match.start ? match.end : match.end + 1;
+      index = match.end > match.start ? match.end : match.end + 1;
     }
     return found;
   };

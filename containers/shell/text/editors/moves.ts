@@ -12,10 +12,10 @@ export class VerticalMoves {
     private readonly tab: () => number,
   ) {}
 
-  /** The position `by` lines further down. */
-  to(by: number): TextPosition {
+  /** The position `delta` lines further down. */
+  to(delta: number): TextPosition {
     const { lines, cursor } = this.buffer;
-    const line = Math.max(0, Math.min(lines.length - 1, cursor.line + by));
+    const line = Math.max(0, Math.min(lines.length - 1, cursor.line + delta));
     const isSame = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
     const columns =
       isSame && this.goal ? this.goal.columns : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
@@ -51,22 +51,22 @@ const WORD = /[\p{L}\p{N}\p{M}_]/u;
 export function nextWord(buffer: EditBuffer, from: TextPosition): TextPosition {
   const { line, column } = from;
   const text = buffer.lines[line];
-  let at = column;
-  while (at < text.length && WORD.test(text[at])) at++;
-  while (at < text.length && !WORD.test(text[at])) at++;
-  if (at < text.length || line + 1 >= buffer.lines.length) return { line, column: at };
+  let index = column;
+  while (index < text.length && WORD.test(text[index])) index++;
+  while (index < text.length && !WORD.test(text[index])) index++;
+  if (index < text.length || line + 1 >= buffer.lines.length) return { line, column: index };
   const next = buffer.lines[line + 1].search(WORD);
   return { line: line + 1, column: Math.max(0, next) };
 }
 
 export function previousWord(buffer: EditBuffer, { line, column }: TextPosition): TextPosition {
   const text = buffer.lines[line];
-  let at = column;
-  while (at > 0 && !WORD.test(text[at - 1])) at--;
-  if (at === 0 && line > 0)
+  let index = column;
+  while (index > 0 && !WORD.test(text[index - 1])) index--;
+  if (index === 0 && line > 0)
     return column === 0
       ? previousWord(buffer, { line: line - 1, column: buffer.lines[line - 1].length })
       : { line, column: 0 };
-  while (at > 0 && WORD.test(text[at - 1])) at--;
-  return { line, column: at };
+  while (index > 0 && WORD.test(text[index - 1])) index--;
+  return { line, column: index };
 }

@@ -24,17 +24,17 @@ function computeRowStarts(text: string, width: number, tab: number): readonly Ro
       index: i * width,
     }));
   const starts = [...FIRST];
-  let at = 0;
+  let screenColumn = 0;
   let index = 0;
   let first = 0;
   for (const char of text) {
-    const size = char === "\t" ? tab - (at % tab) : charWidth(char);
-    if (at + size > first + width) {
+    const size = char === "\t" ? tab - (screenColumn % tab) : charWidth(char);
+    if (screenColumn + size > first + width) {
       // a tab wraps onto the next row
-      first = char === "\t" ? first + width : at;
+      first = char === "\t" ? first + width : screenColumn;
       starts.push({ column: first, index });
     }
-    at += size;
+    screenColumn += size;
     index += char.length;
   }
   return starts;

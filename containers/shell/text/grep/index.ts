@@ -24,11 +24,11 @@ function findNextMatch(search: GrepSearch, line: string, from: number): RegexMat
 }
 
 function* matchedParts(search: GrepSearch, line: string): Generator<string> {
-  for (let at = 0; at <= line.length; ) {
-    const match = findNextMatch(search, line, at);
+  for (let index = 0; index <= line.length; ) {
+    const match = findNextMatch(search, line, index);
     if (!match) return;
     if (match.end > match.start) yield line.slice(match.start, match.end);
-    at = match.end > match.start ? match.end : match.end + 1;
+    index = match.end > match.start ? match.end : match.end + 1;
   }
 }
 
@@ -39,12 +39,12 @@ function highlightMatches(search: GrepSearch, line: string): string {
   if (paint("x") === "x") return line;
   let text = "";
   let from = 0;
-  for (let at = 0; at <= line.length; ) {
-    const match = findNextMatch(search, line, at);
+  for (let index = 0; index <= line.length; ) {
+    const match = findNextMatch(search, line, index);
     if (!match) break;
     text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));
     from = match.end;
-    at = match.end > match.start ? match.end : match.end + 1;
+    index = match.end > match.start ? match.end : match.end + 1;
   }
   return text + line.slice(from);
 }

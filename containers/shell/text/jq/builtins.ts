@@ -109,18 +109,18 @@ function fromJson(value: JqJson): JqJson {
 const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
   value.flatMap((item) => (isArray(item) && depth > 0 ? flattened(item, depth - 1) : [item]));
 
-/** Pairs items with their keys from `by`, and sorts the pairs by key. */
-function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
+/** Pairs items with their keys from `sortKeys`, and sorts the pairs by key. */
+function sorted(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
   const items = requireArray(value, "cannot be sorted, as it is not an array");
   return items
-    .map((item, i): [JqJson, JqJson] => [item, (by as readonly JqJson[])[i]])
+    .map((item, i): [JqJson, JqJson] => [item, (sortKeys as readonly JqJson[])[i]])
     .sort(([, a], [, b]) => compare(a, b));
 }
 
-function groupBy(value: JqJson, by: JqJson): JqJson {
+function groupBy(value: JqJson, sortKeys: JqJson): JqJson {
   const groups: JqJson[][] = [];
   let last: JqJson | undefined;
-  for (const [item, key] of sorted(value, by)) {
+  for (const [item, key] of sorted(value, sortKeys)) {
     if (last === undefined || compare(last, key) !== 0) groups.push([]);
     groups[groups.length - 1].push(item);
     last = key;
@@ -204,10 +204,10 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
       rows.map((row) => row[i] ?? null),
     );
   },
-  "split/1": (value, by) => {
-    const whole = requireString(value, "split input and separator must be strings");
-    const separator = requireString(by, "split input and separator must be strings");
-    return whole === "" ? [] : whole.split(separator);
+  "split/1": (value, separatorValue) => {
+    const input = requireString(value, "split input and separator must be strings");
+    const separator = requireString(separatorValue, "split input and separator must be strings");
+    return input === "" ? [] : input.split(separator);
   },
   "ltrimstr/1": (value, start) =>
     typeof value === "string" && typeof start === "string" && value.startsWith(start)

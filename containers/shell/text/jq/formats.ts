@@ -6,7 +6,7 @@ const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": 
 
 export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : stringifyJson(value));
 
-function row(value: JqJson, kind: string, between: string, string: (text: string) => string): string {
+function row(value: JqJson, kind: string, separator: string, string: (text: string) => string): string {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} cannot be ${kind}-formatted, only an array can be`);
   return value
     .map((cell) => {
@@ -15,7 +15,7 @@ function row(value: JqJson, kind: string, between: string, string: (text: string
       if (typeof cell === "object") throw new JqError(`${describeValue(cell)} is not valid in a ${kind} row`);
       return stringifyJson(cell);
     })
-    .join(between);
+    .join(separator);
 }
 
 function quoted(value: JqJson): string {

@@ -64,9 +64,9 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   }
   if (flags.has("tab")) indent = "\t";
   if (indent === "") flags.add("c");
-  const named = new Map(variables);
+  const namedArgs = new Map(variables);
   variables.set("ENV", new Map(process.env));
-  variables.set("ARGS", objectOf({ positional, named }));
+  variables.set("ARGS", objectOf({ positional, named: namedArgs }));
   const filter = rest.shift() ?? ".";
   return {
     has: (letter) => flags.has(letter),

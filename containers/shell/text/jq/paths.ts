@@ -14,8 +14,8 @@ function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number,
   const edge = (value: JqJson | undefined, fallback: number, round: (value: number) => number): number => {
     if (value === null || value === undefined) return fallback;
     if (typeof value !== "number") throw new JqError("Start and end indices of an array slice must be numbers");
-    const at = round(value);
-    return Math.min(length, Math.max(0, at < 0 ? at + length : at));
+    const index = round(value);
+    return Math.min(length, Math.max(0, index < 0 ? index + length : index));
   };
   const from = edge(key.get("start"), 0, Math.floor);
   return [from, Math.max(from, edge(key.get("end"), length, Math.ceil))];
@@ -46,11 +46,11 @@ function setKey(value: JqJson, key: JqJson, next: JqJson): JqJson {
   if (typeof key === "string" && (value === null || isObject(value))) return new Map(value ?? []).set(key, next);
   if (typeof key === "number" && (value === null || isArray(value))) {
     const items = [...(value ?? [])];
-    const at = Math.floor(key < 0 ? key + items.length : key);
-    if (at < 0) throw new JqError("Out of bounds negative array index");
-    if (at > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
-    while (items.length < at) items.push(null);
-    items[at] = next;
+    const index = Math.floor(key < 0 ? key + items.length : key);
+    if (index < 0) throw new JqError("Out of bounds negative array index");
+    if (index > MAX_ARRAY_LENGTH) throw new JqError("Array index too large");
+    while (items.length < index) items.push(null);
+    items[index] = next;
     return items;
   }
   if (isObject(key) && (value === null || isArray(value))) {

@@ -26,8 +26,8 @@ function hasNestedQuantifier(source: string): boolean {
 }
 
 function compile(source: string, flags: string): RegExp {
-  const wrong = /[^gimnpslx]/.exec(flags);
-  if (wrong) throw new JqError(`${flags} is not a valid modifier string`);
+  const invalid = /[^gimnpslx]/.exec(flags);
+  if (invalid) throw new JqError(`${flags} is not a valid modifier string`);
   const text = flags.includes("x") ? source.replace(/\s+|#.*$/gm, "") : source;
   try {
     // jq's `s` means that `.` matches newlines too
@@ -38,8 +38,12 @@ function compile(source: string, flags: string): RegExp {
 }
 
 const lengthOf = (text: string): number => [...text].length;
-const located = (text: string, at: number | undefined, part: string | undefined): Readonly<Record<string, JqJson>> => ({
-  offset: at === undefined ? -1 : lengthOf(text.slice(0, at)),
+const located = (
+  text: string,
+  index: number | undefined,
+  part: string | undefined,
+): Readonly<Record<string, JqJson>> => ({
+  offset: index === undefined ? -1 : lengthOf(text.slice(0, index)),
   length: lengthOf(part ?? ""),
   string: part ?? null,
 });

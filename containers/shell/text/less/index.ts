@@ -43,9 +43,9 @@ async function load(
 export const more: Program = (process) => printFiles(process, readOptions(process.args, OPTIONS).rest);
 
 export const less: Program = async (process: Process) => {
-  const starts = process.args.filter((arg, i) => i > 0 && arg.startsWith("+"));
+  const startCommands = process.args.filter((arg, i) => i > 0 && arg.startsWith("+"));
   const options = readOptions(
-    process.args.filter((arg) => !starts.includes(arg)),
+    process.args.filter((arg) => !startCommands.includes(arg)),
     OPTIONS,
   );
   const paths = options.rest;
@@ -69,7 +69,7 @@ export const less: Program = async (process: Process) => {
     isCut: options.has("S"),
     ignoreCase: options.has("i") || options.has("I"),
   });
-  for (const start of starts) for (const key of start.slice(1)) pager.press(key);
+  for (const start of startCommands) for (const key of start.slice(1)) pager.press(key);
   return Promise.race([
     load(process, inputs, pager),
     pager.hasContent.then(() => runFullScreen(process, terminal, pager)),

@@ -44,8 +44,10 @@ export function isAmbiguous(node: RegexNode): boolean {
 function countMatchAttempts(node: RegexNode, length: number): number {
   if (node.kind === "group") return countMatchAttempts(node.node, length);
   if (node.kind === "either") {
-    const each = node.nodes.map((child) => countMatchAttempts(child, length));
-    return areAllDisjoint(node.nodes) ? Math.max(...each) : each.reduce((sum, attempts) => sum + attempts, 0);
+    const childCosts = node.nodes.map((child) => countMatchAttempts(child, length));
+    return areAllDisjoint(node.nodes)
+      ? Math.max(...childCosts)
+      : childCosts.reduce((sum, attempts) => sum + attempts, 0);
   }
   if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;

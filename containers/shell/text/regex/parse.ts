@@ -195,13 +195,13 @@ export class RegexParser {
     if (isInverse) this.position++;
     let set = createByteSet(() => false);
     for (let isFirst = true; isFirst || this.source[this.position] !== "]"; isFirst = false) {
-      const named = /\[:(\w*):\]/y;
-      named.lastIndex = this.position;
-      const name = named.exec(this.source)?.[1];
+      const posixClass = /\[:(\w*):\]/y;
+      posixClass.lastIndex = this.position;
+      const name = posixClass.exec(this.source)?.[1];
       if (name !== undefined) {
         if (!Object.hasOwn(CLASSES, name)) throw new RegexError("Invalid character class name");
         set = union(set, createByteSet(CLASSES[name]));
-        this.position = named.lastIndex;
+        this.position = posixClass.lastIndex;
         continue;
       }
       const from = this.parseBracketChar();
@@ -222,8 +222,8 @@ export class RegexParser {
     }
     this.position++;
     // the case must be ignored before the set is inverted
-    const full = this.syntax.ignoreCase ? foldCase(set) : set;
-    return isInverse ? inverse(full) : full;
+    const foldedSet = this.syntax.ignoreCase ? foldCase(set) : set;
+    return isInverse ? inverse(foldedSet) : foldedSet;
   }
 
   /** Parses one character of a bracket expression. */

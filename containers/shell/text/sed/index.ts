@@ -103,9 +103,9 @@ export const sed: Program = withErrorExitCode(1, async (process) => {
     }
   else {
     const output = new SedOutput(process.stdout, end);
-    const all = paths.length > 0 ? paths : ["-"];
-    for (const some of options.has("s") ? all.map((path) => [path]) : [all]) {
-      const source = new LineSource(process, some, end);
+    const inputs = paths.length > 0 ? paths : ["-"];
+    for (const group of options.has("s") ? inputs.map((path) => [path]) : [inputs]) {
+      const source = new LineSource(process, group, end);
       code = await run(source, output);
       hasFailed ||= source.hasFailed;
       if (code !== undefined) break;

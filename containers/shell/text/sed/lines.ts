@@ -16,7 +16,7 @@ export class LineSource {
   /** The last line has no newline. */
   lacksNewline = false;
   private lines: readonly string[] = [];
-  private at = 0;
+  private position = 0;
   private endsWithNewline = true;
   private groups: AsyncGenerator<Lines> | undefined;
   private close = (): void => {};
@@ -32,21 +32,21 @@ export class LineSource {
   }
 
   async next(): Promise<string | undefined> {
-    if (this.at === this.lines.length && !(await this.fill())) return undefined;
+    if (this.position === this.lines.length && !(await this.fill())) return undefined;
     this.path = this.nextPath;
     this.number++;
-    const line = this.lines[this.at++];
+    const line = this.lines[this.position++];
     this.lacksNewline = !this.endsWithNewline;
     return line;
   }
 
   /** Whether the next line must still be read from the input. */
   get needsInput(): boolean {
-    return this.at === this.lines.length;
+    return this.position === this.lines.length;
   }
 
   async isLast(): Promise<boolean> {
-    return this.at === this.lines.length && !(await this.fill());
+    return this.position === this.lines.length && !(await this.fill());
   }
 
   private async fill(): Promise<boolean> {
@@ -62,7 +62,7 @@ export class LineSource {
         }
         const { value, done } = await this.groups.next();
         if (!done) {
-          this.at = 0;
+          this.position = 0;
           ({ lines: this.lines, endsWithNewline: this.endsWithNewline } = value);
           return true;
         }

@@ -10,24 +10,24 @@ export const decodeSedEscapes = (text: string): string =>
 /** Parses the replacement of `s`. */
 export function parseReplacementParts(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];
-  let plain = "";
+  let literal = "";
   const add = (part: ReplacementPart): void => {
-    if (plain !== "") parts.push(plain);
-    plain = "";
+    if (literal !== "") parts.push(literal);
+    literal = "";
     parts.push(part);
   };
-  for (let at = 0; at < text.length; at++) {
-    const char = text[at];
+  for (let index = 0; index < text.length; index++) {
+    const char = text[index];
     if (char === "&") add({ group: 0 });
-    else if (char !== "\\" || at + 1 === text.length) plain += char;
+    else if (char !== "\\" || index + 1 === text.length) literal += char;
     else {
-      const next = text[++at];
+      const next = text[++index];
       if (/\d/.test(next)) add({ group: Number(next) });
       else if (/[ULulE]/.test(next)) add({ change: next as CaseChange });
-      else plain += CHARS[next] ?? next;
+      else literal += CHARS[next] ?? next;
     }
   }
-  if (plain !== "") parts.push(plain);
+  if (literal !== "") parts.push(literal);
   return parts;
 }
 
@@ -61,24 +61,24 @@ export function replace(
   { parts, isGlobal, nth }: Pick<Substitution, "parts" | "isGlobal" | "nth">,
 ): { readonly text: string; readonly count: number } | undefined {
   let result = "";
-  let at = 0;
+  let index = 0;
   let count = 0;
   let last = -1;
   let changes = 0;
-  while (at <= text.length) {
-    const match = regex.find(text, at);
+  while (index <= text.length) {
+    const match = regex.find(text, index);
     if (!match) break;
     const isEmpty = match.end === match.start;
-    result += text.slice(at, match.start);
+    result += text.slice(index, match.start);
     // there is no empty match directly after another match
     if (!(isEmpty && match.start === last)) {
       const isWanted = ++count >= nth;
       result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);
       if (isWanted) changes++;
     }
-    at = last = match.end;
-    if (isEmpty) result += text.slice(at, ++at);
+    index = last = match.end;
+    if (isEmpty) result += text.slice(index, ++index);
     if (changes > 0 && !isGlobal) break;
   }
-  return changes > 0 ? { text: result + text.slice(at), count: changes } : undefined;
+  return changes > 0 ? { text: result + text.slice(index), count: changes } : undefined;
 }

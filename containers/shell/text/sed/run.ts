@@ -87,19 +87,19 @@ export class Sed {
     const { source } = this;
     const { commands } = this.script;
     let hasReplaced = false;
-    for (let at = 0; at < commands.length; at++) {
+    for (let index = 0; index < commands.length; index++) {
       this.countGrowth();
-      const command = commands[at];
+      const command = commands[index];
       const { action } = command;
       if (command.from ? (await this.appliesToLine(command)) === command.isInverse : command.isInverse) {
-        if (action.name === "{") at = action.to;
+        if (action.name === "{") index = action.to;
         continue;
       }
       switch (action.name) {
         case "b":
         case "t":
         case "T":
-          if (action.name === "b" || hasReplaced === (action.name === "t")) at = action.to - 1;
+          if (action.name === "b" || hasReplaced === (action.name === "t")) index = action.to - 1;
           if (action.name !== "b") hasReplaced = false;
           await this.process.turn();
           break;

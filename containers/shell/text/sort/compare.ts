@@ -37,19 +37,19 @@ export function readKey(text: string): SortKey {
 /** Start and end of the fields in a line. Without a separator, the spaces before a field belong to it. */
 function findFieldBounds(line: string, separator: string | undefined): readonly (readonly [number, number])[] {
   const fields: [number, number][] = [];
-  let at = 0;
-  while (at <= line.length) {
-    let end = at;
+  let index = 0;
+  while (index <= line.length) {
+    let end = index;
     if (separator === undefined) {
       while (end < line.length && /[ \t]/.test(line[end])) end++;
       while (end < line.length && !/[ \t]/.test(line[end])) end++;
     } else {
-      end = line.indexOf(separator, at);
+      end = line.indexOf(separator, index);
       if (end < 0) end = line.length;
     }
-    fields.push([at, end]);
+    fields.push([index, end]);
     if (end >= line.length) break;
-    at = separator === undefined ? end : end + separator.length;
+    index = separator === undefined ? end : end + separator.length;
   }
   return fields;
 }
@@ -57,14 +57,15 @@ function findFieldBounds(line: string, separator: string | undefined): readonly 
 /** Extracts a sort key from a line. */
 export function extractKey(line: string, { from, to }: SortKey, separator: string | undefined): string {
   const fields = findFieldBounds(line, separator);
-  const at = ({ field, char, skipsBlanks }: SortKeyPosition): number => {
+  const toOffset = ({ field, char, skipsBlanks }: SortKeyPosition): number => {
     const [begin, end] = fields[field - 1] ?? [line.length, line.length];
     let start = begin;
     if (skipsBlanks) while (start < end && /[ \t]/.test(line[start])) start++;
     return start + char;
   };
-  const begin = at(from) - 1;
-  const end = to === undefined ? line.length : to.char === 0 ? (fields[to.field - 1]?.[1] ?? line.length) : at(to);
+  const begin = toOffset(from) - 1;
+  const end =
+    to === undefined ? line.length : to.char === 0 ? (fields[to.field - 1]?.[1] ?? line.length) : toOffset(to);
   return line.slice(begin, Math.max(begin, end));
 }
 

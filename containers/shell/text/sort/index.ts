@@ -16,8 +16,8 @@ const RUN = 8192;
 /** A merge sort that yields to the event loop between runs. */
 async function mergeSort(process: Process, count: number, compare: LineComparison): Promise<Uint32Array> {
   let from = Uint32Array.from({ length: count }, (_, i) => i);
-  for (let at = 0; at < count; at += RUN) {
-    from.subarray(at, at + RUN).sort(compare);
+  for (let index = 0; index < count; index += RUN) {
+    from.subarray(index, index + RUN).sort(compare);
     await process.turn();
   }
   let to = new Uint32Array(count);
@@ -38,9 +38,9 @@ async function merge(
 ): Promise<void> {
   let i = start;
   let j = middle;
-  for (let at = start; at < end; at++) {
-    to[at] = j >= end || (i < middle && compare(from[i], from[j]) <= 0) ? from[i++] : from[j++];
-    if (at % RUN === 0) await process.turn();
+  for (let index = start; index < end; index++) {
+    to[index] = j >= end || (i < middle && compare(from[i], from[j]) <= 0) ? from[i++] : from[j++];
+    if (index % RUN === 0) await process.turn();
   }
 }
 
@@ -88,14 +88,16 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   });
   if (code !== 0) return 2;
   if (options.has("c")) {
-    const wrong = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
+    const firstUnsorted = lines.findIndex((_, i) => i > 0 && compare(i - 1, i) > (options.has("u") ? -1 : 0));
     const [path = "-"] = options.rest;
-    if (wrong >= 0)
+    if (firstUnsorted >= 0)
       await printError(
         process,
-        isGnu(process.files) ? `${path}:${wrong + 1}: disorder: ${lines[wrong]}` : `Check line ${wrong}`,
+        isGnu(process.files)
+          ? `${path}:${firstUnsorted + 1}: disorder: ${lines[firstUnsorted]}`
+          : `Check line ${firstUnsorted}`,
       );
-    return wrong < 0 ? 0 : 1;
+    return firstUnsorted < 0 ? 0 : 1;
   }
   const result = await mergeSort(process, lines.length, compare);
   const file = openOutputFile(process, options.value("o") ?? "-");

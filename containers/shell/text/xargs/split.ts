@@ -15,8 +15,8 @@ export async function* splitWords(process: Process, input: ProgramInput): AsyncG
     for (const line of lines) {
       const words: string[] = [];
       let joins = false;
-      for (let at = 0; at < line.length; at++) {
-        const char = line[at];
+      for (let index = 0; index < line.length; index++) {
+        const char = line[index];
         if (quote !== "") {
           if (char === quote) quote = "";
           else text += char;
@@ -24,8 +24,8 @@ export async function* splitWords(process: Process, input: ProgramInput): AsyncG
           quote = char;
           isWord = true;
         } else if (char === "\\") {
-          joins = at + 1 === line.length;
-          text += joins ? "\n" : line[++at];
+          joins = index + 1 === line.length;
+          text += joins ? "\n" : line[++index];
           isWord = true;
         } else if (char === " " || char === "\t") {
           if (isWord) words.push(text);

@@ -65,6 +65,6 @@ export function evaluatePodsInNamespace(
 /** Summarizes pod names, as in `a` or `a (and 2 other pods)`. */
 function summarizePodNames(names: readonly string[]): string {
   const first = names.reduce((least, name) => (name < least ? name : least));
-  const others = names.length - 1;
-  return others === 0 ? first : `${first} (and ${others} other ${others === 1 ? "pod" : "pods"})`;
+  const otherCount = names.length - 1;
+  return otherCount === 0 ? first : `${first} (and ${otherCount} other ${otherCount === 1 ? "pod" : "pods"})`;
 }

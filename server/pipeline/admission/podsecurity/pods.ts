@@ -109,11 +109,14 @@ function isExempt(
 function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
   const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
-  const known = (name: string | undefined) => old.ephemeralContainers?.find((container) => container.name === name);
+  const findOldContainer = (name: string | undefined) =>
+    old.ephemeralContainers?.find((container) => container.name === name);
   return (
     imagesDiffer(now.containers, old.containers) ||
     imagesDiffer(now.initContainers, old.initContainers) ||
-    (now.ephemeralContainers ?? []).some(({ name, image }) => !known(name) || known(name)?.image !== image)
+    (now.ephemeralContainers ?? []).some(
+      ({ name, image }) => !findOldContainer(name) || findOldContainer(name)?.image !== image,
+    )
   );
 }
 

@@ -36,10 +36,10 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
     name: NAME,
     hasWebhooks: () => policies().length > 0,
     admit(attributes, ctx, services, reinvocation) {
-      const all = policies();
-      if (all.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
+      const activePolicies = policies();
+      if (activePolicies.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
       const request = toPolicyRequest(attributes);
-      if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(all);
+      if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(activePolicies);
     },
   };
 }
@@ -154,7 +154,7 @@ class PolicyDispatch {
       this.request,
       this.ctx,
       this.services,
-      this.#versioned.as(webhookObjectType(this.request.attributes, matchedKind)),
+      this.#versioned.convertTo(webhookObjectType(this.request.attributes, matchedKind)),
     );
   }
 

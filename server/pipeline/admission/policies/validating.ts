@@ -41,12 +41,12 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
     name: "ValidatingAdmissionPolicy",
     hasWebhooks: () => policies().length > 0,
     validate(attributes, ctx, services) {
-      const all = policies();
-      if (all.length === 0 || ctx.starting) return;
+      const activePolicies = policies();
+      if (activePolicies.length === 0 || ctx.starting) return;
       const request = toPolicyRequest(attributes);
       if (!request) return;
       const dispatch = new ValidatingPolicyDispatch(request, ctx, services);
-      for (const policy of all) dispatch.evaluatePolicy(policy);
+      for (const policy of activePolicies) dispatch.evaluatePolicy(policy);
       const limit = services.kinds.release.features.AuditAllPolicyFailures ? MAX_AUDITED_FAILURES : 1;
       if (dispatch.auditedFailures.length > 0)
         addAuditAnnotation(ctx, FAILURE, goJson(dispatch.auditedFailures.slice(0, limit)));

@@ -36,10 +36,10 @@ export function mutatingWebhooks(store: Store, caller: WebhookCaller): Admission
     name: NAME,
     hasWebhooks: () => hooks().length > 0,
     admit(attributes, ctx, services, reinvocation) {
-      const all = hooks();
-      if (all.length === 0 || ctx.starting) return;
+      const activeHooks = hooks();
+      if (activeHooks.length === 0 || ctx.starting) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
-      if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(all);
+      if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(activeHooks);
     },
   };
 }
@@ -77,10 +77,11 @@ class WebhookDispatch {
     const matchedKind = matchWebhook(hook, this.request, this.accessor.object, this.services);
     if (!matchedKind) return;
     const type = webhookObjectType(this.request.attributes, matchedKind);
-    if (hook.conditions && !matchesConditions(hook, this.request, ctx, this.services, this.accessor.as(type))) return;
+    if (hook.conditions && !matchesConditions(hook, this.request, ctx, this.services, this.accessor.convertTo(type)))
+      return;
     // the second round calls only webhooks that were called in the first
     if (this.reinvocation.isReinvoke && !state.shouldReinvoke(hook.uid)) return;
-    const versioned = this.accessor.as(type);
+    const versioned = this.accessor.convertTo(type);
     const keySuffix = annotationKeySuffix(round, index);
     const annotateMutation = (mutated: boolean): void =>
       addAuditAnnotation(

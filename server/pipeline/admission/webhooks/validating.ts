@@ -29,12 +29,12 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
     name: "ValidatingAdmissionWebhook",
     hasWebhooks: () => hooks().length > 0,
     validate(attributes, ctx, services) {
-      const all = hooks();
-      if (all.length === 0 || ctx.starting) return;
+      const activeHooks = hooks();
+      if (activeHooks.length === 0 || ctx.starting) return;
       const request = toNonExemptRequest(attributes, services.kinds.release);
       if (!request) return;
       const versions = new Map<string, VersionedAttributes>();
-      const matching = all.flatMap((hook) => {
+      const matching = activeHooks.flatMap((hook) => {
         const matchedKind = matchWebhook(hook, request, attributes.object, services);
         if (!matchedKind) return [];
         const type = webhookObjectType(attributes, matchedKind);

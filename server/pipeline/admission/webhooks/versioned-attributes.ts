@@ -78,7 +78,7 @@ export class VersionedAccessor {
     return this.#versioned?.object ?? this.attributes.object;
   }
 
-  as(type: ObjectType): VersionedAttributes {
+  convertTo(type: ObjectType): VersionedAttributes {
     if (!this.#versioned || !isSameType(this.#versioned.type, type)) {
       this.finish();
       this.#versioned = toVersionedAttributes(this.services, this.attributes, type);

@@ -169,8 +169,8 @@ function unknownFieldPredicate({
 function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
-  const plain = withoutViews(type);
-  const errors = validate(plain, patchObject, false, unknownFieldPredicate(context));
+  const baseType = withoutViews(type);
+  const errors = validate(baseType, patchObject, false, unknownFieldPredicate(context));
   if (errors.length)
     throw bareError(
       `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(errors)}`,
@@ -196,7 +196,7 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
   let next: ApiObject | undefined;
   try {
     next = applyConfiguration({
-      type: plain,
+      type: baseType,
       live: state.live,
       config: patchObject,
       managed,
@@ -205,7 +205,12 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
       subresource,
       filter: createFieldFilter(context),
       other: (version, from, to) =>
-        otherVersions(context, from as ApiObject, to as ApiObject, compare(plain, from, to, isManagedFields))(version),
+        otherVersions(
+          context,
+          from as ApiObject,
+          to as ApiObject,
+          compare(baseType, from, to, isManagedFields),
+        )(version),
       force,
       pruneAcross: to && ((merged, now, last) => pruneAcrossVersions(merged as ApiObject, now, last, apiVersion, to)),
     }) as ApiObject | undefined;
@@ -264,11 +269,11 @@ function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string
     return undefined;
   }
   if (!last || typeof last.kind !== "string" || last.apiVersion !== apiVersion) return undefined;
-  const plain = withoutViews(type);
-  if (validate(plain, live, false).length || validate(plain, last, false).length) return undefined;
-  const comparison = compare(plain, last, live);
+  const baseType = withoutViews(type);
+  if (validate(baseType, live, false).length || validate(baseType, last, false).length) return undefined;
+  const comparison = compare(baseType, last, live);
   return difference(
-    difference(difference(toFieldSet(plain, last), comparison.modified), comparison.added),
+    difference(difference(toFieldSet(baseType, last), comparison.modified), comparison.added),
     comparison.removed,
   );
 }

@@ -86,21 +86,22 @@ class FieldComparison {
   private compareAs(type: MergeType, compareAs: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
     if (compareAs === "map") {
       const map = type.map as MapType;
-      const l = isObject(lhs) ? lhs : undefined;
-      const r = isObject(rhs) ? rhs : undefined;
-      if (lhs === undefined && r && !inLeaf && isScalarMap(map))
-        return this.addScalarMap(r) ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
+      const left = isObject(lhs) ? lhs : undefined;
+      const right = isObject(rhs) ? rhs : undefined;
+      if (lhs === undefined && right && !inLeaf && isScalarMap(map))
+        return this.addScalarMap(right) ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
       // two empty maps are a leaf, which distinguishes null from {}
-      if (map.atomic || (isEmptyMap(map, l) && isEmptyMap(map, r))) return this.compareLeaf(type, lhs, rhs, inLeaf);
-      this.compareMap(map, l, r, inLeaf);
+      if (map.atomic || (isEmptyMap(map, left) && isEmptyMap(map, right)))
+        return this.compareLeaf(type, lhs, rhs, inLeaf);
+      this.compareMap(map, left, right, inLeaf);
       return inLeaf;
     }
     if (compareAs === "list") {
       const list = type.list as ListType;
-      const l = Array.isArray(lhs) ? lhs : undefined;
-      const r = Array.isArray(rhs) ? rhs : undefined;
-      if (list.atomic || (!l?.length && !r?.length)) return this.compareLeaf(type, lhs, rhs, inLeaf);
-      this.compareList(list, l ?? [], r ?? [], inLeaf);
+      const left = Array.isArray(lhs) ? lhs : undefined;
+      const right = Array.isArray(rhs) ? rhs : undefined;
+      if (list.atomic || (!left?.length && !right?.length)) return this.compareLeaf(type, lhs, rhs, inLeaf);
+      this.compareList(list, left ?? [], right ?? [], inLeaf);
       return inLeaf;
     }
     return this.compareLeaf(type, lhs, rhs, inLeaf);
@@ -150,19 +151,19 @@ class FieldComparison {
     rhs: PatchDocument | undefined,
     inLeaf: boolean,
   ): void {
-    let l = getOwnValue(lhs, name);
-    let r = getOwnValue(rhs, name);
-    if (l === r && lhs && rhs) return;
+    let leftValue = getOwnValue(lhs, name);
+    let rightValue = getOwnValue(rhs, name);
+    if (leftValue === rightValue && lhs && rhs) return;
     const field = map.fields.get(name);
     if (field?.view) {
-      if (lhs) l = field.view(l);
-      if (rhs) r = field.view(r);
+      if (lhs) leftValue = field.view(leftValue);
+      if (rhs) rightValue = field.view(rightValue);
     }
-    if (l === r) return;
+    if (leftValue === rightValue) return;
     const type = field?.type ?? map.of;
     if (!type) return;
     this.path.push(fieldElement(name));
-    if (!this.skip?.(this.path)) this.compareValues(type, l, r, inLeaf);
+    if (!this.skip?.(this.path)) this.compareValues(type, leftValue, rightValue, inLeaf);
     this.path.pop();
   }
 
@@ -179,20 +180,20 @@ class FieldComparison {
   private compareItem(
     list: ListType,
     element: string,
-    l: readonly unknown[],
-    r: readonly unknown[],
+    left: readonly unknown[],
+    right: readonly unknown[],
     inLeaf: boolean,
   ): void {
     this.path.push(element);
-    if (l.length <= 1 && r.length <= 1) {
-      this.compareValues(list.of, l[0], r[0], inLeaf);
-    } else if (l.length >= 2 && r.length >= 2) {
-      if (l.length !== r.length || !sameItems(list.of, l, r)) this.insertModified();
-    } else if (l.length >= 2) {
-      if (r.length) this.compareValues(list.of, undefined, r[0], inLeaf);
+    if (left.length <= 1 && right.length <= 1) {
+      this.compareValues(list.of, left[0], right[0], inLeaf);
+    } else if (left.length >= 2 && right.length >= 2) {
+      if (left.length !== right.length || !sameItems(list.of, left, right)) this.insertModified();
+    } else if (left.length >= 2) {
+      if (right.length) this.compareValues(list.of, undefined, right[0], inLeaf);
       this.insertRemoved();
     } else {
-      if (l.length) this.compareValues(list.of, l[0], undefined, inLeaf);
+      if (left.length) this.compareValues(list.of, left[0], undefined, inLeaf);
       this.insertAdded();
     }
     this.path.pop();
@@ -205,8 +206,8 @@ const NONE: readonly unknown[] = [];
 const isScalarMap = ({ atomic, fields, of, always }: MapType): boolean =>
   !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
 
-function sameItems(of: MergeType, a: readonly unknown[], b: readonly unknown[]): boolean {
-  for (let i = 0; i < a.length; i++) if (!sameValue(of, a[i], b[i])) return false;
+function sameItems(itemType: MergeType, a: readonly unknown[], b: readonly unknown[]): boolean {
+  for (let i = 0; i < a.length; i++) if (!sameValue(itemType, a[i], b[i])) return false;
   return true;
 }
 
@@ -231,8 +232,8 @@ function groupItemsByKey(list: ListType, items: readonly unknown[]): Map<string,
     } catch {
       continue;
     }
-    const same = result.get(element);
-    if (same) same.push(item);
+    const duplicates = result.get(element);
+    if (duplicates) duplicates.push(item);
     else result.set(element, [item]);
   }
   return result;

@@ -67,17 +67,17 @@ export function cachedFieldSet(
 }
 
 /** Caches the last union of each field set. The result is held weakly, or a set would keep all its successors alive. */
-const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
+const unionCache = new WeakMap<FieldSet, { readonly acquired: FieldSet; readonly combined: WeakRef<FieldSet> }>();
 
 /**
  * Computes the union of a manager's fields and newly acquired ones. Similar objects mostly get the same change, and so
  * share the result.
  */
-export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
+export function cachedUnion(owned: FieldSet, acquired: FieldSet): FieldSet {
   const cached = unionCache.get(owned);
-  const cache = cached && equal(cached.taken, taken) ? cached.all.deref() : undefined;
+  const cache = cached && equal(cached.acquired, acquired) ? cached.combined.deref() : undefined;
   if (cache) return cache;
-  const all = union(owned, taken);
-  if (all !== owned) unionCache.set(owned, { taken, all: new WeakRef(all) });
-  return all;
+  const combined = union(owned, acquired);
+  if (combined !== owned) unionCache.set(owned, { acquired, combined: new WeakRef(combined) });
+  return combined;
 }

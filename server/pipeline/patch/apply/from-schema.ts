@@ -70,11 +70,12 @@ function toMapType({ props, properties, additional }: Structural, preserve: bool
   const fields = new Map<string, StructField>();
   for (const [name, member] of properties)
     fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
-  let of: MergeType | undefined;
-  if (typeof additional === "object") of = typeOfNode(additional, preserve);
+  let itemType: MergeType | undefined;
+  if (typeof additional === "object") itemType = typeOfNode(additional, preserve);
   // without `additionalProperties`, a map without declared keys is free
-  else if (additional || (props.additionalProperties === undefined && (preserve || fields.size === 0))) of = DEDUCED;
-  return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of };
+  else if (additional || (props.additionalProperties === undefined && (preserve || fields.size === 0)))
+    itemType = DEDUCED;
+  return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of: itemType };
 }
 
 function toListType({ props, items }: Structural, preserve: boolean): ListType {

@@ -147,12 +147,12 @@ export function capUpdateManagers(managed: ManagedFields): void {
       continue;
     }
     const bucket = managerIdentifier(ANCIENT, "Update", manager.apiVersion, "");
-    let into = managed.get(bucket);
-    if (!into) {
-      into = managed.get(oldestId) as Manager;
+    let mergedManager = managed.get(bucket);
+    if (!mergedManager) {
+      mergedManager = managed.get(oldestId) as Manager;
       managed.delete(oldestId);
     }
-    const sets = folded.get(bucket) ?? [into.set];
+    const sets = folded.get(bucket) ?? [mergedManager.set];
     sets.push(manager.set);
     folded.set(bucket, sets);
     // the time is that of the last merged entry, which is newer
@@ -161,7 +161,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
       operation: "Update",
       apiVersion: manager.apiVersion,
       subresource: "",
-      set: into.set,
+      set: mergedManager.set,
       time: manager.time,
     });
     managed.delete(id);

@@ -225,8 +225,8 @@ export function trackUpdate(
   };
   const { schema, subresource: of = "" } = context;
   const fresh = !context.live && managed.size === 0;
-  const taken = fresh ? cachedFieldSet(schema, of, next, acquireChangedFields) : acquireChangedFields();
-  if (!isEmpty(taken)) {
+  const acquired = fresh ? cachedFieldSet(schema, of, next, acquireChangedFields) : acquireChangedFields();
+  if (!isEmpty(acquired)) {
     const manager = context.manager || "unknown";
     const subresource = context.subresource ?? "";
     const id = managerIdentifier(manager, "Update", context.apiVersion, subresource);
@@ -237,7 +237,7 @@ export function trackUpdate(
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: previous ? cachedUnion(previous.set, taken) : taken,
+      set: previous ? cachedUnion(previous.set, acquired) : acquired,
       time: truncateToSeconds(context.nowIso),
     });
   }

@@ -18,14 +18,14 @@ export class ApplyConfigurationError extends Error {}
 function findAtomicPaths(type: MergeType | undefined, value: unknown, path: string): string[] {
   const { list, map } = type ?? {};
   if (Array.isArray(value) && list) {
-    const below = value.flatMap((item, i) => findAtomicPaths(list.of, item, `${path}[${i}]`));
-    return list.atomic ? [path, ...below] : below;
+    const nestedPaths = value.flatMap((item, i) => findAtomicPaths(list.of, item, `${path}[${i}]`));
+    return list.atomic ? [path, ...nestedPaths] : nestedPaths;
   }
   if (!isObject(value) || !map) return [];
-  const below = Object.entries(value).flatMap(([name, item]) =>
+  const nestedPaths = Object.entries(value).flatMap(([name, item]) =>
     findAtomicPaths(map.fields.get(name)?.type, item, `${path}.${name}`),
   );
-  return map.atomic ? [path, ...below] : below;
+  return map.atomic ? [path, ...nestedPaths] : nestedPaths;
 }
 
 /** Merges a configuration into an object. Throws ApplyConfigurationError. */
@@ -35,17 +35,17 @@ export function mergeConfiguration(
   configuration: Readonly<Record<string, unknown>>,
 ): ApiObject {
   const type = getMergeType(schema);
-  const plain = withoutViews(type);
-  const errors = validate(plain, configuration, false);
+  const baseType = withoutViews(type);
+  const errors = validate(baseType, configuration, false);
   if (errors.length > 0)
     throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(errors)}`);
-  const atomicPaths = findAtomicPaths(plain, configuration, "");
+  const atomicPaths = findAtomicPaths(baseType, configuration, "");
   if (atomicPaths.length > 0)
     throw new ApplyConfigurationError(
       `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomicPaths.join(", ")}`,
     );
   try {
-    return merge(plain, type.go ? goView(type, object) : object, configuration) as ApiObject;
+    return merge(baseType, type.go ? goView(type, object) : object, configuration) as ApiObject;
   } catch (error) {
     throw error instanceof MergeError
       ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.errors)}`)

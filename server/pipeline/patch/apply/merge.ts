@@ -75,37 +75,37 @@ class MergeWalker {
     }
     if (form === "list") {
       const list = type.list as ListType;
-      const l = Array.isArray(lhs) ? lhs : undefined;
-      const r = Array.isArray(rhs) ? rhs : undefined;
-      if (list.atomic || (!l?.length && !r?.length)) return keep(lhs, rhs);
-      const result = this.mergeItems(list, l ?? [], r ?? [], path);
+      const left = Array.isArray(lhs) ? lhs : undefined;
+      const right = Array.isArray(rhs) ? rhs : undefined;
+      if (list.atomic || (!left?.length && !right?.length)) return keep(lhs, rhs);
+      const result = this.mergeItems(list, left ?? [], right ?? [], path);
       return { out: result.length ? result : undefined, leaf: false };
     }
     const map = type.map as MapType;
-    const l = isObject(lhs) ? lhs : undefined;
-    const r = isObject(rhs) ? rhs : undefined;
-    if (map.atomic || (isBlank(l) && isBlank(r))) return keep(lhs, rhs);
+    const left = isObject(lhs) ? lhs : undefined;
+    const right = isObject(rhs) ? rhs : undefined;
+    if (map.atomic || (isBlank(left) && isBlank(right))) return keep(lhs, rhs);
     const result: PatchDocument = {};
     let any = false;
-    let same = r === undefined;
-    for (const name of new Set([...Object.keys(l ?? {}), ...Object.keys(r ?? {})])) {
-      const lv = getOwnValue(l, name);
-      const rv = getOwnValue(r, name);
+    let isUnchanged = right === undefined;
+    for (const name of new Set([...Object.keys(left ?? {}), ...Object.keys(right ?? {})])) {
+      const lv = getOwnValue(left, name);
+      const rv = getOwnValue(right, name);
       if (lv === undefined && rv === undefined) continue;
-      const of = fieldType(map, name);
-      if (rv === undefined || !of) {
+      const memberType = fieldType(map, name);
+      if (rv === undefined || !memberType) {
         // nothing to merge in: the walk would only copy
         setOwnProperty(result, name, lv);
         any = true;
         continue;
       }
-      const merged = this.mergeValue(of, lv, rv, path + printElement(fieldElement(name))).out;
+      const merged = this.mergeValue(memberType, lv, rv, path + printElement(fieldElement(name))).out;
       if (merged === undefined) continue;
-      if (merged !== lv) same = false;
+      if (merged !== lv) isUnchanged = false;
       setOwnProperty(result, name, merged);
       any = true;
     }
-    if (same && l) return { out: l, leaf: false };
+    if (isUnchanged && left) return { out: left, leaf: false };
     return { out: any ? result : undefined, leaf: false };
   }
 
@@ -143,8 +143,8 @@ class MergeWalker {
     const shared = right.names.filter((element) => left.items.has(element));
     let next = 0;
     const done = new Set<string>();
-    const put = (element: string, l: unknown, r: unknown): void => {
-      const merged = this.mergeValue(list.of, l, r, path + printElement(element)).out;
+    const put = (element: string, leftValue: unknown, rightValue: unknown): void => {
+      const merged = this.mergeValue(list.of, leftValue, rightValue, path + printElement(element)).out;
       if (merged !== undefined) result.push(merged);
     };
     let i = 0;

@@ -49,8 +49,8 @@ function hasItemWithoutKey(type: MergeType, value: unknown): boolean {
     );
   }
   for (const name in value) {
-    const of = type.map && fieldType(type.map, name);
-    if (of && hasItemWithoutKey(of, (value as Readonly<Record<string, unknown>>)[name])) return true;
+    const memberType = type.map && fieldType(type.map, name);
+    if (memberType && hasItemWithoutKey(memberType, (value as Readonly<Record<string, unknown>>)[name])) return true;
   }
   return false;
 }
@@ -72,8 +72,8 @@ function matchesType(type: MergeType, value: unknown): boolean {
       if (!isObject(value)) return false;
       for (const name in value) {
         if (value[name] === undefined) continue;
-        const of = fieldType(type.map as MapType, name);
-        if (!of || !matchesType(of, value[name])) return false;
+        const memberType = fieldType(type.map as MapType, name);
+        if (!memberType || !matchesType(memberType, value[name])) return false;
       }
       return true;
     }

@@ -115,14 +115,14 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
   // registered before its fields are compiled, because types may be recursive
   structs.set(struct, type);
   for (const merged of fact.fields) {
-    const f = fieldInRelease(release, struct, merged);
+    const releaseField = fieldInRelease(release, struct, merged);
     const field: StructField = {
-      name: f.name,
-      type: fieldType(f, release),
-      default: f.default,
-      view: createNormalizer(f),
+      name: releaseField.name,
+      type: fieldType(releaseField, release),
+      default: releaseField.default,
+      view: createNormalizer(releaseField),
     };
-    fields.set(f.name, field);
+    fields.set(releaseField.name, field);
     if (field.view?.(undefined) !== undefined) always.push(field);
   }
   return type;
@@ -137,13 +137,13 @@ function fieldType(field: FieldFact, release: Release): MergeType {
     return { map: { atomic: field.mapType === "atomic", fields: new Map(), of: refType(type.of, release) } };
   }
   if (type.k === "struct" && field.mapType) {
-    const of = typeOfStruct(type.name, release);
+    const structType = typeOfStruct(type.name, release);
     let map: MapType | undefined;
     // a getter, because the struct may not be complete yet when one of its fields refers to it
     return {
       name: type.name,
       get map() {
-        map ??= { ...(of.map as MapType), atomic: field.mapType === "atomic" };
+        map ??= { ...(structType.map as MapType), atomic: field.mapType === "atomic" };
         return map;
       },
     };
@@ -152,8 +152,8 @@ function fieldType(field: FieldFact, release: Release): MergeType {
 }
 
 /** Derives a list's merge type from its list type or, failing that, its patch strategy. The default is atomic. */
-function listType(of: TypeRef, field: FieldFact, release: Release): ListType {
-  const item = refType(of, release);
+function listType(itemType: TypeRef, field: FieldFact, release: Release): ListType {
+  const item = refType(itemType, release);
   if (field.listType === "set") return { atomic: false, keys: [], of: item };
   if (field.listType === "map") return { atomic: false, keys: field.listMapKeys ?? [], of: item };
   if (field.listType === undefined && field.patchStrategy?.[0] === "merge")
@@ -221,17 +221,17 @@ function createNormalizer(field: FieldFact): (value: unknown) => unknown {
   }
 }
 
-const plain = new WeakMap<MergeType, MergeType>();
+const baseTypes = new WeakMap<MergeType, MergeType>();
 
 /**
  * Returns the type without Go's zero-value normalization, for applied configurations, where only explicit fields count.
  */
 export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;
-  const cached = plain.get(type);
+  const cached = baseTypes.get(type);
   if (cached) return cached;
   const result: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: type.name, scalar: type.scalar };
-  plain.set(type, result);
+  baseTypes.set(type, result);
   if (type.list) result.list = { ...type.list, of: withoutViews(type.list.of) };
   if (type.map) {
     const fields = new Map<string, StructField>();

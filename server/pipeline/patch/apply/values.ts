@@ -77,8 +77,8 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false;
-    const of = type?.list?.of;
-    for (let i = 0; i < a.length; i++) if (!sameValue(of, a[i], b[i])) return false;
+    const itemType = type?.list?.of;
+    for (let i = 0; i < a.length; i++) if (!sameValue(itemType, a[i], b[i])) return false;
     return true;
   }
   if (Array.isArray(b)) return false;
@@ -87,12 +87,12 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
   const left = a as PatchDocument;
   const right = b as PatchDocument;
   for (const name in left) {
-    const l = left[name];
-    const r = getOwnValue(right, name);
-    if (l === r) continue;
+    const leftValue = left[name];
+    const rightValue = getOwnValue(right, name);
+    if (leftValue === rightValue) continue;
     const field = map.fields.get(name);
-    const lv = field?.view ? field.view(l) : l;
-    const rv = field?.view ? field.view(r) : r;
+    const lv = field?.view ? field.view(leftValue) : leftValue;
+    const rv = field?.view ? field.view(rightValue) : rightValue;
     if (lv !== rv && !sameValue(field?.type ?? map.of, lv, rv)) return false;
   }
   for (const name in right) {
@@ -112,11 +112,11 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
 export function goView(type: MergeType | undefined, value: unknown): unknown {
   if (typeof value !== "object" || value === null || !type || value instanceof RawText) return value;
   if (Array.isArray(value)) {
-    const of = type.list?.of;
-    if (!of) return value;
+    const itemType = type.list?.of;
+    if (!itemType) return value;
     let result: unknown[] | undefined;
     for (let i = 0; i < value.length; i++) {
-      const item = goView(of, value[i]);
+      const item = goView(itemType, value[i]);
       if (item === value[i]) continue;
       result ??= value.slice();
       result[i] = item;

@@ -19,26 +19,32 @@ export interface VersionedObject {
 export class VersionConversionError extends Error {}
 
 /**
- * Converts an object to another version; undefined if that does not exist any more. `what` is upstream's description in
+ * Converts an object to another version; undefined if that does not exist any more. `errorContext` is upstream's description in
  * errors.
  */
-export type VersionConverter = (object: ApiObject, apiVersion: string, what: string) => VersionedObject | undefined;
+export type VersionConverter = (
+  object: ApiObject,
+  apiVersion: string,
+  errorContext: string,
+) => VersionedObject | undefined;
 
-/** Prefixes any error message with `what`. */
-export function withErrorContext<T>(what: string, run: () => T): T {
-  if (what === "") return run();
+/** Prefixes any error message with `errorContext`. */
+export function withErrorContext<T>(errorContext: string, run: () => T): T {
+  if (errorContext === "") return run();
   try {
     return run();
   } catch (error) {
-    throw error instanceof VersionConversionError ? new VersionConversionError(`${what}: ${error.message}`) : error;
+    throw error instanceof VersionConversionError
+      ? new VersionConversionError(`${errorContext}: ${error.message}`)
+      : error;
   }
 }
 
 /** Wraps a converter to type-check its results. Only custom objects can fail the check. */
 export const checkedConverter =
   (convert: (object: ApiObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
-  (object, apiVersion, what) =>
-    withErrorContext(what, () => {
+  (object, apiVersion, errorContext) =>
+    withErrorContext(errorContext, () => {
       let converted: VersionedObject | undefined;
       try {
         converted = convert(object, apiVersion);
@@ -57,7 +63,7 @@ interface PruneState {
 
 const computeFieldSet = ({ type, object }: VersionedObject): FieldSet =>
   ensureNamedFields(toFieldSet(type, object), type);
-const without = ({ type, object }: VersionedObject, removed: FieldSet): VersionedObject => ({
+const removeFields = ({ type, object }: VersionedObject, removed: FieldSet): VersionedObject => ({
   type,
   object: removeItems(type, object, removed) as ApiObject,
 });
@@ -69,7 +75,7 @@ function addBack(state: PruneState, apiVersion: string, owned: FieldSet, convert
     merged && convertTo(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
   if (!pruned) return state;
   const kept = union(computeFieldSet(pruned), ensureNamedFields(owned, merged.type));
-  return { merged, pruned: without(merged, difference(computeFieldSet(merged), kept)) };
+  return { merged, pruned: removeFields(merged, difference(computeFieldSet(merged), kept)) };
 }
 
 /**
@@ -95,14 +101,14 @@ export function pruneAcrossVersions(
   const { pruned } = withErrorContext("failed add back owned items", () =>
     versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, convertTo), {
       merged: start,
-      pruned: without(start, applied),
+      pruned: removeFields(start, applied),
     }),
   );
-  const back = withErrorContext("failed add back dangling items", () =>
+  const restored = withErrorContext("failed add back dangling items", () =>
     convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
   );
-  const rest = back
-    ? without(start, intersection(difference(computeFieldSet(start), computeFieldSet(back)), applied))
+  const rest = restored
+    ? removeFields(start, intersection(difference(computeFieldSet(start), computeFieldSet(restored)), applied))
     : start;
   return (convertTo(rest.object, apiVersion, "") ?? rest).object;
 }

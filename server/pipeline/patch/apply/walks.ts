@@ -35,10 +35,10 @@ function collect(type: MergeType, value: unknown, path: string[], builder: Field
       if (!isObject(value)) return;
       for (const [name, child] of Object.entries(value)) {
         if (child === undefined) continue;
-        const of = fieldType(map, name);
-        if (!of) continue;
+        const memberType = fieldType(map, name);
+        if (!memberType) continue;
         path.push(fieldElement(name));
-        collect(of, child, path, builder);
+        collect(memberType, child, path, builder);
         if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
           builder.insert(path);
         path.pop();
@@ -112,14 +112,14 @@ function check(type: MergeType, value: unknown, path: string, rules: TypeRules, 
       const map = type.map as MapType;
       for (const [name, child] of Object.entries(value)) {
         if (child === undefined) continue;
-        const of = fieldType(map, name);
-        if (!of || rules.isUndeclared?.(value, name)) {
+        const memberType = fieldType(map, name);
+        if (!memberType || rules.isUndeclared?.(value, name)) {
           errors.push({ path: `${path}.${name}`, message: "field not declared in schema" });
           return;
         }
         // most values are valid scalars, so their paths are not computed
-        if (typeof child === "object" || !of.scalar || checkScalar(of.scalar, child))
-          check(of, child, `${path}.${name}`, rules, errors);
+        if (typeof child === "object" || !memberType.scalar || checkScalar(memberType.scalar, child))
+          check(memberType, child, `${path}.${name}`, rules, errors);
       }
     }
   }
@@ -203,8 +203,8 @@ export function removeItems(type: MergeType, value: unknown, removed: FieldSet):
         const element = fieldElement(name);
         if (removed.members.has(element)) continue;
         const inner = subtree(removed, element);
-        const of = fieldType(map, name);
-        setOwnProperty(result, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
+        const memberType = fieldType(map, name);
+        setOwnProperty(result, name, isEmpty(inner) || !memberType ? child : removeItems(memberType, child, inner));
       }
       return Object.keys(result).length ? result : null;
     }

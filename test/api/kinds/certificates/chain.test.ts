@@ -13,7 +13,7 @@ const root = authority("CN=root", terms({ until: NOW + 100 * DAY }));
 const judge = (certificate: KeyAndCert, others: readonly KeyAndCert[] = [], roots = [root], now = NOW): string => {
   const verdict = verifyChain({
     certificate: read(certificate),
-    others: others.map(read),
+    intermediates: others.map(read),
     authorities: roots.map(read),
     purpose: CLIENT_AUTH,
     now,

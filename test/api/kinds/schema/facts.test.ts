@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index.js";
 import {
-  facts,
   fieldFact,
   fieldsOf,
   goType,
   gvkType,
   mustStruct,
+  schemaFacts,
   structFact,
 } from "../../../../api/kinds/schema/index.js";
 import type { TypeRef } from "../../../../api/kinds/schema/types.js";
@@ -17,10 +17,10 @@ const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const leaves = (type: TypeRef): TypeRef => (type.k === "list" || type.k === "map" ? leaves(type.of) : type);
 
 describe("the generated schema", () => {
-  const structs = Object.entries(facts().structs);
+  const structs = Object.entries(schemaFacts().structs);
 
   it("covers the types of the supported releases", () => {
-    expect(facts().version).toBe(getRelease(NEWEST_VERSION).gitVersion);
+    expect(schemaFacts().version).toBe(getRelease(NEWEST_VERSION).gitVersion);
     expect(structs.length).toBeGreaterThan(600);
     expect(structs.reduce((n, [, s]) => n + s.fields.length, 0)).toBeGreaterThan(2600);
   });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index.js";
 import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
-import { facts } from "../../../../api/kinds/schema/index.js";
+import { schemaFacts } from "../../../../api/kinds/schema/index.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
 import { encode, yaml } from "../../../../server/http/openapi/protobuf/encode.js";
 import { V2_MESSAGES } from "../../../../server/http/openapi/protobuf/v2.js";
@@ -142,7 +142,7 @@ describe("openapi: descriptions", () => {
     expect(text.field("io.k8s.api.core.v1.Container", "imagePullPolicy")).toContain(
       'Possible enum values:\n - `"Always"` means that kubelet always',
     );
-    const { structs } = facts();
+    const { structs } = schemaFacts();
     const silent = KINDS.flatMap(({ schema: { name: schema } }) =>
       (structs[schema]?.fields ?? [])
         .filter((field) => !descriptions(getRelease(NEWEST_VERSION)).field(schema, field.name))

@@ -54,7 +54,7 @@ export class SpdyClient {
         if (isLast) this.ended.add(id);
       },
     });
-    socket.on("data", (bytes: Buffer) => reader.take(bytes));
+    socket.on("data", (bytes: Buffer) => reader.feed(bytes));
     this.closed = new Promise((resolve) => {
       socket.on("end", () => socket.end()).on("close", () => resolve());
     });

@@ -26,7 +26,7 @@ function read(bytes: Buffer, size = bytes.length): unknown[] {
     control: (frame: SpdyFrame) => said.push(frame),
     data: (id, part, isLast) => (part.length > 0 || isLast) && said.push([id, part.toString(), isLast]),
   });
-  for (let at = 0; at < bytes.length; at += size) reader.take(bytes.subarray(at, at + size));
+  for (let at = 0; at < bytes.length; at += size) reader.feed(bytes.subarray(at, at + size));
   return said;
 }
 

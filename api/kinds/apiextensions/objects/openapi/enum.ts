@@ -9,8 +9,8 @@ export function enumTest(members: readonly unknown[]): (value: unknown) => boole
   const texts = new Set(members.filter((member) => typeof member === "string"));
   const numbers = members.filter((member) => typeof member === "number" || typeof member === "bigint");
   const exact = new Set(numbers.map(Number));
-  const whole = new Set(numbers.filter(isInt).map(Number));
-  const others = new Set(
+  const integers = new Set(numbers.filter(isInt).map(Number));
+  const otherMembers = new Set(
     members
       .filter((member) => typeof member === "boolean" || (typeof member === "object" && member !== null))
       .map(canonicalJson),
@@ -20,9 +20,9 @@ export function enumTest(members: readonly unknown[]): (value: unknown) => boole
     if (value === null || value === undefined) return false;
     if (typeof value === "number" || typeof value === "bigint") {
       if (isInt(value) && texts.size > 0 && texts.has(characterOf(value))) return true;
-      return exact.has(Number(value)) || whole.has(Math.trunc(Number(value)));
+      return exact.has(Number(value)) || integers.has(Math.trunc(Number(value)));
     }
-    return others.has(canonicalJson(value));
+    return otherMembers.has(canonicalJson(value));
   };
 }
 

@@ -76,6 +76,6 @@ export function notPositive(name: string, factor: PrintedValue): SchemaViolation
 
 /** Converts a violation to a field error. `base` is the value's path, undefined for a whole resource. */
 export function fieldError({ name, error }: SchemaViolation, base: string | undefined): FieldError {
-  const below = name?.replace(/^\./, "");
-  return error(below ? (base ? `${base}.${below}` : below) : (base ?? "<nil>"));
+  const subPath = name?.replace(/^\./, "");
+  return error(subPath ? (base ? `${base}.${subPath}` : subPath) : (base ?? "<nil>"));
 }

@@ -83,16 +83,16 @@ function isDateTime(text: string): boolean {
 const digitsOf = (text: string): number[] => [...text].map(Number);
 
 function isISBN10(text: string): boolean {
-  const plain = text.replace(/[\t\n\f\r -]+/g, "");
-  if (!/^\d{9}[\dX]$/.test(plain)) return false;
-  const sum = [...plain].reduce((all, char, i) => all + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
+  const digits = text.replace(/[\t\n\f\r -]+/g, "");
+  if (!/^\d{9}[\dX]$/.test(digits)) return false;
+  const sum = [...digits].reduce((all, char, i) => all + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
   return sum % 11 === 0;
 }
 
 function isISBN13(text: string): boolean {
-  const plain = text.replace(/[\t\n\f\r -]+/g, "");
+  const digits = text.replace(/[\t\n\f\r -]+/g, "");
   return (
-    /^\d{13}$/.test(plain) && digitsOf(plain).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
+    /^\d{13}$/.test(digits) && digitsOf(digits).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
   );
 }
 
@@ -100,9 +100,9 @@ const CARD =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 
 function isCreditCard(text: string): boolean {
-  const plain = text.replace(/\D+/g, "");
-  if (!CARD.test(plain)) return false;
-  const doubled = digitsOf(plain)
+  const digits = text.replace(/\D+/g, "");
+  if (!CARD.test(digits)) return false;
+  const doubled = digitsOf(digits)
     .reverse()
     .map((digit, i) => (i % 2 ? Math.floor((2 * digit) / 10) + ((2 * digit) % 10) : digit));
   return doubled.reduce((a, b) => a + b, 0) % 10 === 0;

@@ -15,8 +15,8 @@ export function isNearlyInteger(value: number): boolean {
   if (Number.isNaN(value) || Math.abs(value) > MAX_SAFE) return false;
   if (Number.isInteger(value)) return true;
   if (value < 1) return false;
-  const whole = Math.trunc(value);
-  return (value - whole) / (value + whole) < 1e-9;
+  const integerPart = Math.trunc(value);
+  return (value - integerPart) / (value + integerPart) < 1e-9;
 }
 
 /** Converts a number to int64 as Go does. An out-of-range float becomes the minimum int64. */
@@ -52,19 +52,19 @@ export function checkNumber(
   path: string,
   report: SchemaReport,
 ): void {
-  const check = (what: string, number: number | bigint): boolean => {
+  const check = (description: string, number: number | bigint): boolean => {
     if (inRange(number, type, format)) return true;
-    report.add(generalError(rangeText(what, type as string, format, path)));
+    report.add(generalError(rangeText(description, type as string, format, path)));
     return false;
   };
   check("Checked", value);
   const { multipleOf, minimum, maximum } = props;
   // An integer is compared with its limits as an int64, unless a limit is invalid for the schema's type.
-  const whole = isInt(value);
+  const isInteger = isInt(value);
   if (multipleOf !== undefined)
-    checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
+    checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && isInteger, path, report);
   if (minimum !== undefined) {
-    const [actual, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && whole);
+    const [actual, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && isInteger);
     const exclusive = props.exclusiveMinimum === true;
     if (exclusive ? actual <= limit : actual < limit)
       report.add(
@@ -72,7 +72,7 @@ export function checkNumber(
       );
   }
   if (maximum !== undefined) {
-    const [actual, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && whole);
+    const [actual, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && isInteger);
     const exclusive = props.exclusiveMaximum === true;
     if (exclusive ? actual >= limit : actual > limit)
       report.add(

@@ -138,16 +138,17 @@ class SchemaValidator {
   private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
     const { types, format } = this;
     const numeric = types.includes("number") || types.includes("integer");
-    const fits =
+    const hasValidType =
       types.includes(type) ||
       (type === "integer" && types.includes("number")) ||
       (type === "number" &&
         types.includes("integer") &&
         isNearlyInteger(Number(value instanceof NumberText ? value.value : value)));
     const formatted = type === "string" || type === "array";
-    if (format && !formatted && !fits && foundFormat !== format) report.add(wrongType(path, format, foundFormat));
+    if (format && !formatted && !hasValidType && foundFormat !== format)
+      report.add(wrongType(path, format, foundFormat));
     // for strings with a format, the format check reports the error
-    else if (!fits && !(format && formatted && !numeric)) report.add(wrongType(path, types.join(","), type));
+    else if (!hasValidType && !(format && formatted && !numeric)) report.add(wrongType(path, types.join(","), type));
     else report.matches++;
   }
 

@@ -49,23 +49,24 @@ const padded = (text: string, width: number): string =>
 function renderTitle({ name, buffer }: NanoView, columns: number): string {
   const left = "  GNU nano 7.2";
   const right = buffer.isModified ? "Modified " : "         ";
-  const room = columns - textWidth(left) - right.length - 2;
+  const freeColumns = columns - textWidth(left) - right.length - 2;
   const title = name === "" ? "New Buffer" : name;
-  const shown = textWidth(title) > room ? `...${title.slice(-Math.max(0, room - 3))}` : title;
-  const start = Math.max(textWidth(left) + 1, Math.floor((columns - textWidth(shown)) / 2));
-  return reverseVideo(padded(padded(left, start) + shown, columns - right.length) + right);
+  const visibleTitle = textWidth(title) > freeColumns ? `...${title.slice(-Math.max(0, freeColumns - 3))}` : title;
+  const start = Math.max(textWidth(left) + 1, Math.floor((columns - textWidth(visibleTitle)) / 2));
+  return reverseVideo(padded(padded(left, start) + visibleTitle, columns - right.length) + right);
 }
 
 function renderShortcuts(question: ActivePrompt | undefined, columns: number): readonly string[] {
   const keys = Object.entries(question?.question.keys ?? {}).map(([key, meaning]): KeyHelp => [` ${key}`, meaning]);
-  const all = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
+  const shortcuts = question ? [...keys, ["^C", "Cancel"] as const] : HELP;
   const count = Math.max(1, Math.min(HELP.length / 2, Math.floor(columns / MIN_SHORTCUT_WIDTH)));
   const width = Math.floor(columns / count);
-  const shown = ([key, meaning]: KeyHelp): string => reverseVideo(key) + padded(` ${meaning}`, width - key.length);
+  const formatShortcut = ([key, meaning]: KeyHelp): string =>
+    reverseVideo(key) + padded(` ${meaning}`, width - key.length);
   return [0, 1].map((row) =>
-    all
+    shortcuts
       .filter((_, i) => i % 2 === row && i < count * 2)
-      .map(shown)
+      .map(formatShortcut)
       .join("")
       .trimEnd(),
   );
@@ -111,15 +112,15 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const before =
     question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
   const promptLine = question && `${before}${question.text.slice(question.cursor)}`;
-  const all = [
+  const screenRows = [
     renderTitle(view, columns),
     ...text,
     promptLine === undefined ? note : reverseVideo(padded(promptLine, columns)),
     ...(hasHelp ? renderShortcuts(question, columns) : []),
   ];
-  if (question) return { rows: all, cursor: [height + 1, textWidth(before ?? "")] };
+  if (question) return { rows: screenRows, cursor: [height + 1, textWidth(before ?? "")] };
   return {
-    rows: all,
+    rows: screenRows,
     cursor: [1 + cursor.line - view.top, margin + toScreenColumn(lines[cursor.line], cursor.column, tab) - from],
   };
 }

@@ -20,50 +20,50 @@ function classOf(char: string, isBig: boolean): number {
 /** Finds the end of the run of same-class characters that starts at `column`. */
 function endOfClassRun(text: string, column: number, isBig: boolean): number {
   const kind = classOf(text[column], isBig);
-  let at = column;
-  while (at < text.length && classOf(text[at], isBig) === kind) at++;
-  return at;
+  let index = column;
+  while (index < text.length && classOf(text[index], isBig) === kind) index++;
+  return index;
 }
 
 /** Finds the start of the next word, for `w`. An empty line counts as a word. */
 export function wordForward(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
-  let at =
+  let index =
     column < lines[line].length && classOf(lines[line][column], isBig) !== 0
       ? endOfClassRun(lines[line], column, isBig)
       : column;
   for (let i = line; ; i++) {
     const text = lines[i];
-    while (at < text.length && classOf(text[at], isBig) === 0) at++;
-    if (at < text.length || i + 1 === lines.length || (i > line && text === "")) return { line: i, column: at };
-    at = 0;
+    while (index < text.length && classOf(text[index], isBig) === 0) index++;
+    if (index < text.length || i + 1 === lines.length || (i > line && text === "")) return { line: i, column: index };
+    index = 0;
   }
 }
 
 export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
-  let at = column;
+  let index = column;
   for (let i = line; ; ) {
     const text = lines[i];
-    while (at > 0 && classOf(text[at - 1], isBig) === 0) at--;
-    if (at > 0) {
-      const kind = classOf(text[at - 1], isBig);
-      while (at > 0 && classOf(text[at - 1], isBig) === kind) at--;
-      return { line: i, column: at };
+    while (index > 0 && classOf(text[index - 1], isBig) === 0) index--;
+    if (index > 0) {
+      const kind = classOf(text[index - 1], isBig);
+      while (index > 0 && classOf(text[index - 1], isBig) === kind) index--;
+      return { line: i, column: index };
     }
     if (i === 0 || (i < line && text === "")) return { line: i, column: 0 };
     i--;
-    at = lines[i].length;
+    index = lines[i].length;
   }
 }
 
 /** Finds the last character of the current or next word, for `e`. */
 export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
-  let at = column + 1;
+  let index = column + 1;
   for (let i = line; ; i++) {
     const text = lines[i];
-    while (at < text.length && classOf(text[at], isBig) === 0) at++;
-    if (at < text.length) return { line: i, column: endOfClassRun(text, at, isBig) - 1 };
+    while (index < text.length && classOf(text[index], isBig) === 0) index++;
+    if (index < text.length) return { line: i, column: endOfClassRun(text, index, isBig) - 1 };
     if (i + 1 === lines.length) return { line: i, column: Math.max(0, text.length - 1) };
-    at = 0;
+    index = 0;
   }
 }
 
@@ -77,11 +77,13 @@ export function wordAround(text: string, column: number, isBig: boolean): readon
 }
 
 /** Finds the next or previous paragraph boundary, for `}` and `{`. */
-export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPosition {
-  let at = line;
-  while (at + by >= 0 && at + by < lines.length && lines[at] === "") at += by;
-  while (at + by >= 0 && at + by < lines.length && lines[at] !== "") at += by;
-  return lines[at] === "" || by < 0 ? { line: at, column: 0 } : { line: at, column: lines[at].length };
+export function paragraph(lines: TextLines, line: number, direction: 1 | -1): TextPosition {
+  let index = line;
+  while (index + direction >= 0 && index + direction < lines.length && lines[index] === "") index += direction;
+  while (index + direction >= 0 && index + direction < lines.length && lines[index] !== "") index += direction;
+  return lines[index] === "" || direction < 0
+    ? { line: index, column: 0 }
+    : { line: index, column: lines[index].length };
 }
 
 const PAIRS = "()[]{}";
@@ -91,14 +93,18 @@ export function matchingBracket(lines: TextLines, { line, column }: TextPosition
   const bracket = lines[line][column];
   const index = PAIRS.indexOf(bracket);
   if (index < 0) return undefined;
-  const by = index % 2 === 0 ? 1 : -1;
-  const other = PAIRS[index + by];
+  const direction = index % 2 === 0 ? 1 : -1;
+  const other = PAIRS[index + direction];
   let depth = 0;
-  for (let i = line; i >= 0 && i < lines.length; i += by) {
+  for (let i = line; i >= 0 && i < lines.length; i += direction) {
     const text = lines[i];
-    for (let at = i === line ? column : by > 0 ? 0 : text.length - 1; at >= 0 && at < text.length; at += by) {
-      if (text[at] === bracket) depth++;
-      else if (text[at] === other && --depth === 0) return { line: i, column: at };
+    for (
+      let index = i === line ? column : direction > 0 ? 0 : text.length - 1;
+      index >= 0 && index < text.length;
+      index += direction
+    ) {
+      if (text[index] === bracket) depth++;
+      else if (text[index] === other && --depth === 0) return { line: i, column: index };
     }
   }
   return undefined;
@@ -113,9 +119,9 @@ export function enclosingBracket(
   const close = PAIRS[PAIRS.indexOf(open) + 1];
   let depth = lines[line][column] === close ? 0 : 1;
   for (let i = line; i >= 0; i--)
-    for (let at = i === line ? column : lines[i].length - 1; at >= 0; at--) {
-      if (lines[i][at] === close) depth++;
-      else if (lines[i][at] === open && --depth === 0) return { line: i, column: at };
+    for (let index = i === line ? column : lines[i].length - 1; index >= 0; index--) {
+      if (lines[i][index] === close) depth++;
+      else if (lines[i][index] === open && --depth === 0) return { line: i, column: index };
     }
   return undefined;
 }

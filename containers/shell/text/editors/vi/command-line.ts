@@ -76,8 +76,8 @@ function* runGlobal(
   const rest = command.trim().slice(1);
   if (/^d(?:elete)?$/.test(name)) {
     const range = linesOf(vi, from, to);
-    const gone = new Set(found);
-    const kept = vi.lines.slice(from, to + 1).filter((_, i) => !gone.has(from + i));
+    const deletedLines = new Set(found);
+    const kept = vi.lines.slice(from, to + 1).filter((_, i) => !deletedLines.has(from + i));
     if (kept.length === 0) cut(vi, range, undefined);
     else vi.buffer.replace(range.from, range.to, kept.join("\n"));
     vi.cursor = vi.firstNonBlank(Math.min(found[found.length - 1] - found.length + 1, vi.lines.length - 1));

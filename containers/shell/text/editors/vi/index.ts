@@ -11,9 +11,9 @@ import { ViEditor } from "./editor.js";
 export const vi: Program = async (process) => {
   const terminal = findTerminal(process);
   if (!terminal) throw new CommandError("it needs a terminal, as `kubectl exec -it` gives one");
-  const starts = process.args.filter((arg, i) => i > 0 && /^\+/.test(arg));
+  const startCommands = process.args.filter((arg, i) => i > 0 && /^\+/.test(arg));
   const options = readOptions(
-    process.args.filter((arg) => !starts.includes(arg)),
+    process.args.filter((arg) => !startCommands.includes(arg)),
     "R,readonly n N c:,cmd u: i:,noplugin",
   );
   const [path] = options.rest;
@@ -24,7 +24,7 @@ export const vi: Program = async (process) => {
   for (const line of vimrc.split("\n"))
     if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
   if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
-  for (const start of starts) editor.command(start === "+" ? "$" : start.slice(1));
+  for (const start of startCommands) editor.command(start === "+" ? "$" : start.slice(1));
   for (const line of options.values("c")) editor.command(line);
   return runFullScreen(process, terminal, editor, false);
 };

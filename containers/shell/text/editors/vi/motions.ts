@@ -35,21 +35,21 @@ function repeated(
   return position;
 }
 
-function vertical(vi: ViSession, by: number): ViMotion | undefined {
+function vertical(vi: ViSession, delta: number): ViMotion | undefined {
   const { line } = vi.cursor;
-  if (by < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
-  const position = vi.clampToCharacter(vi.moves.to(by));
+  if (delta < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
+  const position = vi.clampToCharacter(vi.moves.to(delta));
   vi.moves.correct(position);
   return lines(position);
 }
 
 const horizontal =
-  (by: 1 | -1): MoveKey =>
+  (direction: 1 | -1): MoveKey =>
   (vi, count) => {
     const { line } = vi.cursor;
     const to = repeated(count, vi.cursor, (position) => ({
       line,
-      column: (by > 0 ? nextCharIndex : previousCharIndex)(vi.line, position.column),
+      column: (direction > 0 ? nextCharIndex : previousCharIndex)(vi.line, position.column),
     }));
     return exclusiveMotion(to);
   };
@@ -72,12 +72,12 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgai
   const { line, cursor } = vi;
   const isBack = key === "F" || key === "T";
   const isShort = key === "t" || key === "T";
-  let at = cursor.column + (isAgain && isShort && count === 1 ? (isBack ? -1 : 1) : 0);
+  let index = cursor.column + (isAgain && isShort && count === 1 ? (isBack ? -1 : 1) : 0);
   for (let i = 0; i < count; i++) {
-    at = isBack ? (at > 0 ? line.lastIndexOf(char, at - 1) : -1) : line.indexOf(char, at + 1);
-    if (at < 0) return undefined;
+    index = isBack ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
+    if (index < 0) return undefined;
   }
-  const column = !isShort ? at : isBack ? at + char.length : previousCharIndex(line, at);
+  const column = !isShort ? index : isBack ? index + char.length : previousCharIndex(line, index);
   return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 
@@ -91,8 +91,8 @@ function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolea
 function toMatchingBracket(vi: ViSession, count: number | undefined): ViMotion | undefined {
   if (count !== undefined) return toLine(vi, Math.ceil((count * vi.lines.length) / 100) - 1);
   const { line, column } = vi.cursor;
-  const at = vi.line.slice(column).search(/[()[\]{}]/);
-  const found = at < 0 ? undefined : matchingBracket(vi.lines, { line, column: column + at });
+  const index = vi.line.slice(column).search(/[()[\]{}]/);
+  const found = index < 0 ? undefined : matchingBracket(vi.lines, { line, column: column + index });
   return found && inclusiveMotion(found);
 }
 

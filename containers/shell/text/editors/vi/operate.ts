@@ -9,7 +9,7 @@ export function* operate(
   key: string,
   range: ViRange,
   register: string | undefined,
-  times = 1,
+  count = 1,
 ): ViSteps<boolean> {
   if (key === "y") {
     yank(vi, range, register);
@@ -18,7 +18,7 @@ export function* operate(
     return false;
   }
   if (key === "d") cut(vi, range, register);
-  else if (key === ">" || key === "<") shift(vi, range, key === ">" ? times : -times);
+  else if (key === ">" || key === "<") shift(vi, range, key === ">" ? count : -count);
   else if (key.startsWith("g")) recase(vi, range, key.slice(1));
   else {
     yank(vi, range, register);

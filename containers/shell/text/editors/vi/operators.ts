@@ -58,29 +58,33 @@ export function cut(vi: ViSession, range: ViRange, register: string | undefined)
 }
 
 /** Indents or outdents lines, for `>` and `<`. */
-export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
+export function shift(vi: ViSession, { from, to }: ViRange, delta: number): void {
   const { tabstop, expandtab } = vi.settings;
   for (let line = from.line; line <= to.line; line++) {
     const text = vi.lines[line];
     const [blanks] = /^[ \t]*/.exec(text) ?? [""];
     let width = 0;
     for (const char of blanks) width += char === "\t" ? tabstop - (width % tabstop) : 1;
-    const next = Math.max(0, width + by * shiftOf(vi.settings));
+    const next = Math.max(0, width + delta * shiftOf(vi.settings));
     const indent = expandtab ? " ".repeat(next) : "\t".repeat(Math.floor(next / tabstop)) + " ".repeat(next % tabstop);
     if (text !== "") vi.buffer.replace({ line, column: 0 }, { line, column: blanks.length }, indent);
   }
   vi.cursor = vi.firstNonBlank(from.line);
   const count = to.line - from.line + 1;
-  if (count > 2) vi.message = `${count} lines ${by > 0 ? ">" : "<"}ed 1 time`;
+  if (count > 2) vi.message = `${count} lines ${delta > 0 ? ">" : "<"}ed 1 time`;
 }
 
 const toggleCase = (text: string): string =>
   text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
 
 /** Changes the case of a range, for `g~`, `gu` and `gU`. */
-export function recase(vi: ViSession, { from, to }: ViRange, how: string): void {
+export function recase(vi: ViSession, { from, to }: ViRange, caseOperator: string): void {
   const text = vi.buffer.text(from, to);
-  vi.buffer.replace(from, to, how === "u" ? text.toLowerCase() : how === "U" ? text.toUpperCase() : toggleCase(text));
+  vi.buffer.replace(
+    from,
+    to,
+    caseOperator === "u" ? text.toLowerCase() : caseOperator === "U" ? text.toUpperCase() : toggleCase(text),
+  );
   vi.cursor = vi.clampToCharacter(from);
 }
 

@@ -87,10 +87,12 @@ export class ViSession {
   }
 
   firstNonBlank(line: number): TextPosition {
-    const at = Math.max(0, Math.min(line, this.lines.length - 1));
-    const text = this.lines[at];
+    const clampedLine = Math.max(0, Math.min(line, this.lines.length - 1));
+    const text = this.lines[clampedLine];
     const column = text.search(/[^ \t]/);
-    return column < 0 ? this.clampToCharacter({ line: at, column: text.length }) : { line: at, column };
+    return column < 0
+      ? this.clampToCharacter({ line: clampedLine, column: text.length })
+      : { line: clampedLine, column };
   }
 
   /** Records the position before a jump, for `''`. */

@@ -56,8 +56,8 @@ const fullName = (name: string): string => {
 
 /** Applies one argument of `:set`. Returns the message to show, if any. */
 export function setOption(settings: ViSettings, word: string): string {
-  const [, written = "", sign = "", value] = /^([a-zA-Z_]+)(?:([!?])|[=:](.*))?$/.exec(word) ?? [];
-  const name = fullName(written);
+  const [, typedName = "", sign = "", value] = /^([a-zA-Z_]+)(?:([!?])|[=:](.*))?$/.exec(word) ?? [];
+  const name = fullName(typedName);
   if (isSize(settings, name)) {
     if (value === undefined) return `  ${name}=${settings[name]}`;
     if (!/^\d{1,3}$/.test(value) || (name === "tabstop" && Number(value) === 0))
@@ -65,9 +65,9 @@ export function setOption(settings: ViSettings, word: string): string {
     settings[name] = Number(value);
     return "";
   }
-  const [, prefix = "", rest = ""] = isFlag(settings, name) ? [] : (/^(no|inv)(.+)$/.exec(written) ?? []);
+  const [, prefix = "", rest = ""] = isFlag(settings, name) ? [] : (/^(no|inv)(.+)$/.exec(typedName) ?? []);
   const flag = prefix === "" ? name : fullName(rest);
-  if (!isFlag(settings, flag)) return IGNORED.test(written) ? "" : `E518: Unknown option: ${word}`;
+  if (!isFlag(settings, flag)) return IGNORED.test(typedName) ? "" : `E518: Unknown option: ${word}`;
   if (sign === "?") return `${settings[flag] ? "  " : "no"}${flag}`;
   settings[flag] = sign === "!" || prefix === "inv" ? !settings[flag] : prefix === "";
   return "";

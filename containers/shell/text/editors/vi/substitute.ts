@@ -26,8 +26,8 @@ function readSubstitution(
     if (!before) throw new ViError("E35: No previous regular expression");
     return { substitution: before, flags: text };
   }
-  const plain = source.replaceAll(`\\${delimiter}`, delimiter);
-  const pattern = plain === "" ? (vi.search?.text ?? "") : plain;
+  const unescaped = source.replaceAll(`\\${delimiter}`, delimiter);
+  const pattern = unescaped === "" ? (vi.search?.text ?? "") : unescaped;
   if (pattern === "") throw new ViError("E35: No previous regular expression");
   const regex = viRegex(vi, flags.includes("i") ? `\\c${pattern}` : flags.includes("I") ? `\\C${pattern}` : pattern);
   // In a Vim replacement, a newline is written \r (\n means NUL). Convert it to sed's syntax.
@@ -45,9 +45,9 @@ function* substituteWithConfirm(
   isGlobal: boolean,
 ): ViSteps<number | undefined> {
   let count = 0;
-  for (let at = 0; ; ) {
+  for (let index = 0; ; ) {
     const text = toRegexText(vi.lines[line]);
-    const match = regex.find(text, at);
+    const match = regex.find(text, index);
     if (!match) return count;
     vi.cursor = { line, column: fromRegexText(text.slice(0, match.start)).length };
     vi.message = "replace (y/n/q)?";
@@ -65,7 +65,7 @@ function* substituteWithConfirm(
       );
       count++;
     }
-    at = match.end + (replaced ? replaced.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
+    index = match.end + (replaced ? replaced.text.length - rest.length : 0) + (match.end === match.start ? 1 : 0);
     if (!isGlobal) return count;
   }
 }
