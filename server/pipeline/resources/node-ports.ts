@@ -21,11 +21,11 @@ export function staticBand([first, last]: PortRange): number {
 const DRY_RUN_PORT = 32768;
 
 /**
- * Allocates a Service's node ports in one write. `taken` includes the Service's existing ports, which are released only
+ * Allocates a Service's node ports in one write. `allocated` includes the Service's existing ports, which are released only
  * after the write. A dry run returns placeholder ports without checking the range.
  */
 export class PortOperation {
-  private readonly taken: Set<number>;
+  private readonly allocated: Set<number>;
   private readonly allocated = new Set<number>();
   private dryRunPort = DRY_RUN_PORT;
 
@@ -35,7 +35,7 @@ export class PortOperation {
     private readonly random: () => number,
     private readonly dryRun: boolean,
   ) {
-    this.taken = new Set(allocated);
+    this.allocated = new Set(allocated);
   }
 
   /** Allocates this port; returns the error if that is not possible. */
@@ -44,7 +44,7 @@ export class PortOperation {
     const outside = port < first || port > last;
     if (outside && !this.dryRun)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
-    if ((!outside && this.taken.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
+    if ((!outside && this.allocated.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
     this.reserve(port);
     return undefined;
   }
@@ -61,7 +61,7 @@ export class PortOperation {
     const start = Math.floor(this.random() * size);
     for (let i = 0; i < size; i++) {
       const port = base + ((start + i) % size);
-      if (this.taken.has(port) || this.allocated.has(port)) continue;
+      if (this.allocated.has(port) || this.allocated.has(port)) continue;
       return this.reserve(port);
     }
     return undefined;

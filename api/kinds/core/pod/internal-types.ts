@@ -86,7 +86,9 @@ export function internalFields(type: string, release?: Release): readonly Intern
     return fields
       .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))
       .map(({ go, name, type: ref, pointer }) =>
-        name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: toTypeCode(ref, pointer) },
+        name === "metadata"
+          ? { goName: "~", json: "", type: "" }
+          : { goName: go, json: name, type: toTypeCode(ref, pointer) },
       );
   }
   return different.split(" ").map((part) => {
