@@ -21,21 +21,21 @@ export function staticBand([first, last]: PortRange): number {
 const DRY_RUN_PORT = 32768;
 
 /**
- * Allocates a Service's node ports in one write. `allocated` includes the Service's existing ports, which are released only
+ * Allocates a Service's node ports in one write. `taken` includes the Service's existing ports, which are released only
  * after the write. A dry run returns placeholder ports without checking the range.
  */
 export class PortOperation {
-  private readonly allocated: Set<number>;
+  private readonly taken: Set<number>;
   private readonly allocated = new Set<number>();
   private dryRunPort = DRY_RUN_PORT;
 
   constructor(
     private readonly range: PortRange,
-    allocated: Iterable<number>,
+    taken: Iterable<number>,
     private readonly random: () => number,
     private readonly dryRun: boolean,
   ) {
-    this.allocated = new Set(allocated);
+    this.taken = new Set(taken);
   }
 
   /** Allocates this port; returns the error if that is not possible. */
@@ -44,8 +44,8 @@ export class PortOperation {
     const outside = port < first || port > last;
     if (outside && !this.dryRun)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
-    if ((!outside && this.allocated.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
-    this.reserve(port);
+    if ((!outside && this.taken.has(port)) || this.allocated.has(port)) return "provided port is already allocated";
+    this.take(port);
     return undefined;
   }
 
@@ -61,8 +61,8 @@ export class PortOperation {
     const start = Math.floor(this.random() * size);
     for (let i = 0; i < size; i++) {
       const port = base + ((start + i) % size);
-      if (this.allocated.has(port) || this.allocated.has(port)) continue;
-      return this.reserve(port);
+      if (this.taken.has(port) || this.allocated.has(port)) continue;
+      return this.take(port);
     }
     return undefined;
   }
@@ -70,10 +70,10 @@ export class PortOperation {
   private allocateDryRun(): number {
     const latest = this.allocated.size > 0 ? this.dryRunPort : DRY_RUN_PORT;
     for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
-    return this.reserve(latest + 1);
+    return this.take(latest + 1);
   }
 
-  private reserve(port: number): number {
+  private take(port: number): number {
     this.dryRunPort = Math.max(this.allocated.size > 0 ? this.dryRunPort : 0, port);
     this.allocated.add(port);
     return port;
