@@ -17,6 +17,8 @@ export const SYSTEM_TESTS = [
   // labs, classes and browsers
   "test/labs/engine/labs.test.ts",
   "test/labs/engine/exam.test.ts",
+  "test/labs/play.test.ts",
+  "test/cli/class.test.ts",
   "test/labs/class/board.test.ts",
   "test/labs/class/class.test.ts",
   "test/labs/class/sandbox.test.ts",

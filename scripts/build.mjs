@@ -91,16 +91,20 @@ await build({
   banner: { js: `${EXPORT_FACTORY}(function (module, require, __moduleUrl, __import) {` },
   footer: { js: "});" },
   supported: { "dynamic-import": false },
-  plugins: [...realTime.plugins, redirect(/^@sqlite\.org\/sqlite-wasm$/, { path: "./sqlite3.cjs", external: true })],
+  plugins: [
+    ...realTime.plugins,
+    redirect(/^@sqlite\.org\/sqlite-wasm$/, { path: "./sqlite3.cjs", external: true }),
+    redirect(/^markdown-it$/, { path: "./markdown-it.cjs", external: true }),
+  ],
 });
 // V8 needs half the memory for an ASCII script. esbuild escapes other characters, except in regular expressions.
 const product = `${outdir}/bundle/mockube.cjs`;
 const escapeCodeUnit = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 writeFileSync(product, readFileSync(product, "utf8").replace(/[\u0080-\uffff]/g, escapeCodeUnit));
-// SQLite for simulated databases is in files of its own, which only a cluster that runs SQL reads.
+// SQLite for simulated databases and the Markdown parser for labs are in files of their own, which are read on demand.
 await build({
   ...cjs,
-  entryPoints: { "bundle/sqlite3": "@sqlite.org/sqlite-wasm" },
+  entryPoints: { "bundle/sqlite3": "@sqlite.org/sqlite-wasm", "bundle/markdown-it": "markdown-it" },
   // an import takes `module.exports` as the default export
   footer: { js: "module.exports = module.exports.default;" },
 });

@@ -8,16 +8,15 @@ import { readUserFile } from "../../cluster/options/text-file.js";
 import { externalAddresses, isLocal, resolveClassAddress } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";
 import { type Handouts, table, writeHandouts } from "../../labs/class/handouts.js";
+import { assertClassFits } from "../../labs/class/limits.js";
 import { decodeList } from "../../labs/class/list/encoding.js";
 import { readClassList } from "../../labs/class/list/index.js";
 import { numberedNames } from "../../labs/class/names.js";
-import { sandboxFor } from "../../labs/class/sandbox/index.js";
-import type { OpenSandbox } from "../../labs/class/terminal/laptop.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
-import { findProgram } from "../find-program.js";
 import { dim, print, printStderr, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";
+import { localSandbox } from "./sandbox.js";
 
 export interface ClassFlags {
   readonly learners?: number;
@@ -34,9 +33,12 @@ export interface ClassFlags {
   readonly pace: NonNullable<ClusterOptions["pace"]>;
 }
 
+const INTERRUPTED_EXIT_CODE = 130;
+
 async function readNamesFile(file: string, columns: readonly string[] | undefined): Promise<readonly string[]> {
   const { text, guessed } = decodeList(await readUserFile(file), file);
   const { names, headings } = readClassList(text, file, columns);
+  assertClassFits(names.length);
   const details = [...(headings.length > 0 ? [`column ${headings.join(" + ")}`] : []), ...(guessed ? [guessed] : [])];
   const source = details.length > 0 ? `${file} (${details.join(", ")})` : file;
   printStderr(`Read ${names.length} ${names.length === 1 ? "name" : "names"} from ${source}: ${names.join("; ")}`);
@@ -51,6 +53,7 @@ async function resolveNames({
 }: ClassFlags): Promise<readonly string[] | undefined> {
   if (namesFile !== undefined) return readNamesFile(namesFile, namesColumn);
   if (namesColumn !== undefined) throw new UserError("--names-column requires --names-file");
+  if (names) assertClassFits(names.length);
   return names ?? (learners === undefined ? undefined : numberedNames(learners));
 }
 
@@ -58,6 +61,11 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   requirePosixShell("mockube class");
   const startedAt = performance.now();
   const signalled = untilSignal();
+  let isStarting = true;
+  // Nobody is working yet, and the next start repairs half-started clusters, so there is nothing to wait for.
+  void signalled.then(() => {
+    if (isStarting) process.exit(INTERRUPTED_EXIT_CODE);
+  });
   const folder = path.resolve(flags.state);
   const address = resolveClassAddress(flags.host);
   const { lab, again, port, language, isLanguageSet, pace } = flags;
@@ -70,6 +78,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     ...{ folder, address, names, lab, again, port, language, isLanguageSet, pace, onProgress },
     ...(typeof sandbox === "string" ? {} : { sandbox }),
   }).finally(() => progress.fail());
+  isStarting = false;
   try {
     const handouts = await writeHandouts(folder, labClass.learners);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
@@ -85,12 +94,6 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   } finally {
     await labClass.stop();
   }
-}
-
-/** Returns a sandbox factory for the local kubectl, or the reason why sandboxes are unavailable. */
-async function localSandbox(): Promise<OpenSandbox | string> {
-  const kubectl = await findProgram("kubectl");
-  return kubectl === undefined ? "kubectl is not installed on this machine" : sandboxFor(kubectl);
 }
 
 const suggestHostFlags = (): string =>

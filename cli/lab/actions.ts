@@ -6,6 +6,7 @@ import {
   checkStep,
   finishExam,
   goTo,
+  hasPassedAll,
   isAtEnd,
   labAfter,
   loadSession,
@@ -16,15 +17,15 @@ import {
   solveStep,
 } from "../../labs/engine/course.js";
 import { isDone } from "../../labs/engine/done.js";
-import { builtInLabs, findLab, inLanguage, textsAt } from "../../labs/engine/format.js";
+import { describeFailures } from "../../labs/engine/evidence.js";
+import { builtInLabs, inLanguage, textsAt } from "../../labs/engine/format.js";
 import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
-import { playAll } from "../../labs/engine/play.js";
-import { explainFailure, type LabSession, stepAt } from "../../labs/engine/steps.js";
-import { requirePosixShell } from "../../testing/process/posix-shell.js";
-import { bold, linesOf, print, printJson } from "../print.js";
+import { type LabSession, stepAt } from "../../labs/engine/steps.js";
+import { bold, print, printJson } from "../print.js";
 import { resolveKubeconfig, type TargetFlags } from "../target.js";
-import { codeText, failureText, formatLabTable, lastTaskText, renderMarkdown, resultText, stepText } from "./text.js";
+import { codeText, renderMarkdown } from "./markdown.js";
+import { failureText, formatLabTable, lastTaskText, recapText, resultText, stepText } from "./text.js";
 
 export { startLab } from "./start.js";
 
@@ -54,15 +55,17 @@ export async function connectToLab(flags: TargetFlags, command: Command): Promis
  */
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
-  for (const failure of failures)
-    print(...failureText(failure, textsAt(session.lab, session.progress), await explainFailure(session, failure)));
+  for (const message of await describeFailures(session, failures)) print(...failureText(message));
   if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
   print(...whyText(session));
 }
 
 export async function check(session: LabSession): Promise<void> {
   await requireStepDone(session);
-  print(...renderMarkdown(`✓ ${phrasesFor(session.progress).goOn}`));
+  const { lab, progress } = session;
+  const isLastStep = !lab.exam && progress.step === lab.steps.length - 1;
+  if (isLastStep) print(`✓ ${phrasesFor(progress).done}`, ...recapText(lab, progress, await labAfter(lab)));
+  else print(...renderMarkdown(`✓ ${phrasesFor(progress).goOn}`));
 }
 
 /** Formats the explanation of the current step's solution. */
@@ -91,7 +94,7 @@ async function solve(session: LabSession): Promise<LabSession> {
 export async function next(session: LabSession, { anyway }: { readonly anyway?: boolean }): Promise<void> {
   const { lab, progress } = session;
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
-  if (lab.exam || !stepAt(session)) return show(await nextStep(session));
+  if (lab.exam || hasPassedAll(session)) return show(await nextStep(session));
   const done = anyway ? await solve(session) : session;
   if (!anyway) await requireStepDone(session);
   print(`✓ ${phrasesFor(progress).done}`);
@@ -123,19 +126,4 @@ export async function newLab(folder: string): Promise<void> {
   print(
     `Created a starter lab in ${folder}. Edit it, then run \`mockube lab test ${folder}\` and \`mockube lab start ${folder}\``,
   );
-}
-
-export async function testLabs(names: readonly string[], isQuick: boolean): Promise<void> {
-  requirePosixShell("mockube lab test");
-  const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await builtInLabs();
-  let failed = 0;
-  for (const [i, result] of playAll(labs, { isQuick }).entries()) {
-    const problems = await result;
-    failed += Number(problems.length > 0);
-    print(
-      `${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`,
-      ...problems.flatMap((problem) => linesOf(problem).map((line) => `    ${line}`)),
-    );
-  }
-  if (failed > 0) throw new UserError(`${failed} of ${labs.length} labs failed`);
 }

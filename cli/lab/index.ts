@@ -3,6 +3,7 @@ import { integerParser } from "../flags.js";
 import { languageOption } from "../language.js";
 import { addTargetFlags, type ListFlags, type TargetFlags } from "../target.js";
 import type { StartFlags } from "./start.js";
+import type { LabTestFlags } from "./test.js";
 
 const loadActions = () => import("./actions.js");
 
@@ -73,13 +74,12 @@ export function labCommand(): Command {
       .action(async (folder: string) => (await loadActions()).newLab(folder)),
     new Command("test")
       .description(
-        "for authors: run every step of labs. Each check must fail before the solution and after near misses, and pass after correct answers",
+        "for authors: run every step of labs, alone and as in a class. Each check must fail before the solution and after near misses, and pass after correct answers",
       )
       .argument("[lab...]", "lab names or folders (default: all built-in labs)")
-      .option("--solutions", "test only the solutions, not alternative answers or near misses")
-      .action(async (names: string[], { solutions }: { readonly solutions?: boolean }) =>
-        (await loadActions()).testLabs(names, solutions === true),
-      ),
+      .option("--solutions", "test only the solutions, not alternative answers, near misses or half-finished steps")
+      .option("--no-class", "do not test under the conditions of a class")
+      .action(async (names: string[], flags: LabTestFlags) => (await import("./test.js")).testLabs(names, flags)),
   ];
   for (const subcommand of all) command.addCommand(subcommand);
   return command.addHelpText("after", EXAMPLES);

@@ -1,4 +1,4 @@
-import { labAfter } from "../../labs/engine/course.js";
+import { hasPassedAll, labAfter } from "../../labs/engine/course.js";
 import { computeExamResult } from "../../labs/engine/exam.js";
 import { inLanguage, type Lab } from "../../labs/engine/format.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
@@ -8,14 +8,15 @@ import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { runInTerminal } from "../exec.js";
 import { findProgram } from "../find-program.js";
 import { print, warn } from "../print.js";
-import { renderMarkdown, resultText, stepText } from "./text.js";
+import { renderMarkdown } from "./markdown.js";
+import { recapText, resultText, stepText } from "./text.js";
 
 export type StartFlags = Omit<LabOptions, "executable">;
 
 /** Returns the current step, the closing text after the last step, or the result of an exam. */
 async function progressText(lab: Lab, progress: Progress): Promise<readonly string[]> {
   if (progress.score) return resultText(lab, progress, computeExamResult(lab, progress));
-  return stepText(lab, progress, lab.steps[progress.step] ? undefined : await labAfter(lab));
+  return hasPassedAll({ lab, progress }) ? recapText(lab, progress, await labAfter(lab)) : stepText(lab, progress);
 }
 
 /** Runs a lab until the learner's shell, or `command` if it is not empty, exits. */

@@ -1,59 +1,37 @@
 /** Formats labs for the terminal. */
 
-import type { CheckFailure } from "../../labs/engine/check.js";
 import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
 import { inLanguage, type Lab, labReference, textsAt } from "../../labs/engine/format.js";
 import { type LabPhrases, phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
-import type { StepTexts } from "../../labs/engine/texts.js";
+import type { CheckMessage } from "../../ui/lab/state.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
-import { wrap } from "./wrap.js";
-
-/** Returns the wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
-const wrapWidth = (): number =>
-  process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
-
-/** Formats Markdown for a terminal: headings stand out, and commands can be copied. */
-export function renderMarkdown(markdown: string): readonly string[] {
-  const lines = linesOf(markdown.replaceAll("\t", "    "));
-  let indent: string | undefined;
-  return lines.flatMap((line, i) => {
-    if (line.startsWith("```")) {
-      const code = lines.slice(i + 1, lines.indexOf("```", i + 1));
-      // indenting would change the meaning of a here-document or YAML
-      const isExact = code.some((text) => text.startsWith(" ") || text.includes("<<"));
-      indent = indent === undefined ? (isExact ? "" : "    ") : undefined;
-      return [];
-    }
-    if (indent !== undefined) return [indent + cyan(line)];
-    return wrap(line, wrapWidth()).map((text) =>
-      text.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)),
-    );
-  });
-}
+import { renderMarkdown } from "./markdown.js";
 
 const COMMANDS = "mockube lab check | hint | solution | next | reset";
 const IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
 const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
 
-/** Formats commands as a Markdown code block for the terminal. */
-export const codeText = (commands: string): readonly string[] => renderMarkdown(`\`\`\`\n${commands}\n\`\`\``);
+/** Formats the end of a finished lab: its steps, and what to do next. `after` is the next lab. */
+export function recapText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
+  const phrases = phrasesFor(progress);
+  const { title, steps } = inLanguage(lab, progress.language);
+  const next = after ? renderMarkdown(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
+  return [
+    "",
+    `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
+    ...steps.map((step, i) => `  ${i + 1}. ${step.title}`),
+    "",
+    ...next,
+    ...renderMarkdown(phrases.again(labReference(lab))),
+  ];
+}
 
 /** Formats the current step. `after` is the next lab, which is suggested after the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
-  if (!texts) {
-    const { title } = inLanguage(lab, progress.language);
-    const next = after ? renderMarkdown(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
-    return [
-      "",
-      `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
-      "",
-      ...next,
-      ...renderMarkdown(phrases.again(labReference(lab))),
-    ];
-  }
+  if (!texts) return recapText(lab, progress, after);
   const isFinished = progress.finished > 0;
   const time = lab.exam ? `, ${isFinished ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
   const commands = lab.exam ? (isFinished ? AFTER_EXAM : IN_EXAM) : COMMANDS;
@@ -76,13 +54,9 @@ export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   );
 }
 
-/** Describes why a step's check failed, with the cluster's explanation. */
-export function failureText(
-  { check, found }: CheckFailure,
-  texts: StepTexts | undefined,
-  why: string | undefined,
-): readonly string[] {
-  const [first = "", ...rest] = renderMarkdown(texts?.missing.get(check.name) ?? check.name);
+/** Formats a failed check's message and evidence. */
+export function failureText({ text, found, why }: CheckMessage): readonly string[] {
+  const [first = "", ...rest] = renderMarkdown(text);
   const details = [found, why].flatMap((detail) => (detail ? linesOf(detail) : []));
   return [`${red("✗")} ${first}`, ...rest, ...details.map((line) => `    ${dim(line)}`)];
 }

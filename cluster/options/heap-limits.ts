@@ -13,7 +13,7 @@ function readHeapSize(): number {
   return Math.min(megabytes * MIB || Number.POSITIVE_INFINITY, getHeapStatistics().heap_size_limit);
 }
 
-const HEAP_SIZE = readHeapSize();
+export const HEAP_SIZE = readHeapSize();
 
 /** The heap space reserved for serving requests, deleting pods and restarting. */
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);

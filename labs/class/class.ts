@@ -14,6 +14,7 @@ import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
 import { deriveJoinCodes } from "./codes.js";
 import { type ClassRound, enroll, type LearnerAccess } from "./enrollment.js";
+import { createCheckLimiter } from "./limits.js";
 import { assignLearnerIds, type LearnerName } from "./names.js";
 import { assignPorts } from "./ports.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
@@ -58,8 +59,8 @@ export interface LabClass {
   stop(): Promise<void>;
 }
 
-/** Keeps the server responsive when a whole class presses Check. */
-const MAX_CONCURRENT_CHECKS = 2;
+/** Starting all clusters at once would block the event loop, and with it Ctrl-C. */
+const MAX_CONCURRENT_STARTS = 16;
 /**
  * Setups may run with more concurrency than checks, because they mostly wait for pods and no learner is working yet.
  */
@@ -101,13 +102,16 @@ export async function openClass({
   const ports = await assignPorts(all, port, roster, address.listen);
 
   const homes = path.join(folder, "homes");
-  const [schedule, preparing] = [createLimiter(MAX_CONCURRENT_CHECKS), createLimiter(MAX_CONCURRENT_SETUPS)];
+  const [schedule, preparing] = [createCheckLimiter(), createLimiter(MAX_CONCURRENT_SETUPS)];
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
     lesson: { lab, language, isLanguageSet, schedule, preparing },
     laptops: sandbox && createLaptops(homes, sandbox),
   });
   const first = roundFor(lab, (roster?.round ?? 0) + (again ? 1 : 0));
+  // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
+  if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: first.number });
+  const starting = createLimiter(MAX_CONCURRENT_STARTS);
   let ready = 0;
   let pages: PageServer | undefined;
   const url = (): string => `http://${urlHost(address.host)}:${pages?.port}/`;
@@ -117,7 +121,7 @@ export async function openClass({
       const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homes, learner.id) };
       const seat = { learner, ...folders, address, port: ports.clusters[i] ?? 0, pace, link };
       const enrollment = await enroll(seat, first.number);
-      await enrollment.join(first, again);
+      await starting(() => enrollment.join(first, again));
       if (!enrollment.error) onProgress?.(++ready, all.length);
       return enrollment;
     }),

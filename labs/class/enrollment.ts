@@ -59,11 +59,16 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let endTransition = (): void => {};
 
   async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
-    if (again || notebook.now.round < number) {
+    const { round, lab, hasCome, isPreparing } = notebook.now;
+    // After an interrupted start, the cluster may be half prepared, or prepared for another lab.
+    const isForOtherLab = round === number && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
+    if (again || round < number || isPreparing || isForOtherLab) {
       await clearClusterState(folder, (name) => name !== NOTES);
       await rm(home, { recursive: true, force: true });
       // Record the round last, so that after a crash the next start repeats the deletion.
-      await notebook.save((notes, now) => recordRound(notes, number, now));
+      await notebook.save((notes, now) =>
+        recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, number, now),
+      );
     }
     return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });
   }
@@ -128,10 +133,11 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         const idle = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
         return { ...learner, ...idle, ...(error ? { error: describeError(error) } : { isStarting: true }) };
       }
-      const { step, missing, vain, hasCome, exam, since } = notebook.now;
+      const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.now;
       return {
         ...learner,
         step,
+        passedSteps,
         missing,
         vain,
         hasCome,

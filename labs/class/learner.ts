@@ -9,14 +9,15 @@ import type { Kit } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
 import { createClusterSite, pageToken } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
-import { finishExam, restartStep } from "../engine/course.js";
-import { type Progress, parseStep } from "../engine/progress.js";
+import { finishExam, recordPass, restartStep } from "../engine/course.js";
+import { parseStep, type StepProgress } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";
 import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
+import { LEARNER_LIMITS } from "./limits.js";
 import type { LearnerName } from "./names.js";
-import { type Notebook, recordCheck, recordExam, recordStep } from "./notes.js";
+import { type Notebook, recordCheck, recordExam, recordPassedSteps, recordStep } from "./notes.js";
 import { recordingExam, recordingHelp, recordingLanguage } from "./recording.js";
 import { withTeacherHints } from "./teacher-hints.js";
 import type { Laptops } from "./terminal/laptops.js";
@@ -55,19 +56,11 @@ export interface LearnerSeat {
   link(token: string): string | undefined;
 }
 
-/**
- * Per-learner resource limits. They are low because all learners share one heap, and may all make the same mistake at
- * once.
- */
-const LEARNER_LIMITS = { maxPods: 1000, programMemory: 32 * 1024 * 1024 };
-
 export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   const { folder, address, port, pace, link } = seat;
   let token = "";
   const cluster = await startCluster({
     ...{ state: folder, host: address.listen, san: [address.host], port, pace },
-    // A learner administers the cluster, but must not reach this machine's network or files.
-    outside: false,
     environment: "kind",
     ...LEARNER_LIMITS,
     shortestStopMs: SHORTEST_STOP_MS,
@@ -91,21 +84,28 @@ async function withLab(
   let { language } = lesson;
   const files = path.join(lesson.lab.folder, "files");
   const laptop = laptops?.open({ learner, cluster, files, language: () => language });
-  const session = await openLesson(cluster, folder, lesson, laptop?.run);
+  const session = await openLesson(cluster, folder, lesson, {
+    home: laptop?.home,
+    onPrepare: () => notebook.save((notes) => ({ ...notes, isPreparing: true })),
+  });
   const { name, steps, exam } = lesson.lab;
   const lab = { name, steps: steps.length, isExam: exam !== undefined };
-  await notebook.save((notes) => ({ ...notes, lab, round }));
+  await notebook.save((notes) => ({ ...notes, lab, round, isPreparing: undefined }));
   async function finish(): Promise<void> {
     if (!exam) return;
     const result = await finishExam(await session());
     await notebook.change((notes) => recordExam(notes, result));
   }
+  const resumed = await session();
   // earlier releases kept the result of an exam only in the cluster
-  if (exam && (await session()).progress.score) await finish();
-  const noteStep = ({ step, begun }: Pick<Progress, "step" | "begun">): void =>
-    void notebook.change((notes, now) =>
-      recordStep(notes, { step: clampCount(step, lesson.lab.steps.length), begun: clampCount(begun) }, now),
-    );
+  if (exam && resumed.progress.score) await finish();
+  // and a passed check only in the notes
+  if ((notebook.now.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
+  const noteStep = ({ step, passedSteps, begun }: StepProgress): void =>
+    void notebook.change((notes, now) => {
+      const atStep = recordStep(notes, { step: clampCount(step, steps.length), begun: clampCount(begun) }, now);
+      return recordPassedSteps(atStep, clampCount(passedSteps, steps.length));
+    });
   const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
     const found = parseStep(object);
     if (found) noteStep(found);

@@ -33,6 +33,11 @@ export interface Lesson {
 export const clampCount = (value: number, max = Number.MAX_SAFE_INTEGER): number =>
   Math.min(Math.max(Math.trunc(value) || 0, 0), max);
 
+interface LessonHooks extends Pick<LabSession, "home"> {
+  /** Called before the setup commands of the first step run. */
+  onPrepare(): Promise<void>;
+}
+
 /**
  * Starts the lab if needed, and returns a function that loads the session. Only numbers are read from the stored
  * progress. Otherwise a learner could store another lab there, whose commands would run on this machine.
@@ -41,7 +46,7 @@ export async function openLesson(
   cluster: Cluster,
   folder: string,
   { lab, language, schedule, preparing }: Lesson,
-  runAtHome: LabSession["runAtHome"],
+  { home, onPrepare }: LessonHooks,
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
   const files = path.join(folder, "files");
@@ -50,11 +55,12 @@ export async function openLesson(
     api,
     lab,
     desk: { folder: files, env: environmentFor(cluster, kubeconfig), schedule },
-    ...(runAtHome ? { runAtHome } : {}),
+    home,
     progress: firstStep(lab, files, language),
   };
   const savedProgress = await loadProgress(api).catch(() => undefined);
   if (!savedProgress) {
+    if (lab.steps[0].before) await onPrepare();
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
     await beginStep({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
@@ -62,10 +68,11 @@ export async function openLesson(
   const progressSaved = keepProgress(cluster, api);
   return async () => {
     await progressSaved();
-    const { step, prepared, begun, hints, started, finished, score } = await loadProgress(api);
+    const { step, passedSteps, prepared, begun, hints, started, finished, score } = await loadProgress(api);
     const progress: Progress = {
       ...fresh.progress,
       step: clampCount(step, lab.steps.length),
+      passedSteps: clampCount(passedSteps, lab.steps.length),
       prepared: prepared.slice(0, lab.steps.length).map((index) => clampCount(index, lab.steps.length)),
       begun: clampCount(begun),
       hints: clampCount(hints),

@@ -14,7 +14,7 @@ interface HelpUsed {
 }
 
 /** What a learner has achieved in one lab. */
-export interface LabRecord extends Pick<LearnerRow, "step" | "hasCome" | "exam"> {
+export interface LabRecord extends Pick<LearnerRow, "step" | "passedSteps" | "hasCome" | "exam"> {
   readonly lab: { readonly name: string; readonly steps: number; readonly isExam: boolean };
   /** Each hint and solution that the learner has opened, once. */
   readonly help: readonly HelpUsed[];
@@ -29,6 +29,8 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly since: number;
   /** The round of the class that the learner's cluster and files belong to; see `Roster`. */
   readonly round: number;
+  /** Set while the first step's setup runs. If it is still set at a start, the setup was interrupted or failed. */
+  readonly isPreparing?: boolean;
   readonly earlier: readonly LabRecord[];
 }
 
@@ -38,8 +40,16 @@ export const emptyNotes = (round: number, now: number): LearnerNotes => ({
 });
 
 /** Returns the earlier labs, and then the current one. */
-export const recordsOf = ({ earlier, lab, step, hasCome, help, exam }: LearnerNotes): readonly LabRecord[] =>
-  lab ? [...earlier, { lab, step, hasCome, help, exam }] : earlier;
+export const recordsOf = ({
+  earlier,
+  lab,
+  step,
+  passedSteps,
+  hasCome,
+  help,
+  exam,
+}: LearnerNotes): readonly LabRecord[] =>
+  lab ? [...earlier, { lab, step, passedSteps, hasCome, help, exam }] : earlier;
 
 export function countHelp({ help }: Pick<LabRecord, "help">): Pick<LearnerRow, "hints" | "solutions"> {
   const hints = help.filter(({ hint }) => hint !== undefined).length;
@@ -55,6 +65,10 @@ export const recordRound = (notes: LearnerNotes, round: number, now: number): Le
 /** Records that the learner has opened the page. */
 export const recordVisit = (notes: LearnerNotes, now: number): LearnerNotes =>
   notes.hasCome ? notes : { ...notes, hasCome: true, since: now };
+
+/** Records passed steps. Lower counts are ignored, because a reset briefly restores the count in its snapshot. */
+export const recordPassedSteps = (notes: LearnerNotes, passedSteps: number): LearnerNotes =>
+  passedSteps > (notes.passedSteps ?? 0) ? { ...notes, passedSteps } : notes;
 
 /** Records that a step was started or reset. */
 export function recordStep(
@@ -104,6 +118,9 @@ export async function openNotebook(file: string, round: number): Promise<Noteboo
     .catch(() => undefined);
   // the files of earlier releases have no round
   let notes: LearnerNotes = { ...emptyNotes(kept ? 0 : round, 0), ...kept, since: Date.now() };
+  // Earlier releases noted a passed check only as an empty list of failures.
+  if (notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined)
+    notes = recordPassedSteps(notes, notes.step + 1);
   let last = Promise.resolve();
   function write(next: LearnerNotes): Promise<void> {
     notes = next;

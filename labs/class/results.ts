@@ -1,6 +1,7 @@
 /** The results of a class as a CSV file for spreadsheets. Pure. */
 import { stringify } from "csv-stringify/sync";
 import type { BoardTexts } from "../../ui/class/texts.js";
+import { completionOf } from "../../ui/lab/completion.js";
 import { countHelp, type LabRecord } from "./notes.js";
 
 const MONTH =
@@ -23,15 +24,20 @@ const NOT_TEXT = [
 const escapeCell = (text: string): string =>
   NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;
 
+function statusOf(record: LabRecord): "finished" | "unfinished" | "notStarted" {
+  const { lab, hasCome, exam } = record;
+  const { stepsDone, isFinished } = completionOf(record, lab.steps);
+  if (lab.isExam ? exam !== undefined : isFinished) return "finished";
+  return hasCome || stepsDone > 0 ? "unfinished" : "notStarted";
+}
+
 function cellsOf(record: LabRecord, { csv }: BoardTexts): readonly (string | number | undefined)[] {
-  const { lab, step, hasCome, exam } = record;
+  const { lab, exam } = record;
   const { hints, solutions } = countHelp(record);
-  const isFinished = lab.isExam ? exam !== undefined : step >= lab.steps;
-  const status = isFinished ? csv.finished : hasCome || step > 0 ? csv.unfinished : csv.notStarted;
   // Exam tasks can be done in any order, so the current step does not indicate progress.
-  const stepsDone = lab.isExam ? undefined : step;
+  const stepsDone = lab.isExam ? undefined : completionOf(record, lab.steps).stepsDone;
   const score = [exam?.points, exam?.all, exam && (exam.passed ? csv.yes : csv.no)];
-  return [lab.name, status, stepsDone, lab.steps, hints, solutions, ...score];
+  return [lab.name, csv[statusOf(record)], stepsDone, lab.steps, hints, solutions, ...score];
 }
 
 /** Builds the CSV, with one row per learner and lab. Excel needs the byte order mark to read it as UTF-8. */

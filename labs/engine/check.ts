@@ -7,6 +7,7 @@ import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { type CommandEnvironment, run, type ScriptResult, withLimit } from "./commands.js";
 import type { LabCheck, StepDefinition } from "./format.js";
 import { type GetResult, get } from "./get.js";
+import type { LearnerHome } from "./home.js";
 import { savedUids, saveUids } from "./variables/before.js";
 import { VARIABLES } from "./variables/index.js";
 
@@ -25,8 +26,12 @@ const MAX_POLL_MS = 1000;
 /** Why a check fails. */
 export interface CheckFailure {
   readonly check: LabCheck;
-  /** What was found instead. */
-  readonly found: string;
+  /** The output of a `run` check. */
+  readonly output?: string;
+  /** The error output of a `run` check, or the reason why `get` failed. */
+  readonly error?: string;
+  /** Set if the check was not evaluated, because its `before` record was missing and has just been created. */
+  readonly wasRecordMissing?: boolean;
 }
 
 function compile(expression: string): CelProgram {
@@ -52,15 +57,17 @@ export const holds = (expression: string, object: unknown): boolean | string =>
 export interface LabCheckContext {
   readonly api: ClusterApi;
   readonly desk: CommandEnvironment;
-  /** Runs a script in the learner's home folder, if that differs from the folder in `desk`. */
-  readonly runAtHome?: (script: string) => Promise<ScriptResult>;
+  /** The learner's folder in a class with terminals. Otherwise it is the folder in `desk`. */
+  readonly home?: LearnerHome;
   /** The step that is checked. */
   readonly progress: { readonly step: number };
 }
 
-/** Runs a check's script. Scripts that call kubectl use the lab's own kubeconfig, which the learner cannot break. */
-const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<ScriptResult> =>
-  runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
+/** Runs a check's script among the learner's files. In a class, one that needs the host's programs runs without them. */
+async function runCheck(script: string, { desk, home }: LabCheckContext): Promise<ScriptResult> {
+  if (!home || (await home.findUnsupported(script))) return run(script, desk);
+  return home.runCheck(script);
+}
 
 async function getObjects(what: string, { api, desk }: LabCheckContext): Promise<GetResult> {
   const result = await get(api, what);
@@ -81,6 +88,21 @@ export async function recordStart({ checks }: StepDefinition, context: LabCheckC
   if (results.size > 0) await saveUids(context.api, context.progress.step, results);
 }
 
+/** Records the start of a step again if a check's record is missing, and returns that check. */
+export async function replaceMissingRecord(
+  step: StepDefinition,
+  context: LabCheckContext,
+): Promise<LabCheck | undefined> {
+  for (const check of step.checks) {
+    const { get, holds = "false" } = check;
+    if (!get || ![...compile(holds).variables].includes("before")) continue;
+    if (await savedUids(context.api, context.progress.step, get)) continue;
+    await recordStart(step, context);
+    return check;
+  }
+  return undefined;
+}
+
 async function isTrue(
   { get = "", holds = "false" }: LabCheck,
   object: unknown,
@@ -91,8 +113,7 @@ async function isTrue(
   for (const name of program.variables) {
     if (name === "before") {
       variables.before = await savedUids(context.api, context.progress.step, get);
-      // Pass the check if nothing was recorded, because the learner could otherwise never finish the step.
-      if (!variables.before) return true;
+      if (!variables.before) return false;
     } else if (Object.hasOwn(VARIABLES, name))
       variables[name] = await VARIABLES[name](object as ApiObject, context.api);
   }
@@ -101,15 +122,13 @@ async function isTrue(
 
 async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise<CheckFailure | undefined> {
   if (check.run !== undefined) {
-    const { stdout, stderr, timedOut: isCutOff } = await runCheck(check.run, context);
-    const wanted = String(check.prints).trim();
-    return stdout.trim() === wanted && !isCutOff
-      ? undefined
-      : { check, found: `$ ${check.run.trim()}\n${(stdout + stderr).trim()}` };
+    const { stdout, stderr, timedOut } = await runCheck(check.run, context);
+    const isMatch = stdout.trim() === String(check.prints).trim() && !timedOut;
+    return isMatch ? undefined : { check, output: stdout, error: stderr };
   }
   const result = await getObjects(check.get ?? "", context);
-  if ("error" in result) return { check, found: result.error };
-  return (await isTrue(check, result.object, context)) ? undefined : { check, found: "" };
+  if ("error" in result) return { check, error: result.error };
+  return (await isTrue(check, result.object, context)) ? undefined : { check };
 }
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */

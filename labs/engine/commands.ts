@@ -6,6 +6,7 @@ export interface ScriptResult {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
+  /** Whether the script was killed, because it ran too long or printed too much. */
   readonly timedOut: boolean;
 }
 
@@ -23,6 +24,12 @@ export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promi
 /** The script timeout, far longer than any lab command needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
 
+/** Ends a script that prints without end, for example because it reads a link to /dev/zero. */
+const MAX_OUTPUT_LENGTH = 64 * 1024 * 1024;
+
+export const TOO_MUCH_OUTPUT = "the command printed too much\n";
+export const timeoutMessage = (limitMs: number): string => `the command timed out after ${limitMs / 1000} s\n`;
+
 /** Kills a command's process group, which includes every process that it started. */
 function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
@@ -34,21 +41,25 @@ function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): v
 
 const running = new Set<ChildProcess>();
 
+function killRunning(): void {
+  for (const child of running) killGroup(child);
+}
+
 /** Kills the running scripts, because Ctrl-C does not reach their process groups. */
 function stop(signal: NodeJS.Signals): void {
-  for (const child of running) killGroup(child);
+  killRunning();
   process.off("SIGINT", stop).off("SIGTERM", stop);
   process.kill(process.pid, signal);
 }
 
 function track(child: ChildProcess): void {
-  if (running.size === 0) process.on("SIGINT", stop).on("SIGTERM", stop);
+  if (running.size === 0) process.on("SIGINT", stop).on("SIGTERM", stop).on("exit", killRunning);
   running.add(child);
 }
 
 function untrack(child: ChildProcess): void {
   running.delete(child);
-  if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop);
+  if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop).off("exit", killRunning);
 }
 
 /** Runs a script, stopping at the first failed command. */
@@ -66,13 +77,17 @@ export function run(
     });
     track(child);
     const output = { stdout: "", stderr: "" };
-    for (const name of ["stdout", "stderr"] as const)
-      child[name].setEncoding("utf8").on("data", (chunk: string) => (output[name] += chunk));
-    let timedOut = false;
-    const timer = setTimeout(() => {
-      timedOut = true;
+    let killReason = "";
+    const kill = (reason: string): void => {
+      killReason = reason;
       killGroup(child);
-    }, limitMs);
+    };
+    for (const name of ["stdout", "stderr"] as const)
+      child[name].setEncoding("utf8").on("data", (chunk: string) => {
+        if (output[name].length > MAX_OUTPUT_LENGTH) kill(TOO_MUCH_OUTPUT);
+        else output[name] += chunk;
+      });
+    const timer = setTimeout(() => kill(timeoutMessage(limitMs)), limitMs);
     const cleanUp = (): void => {
       clearTimeout(timer);
       untrack(child);
@@ -83,8 +98,8 @@ export function run(
     });
     child.on("close", (code) => {
       cleanUp();
-      if (timedOut) output.stderr += `the command timed out after ${limitMs / 1000} s\n`;
-      resolve({ code: code ?? 1, ...output, timedOut });
+      output.stderr += killReason;
+      resolve({ code: code ?? 1, ...output, timedOut: killReason !== "" });
     });
   });
 }

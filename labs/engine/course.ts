@@ -1,13 +1,14 @@
 /** The learner's actions in a lab, shared by the CLI and the web page. */
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
+import { completionOf } from "../../ui/lab/completion.js";
 import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";
 import { computeExamResult, type ExamResult } from "./exam.js";
 import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { loadProgress, restoreStep, saveProgress } from "./progress.js";
+import { loadProgress, restoreStep, savePassedSteps, saveProgress } from "./progress.js";
 import { beginStep, type LabSession, localized, prepareStep, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
@@ -26,11 +27,25 @@ function assertNotInExam(session: LabSession): void {
   if (session.lab.exam && session.progress.finished === 0) throw new UserError(phrasesFor(localized(session)).inExam);
 }
 
-/** Checks the current step, and returns the checks that fail. */
+/** Whether every step of a lab has been passed. Always false for an exam. */
+export const hasPassedAll = ({ lab, progress }: Pick<LabSession, "lab" | "progress">): boolean =>
+  !lab.exam && completionOf(progress, lab.steps.length).isFinished;
+
+/** Counts the current step as done, and with the last step the whole lab. */
+export async function recordPass({ api, lab, progress }: LabSession): Promise<void> {
+  const passedSteps = progress.step + 1;
+  if (lab.exam || passedSteps <= progress.passedSteps || passedSteps > lab.steps.length) return;
+  await savePassedSteps(api, passedSteps);
+  if (passedSteps === lab.steps.length) await markDone(progress);
+}
+
+/** Checks the current step, and returns the checks that fail. If none does, the step counts as done. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   assertNotInExam(session);
   if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
-  return waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
+  const failures = await waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
+  if (failures.length === 0) await recordPass(session);
+  return failures;
 }
 
 /** Reveals the next hint, or repeats the last one. */
@@ -122,12 +137,13 @@ export async function restartStep(session: LabSession): Promise<LabSession> {
   if (session.lab.exam && stepAt(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
   // Keep the current values of these fields, which may have changed since the snapshot.
-  const { lab, desk, language, finished, score } = session.progress;
+  const { lab, desk, language, passedSteps, finished, score } = session.progress;
   const progress = {
     ...(await loadProgress(api)),
     lab,
     desk,
     language,
+    passedSteps,
     finished,
     begun: Date.now(),
     ...(score ? { score } : {}),

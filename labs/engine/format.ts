@@ -8,9 +8,10 @@ import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Document, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
+import { type Document, isAlias, isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { UserError } from "../../client/user-error.js";
 import { readTextFile } from "../../cluster/options/text-file.js";
+import { mapKeyOf } from "./subjects.js";
 import { type LabTexts, parseLabTexts, type StepTexts } from "./texts.js";
 
 /** A condition that must be true when a step is done. */
@@ -26,6 +27,8 @@ export interface LabCheck {
   /** A command to run. Its entire output must equal `prints`. */
   readonly run?: string;
   readonly prints?: string;
+  /** Limits the evidence of a failure to error messages, where more would mislead or give the answer away. */
+  readonly quiet?: boolean;
 }
 
 export interface StepDefinition {
@@ -35,6 +38,8 @@ export interface StepDefinition {
   readonly namespace?: string;
   /** The lab that teaches what an exam's task asks for. */
   readonly lesson?: string;
+  /** The object that the map scrolls to, as `kubectl get` arguments. Default: the first one that a check names. */
+  readonly show?: string;
   /** Commands that prepare the step. */
   readonly before?: string;
   readonly checks: readonly LabCheck[];
@@ -43,6 +48,8 @@ export interface StepDefinition {
   readonly also?: readonly string[];
   /** Plausible but incorrect solutions, each of which must fail the checks. */
   readonly wrong?: readonly string[];
+  /** Half-finished attempts, after each of which the solution must still work. */
+  readonly partial?: readonly string[];
 }
 
 export interface Lab {
@@ -62,8 +69,19 @@ export interface Lab {
 
 const LEVELS = ["beginner", "intermediate", "advanced"];
 const LAB = new Set(["level", "minutes", "order", "exam", "steps"]);
-const STEP = new Set(["points", "namespace", "lesson", "before", "checks", "solution", "also", "wrong"]);
-const CHECK = new Set(["name", "get", "holds", "run", "prints"]);
+const STEP = new Set([
+  "points",
+  "namespace",
+  "lesson",
+  "before",
+  "checks",
+  "solution",
+  "also",
+  "wrong",
+  "partial",
+  "show",
+]);
+const CHECK = new Set(["name", "get", "holds", "run", "prints", "quiet"]);
 
 type LabFields = Readonly<Record<string, unknown>>;
 const isText = (value: unknown): value is string => typeof value === "string" && value !== "";
@@ -95,8 +113,10 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
     if (step.points !== undefined && !(Number(step.points) > 0)) yield [[...where, "points"], "must be a number"];
     if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace)))
       yield [[...where, "namespace"], "must be a namespace name"];
+    if (step.show !== undefined && !(isText(step.show) && mapKeyOf(step.show)))
+      yield [[...where, "show"], "must name an object on the map, such as deployment/web -n shop"];
     if (!isText(step.solution)) yield [[...where, "solution"], "must contain the commands that solve the step"];
-    for (const key of ["also", "wrong"])
+    for (const key of ["also", "wrong", "partial"])
       if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isText)))
         yield [[...where, key], "must be a list of commands"];
     if (!Array.isArray(step.checks) || step.checks.length === 0)
@@ -106,6 +126,8 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
       if (!isFields(check)) return yield [at, "must be a mapping"];
       yield* unknownFields(check, CHECK, at);
       if (!isText(check.name)) yield [[...at, "name"], "is missing"];
+      if (check.quiet !== undefined && typeof check.quiet !== "boolean")
+        yield [[...at, "quiet"], "must be true or false"];
       if (isText(check.get) === isText(check.run)) yield [at, "must have either get and holds, or run and prints"];
       else if (isText(check.get) ? !isText(check.holds) : check.prints === undefined)
         yield [at, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
@@ -126,6 +148,17 @@ function offsetOf(document: Document, field: LabFieldPath): number {
 const formatField = (field: LabFieldPath): string =>
   field.map((part, i) => (typeof part === "number" ? `[${part}]` : i === 0 ? part : `.${part}`)).join("");
 
+/** Makes each `prints` value the text that was written. YAML would read `1.10` as the number 1.1, and `007` as 7. */
+function keepPrintsAsText(document: Document): void {
+  visit(document, {
+    Pair(_, { key, value }) {
+      if (!isScalar(key) || key.value !== "prints") return;
+      const node = isAlias(value) ? value.resolve(document) : value;
+      if (isScalar(node)) node.value = node.source;
+    },
+  });
+}
+
 /** Parses and validates lab.yaml. Each mistake names its line. */
 function parseDefinition(text: string): { readonly fields?: LabFields; readonly mistakes: string[] } {
   const lineCounter = new LineCounter();
@@ -142,6 +175,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
     },
   });
   if (mistakes.length > 0) return { mistakes };
+  keepPrintsAsText(document);
   const fields: unknown = document.toJS();
   if (!isFields(fields)) return { mistakes: [at(offsetOf(document, []), "must be a mapping")] };
   for (const [field, problem] of validateLab(fields))

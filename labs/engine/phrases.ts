@@ -5,6 +5,11 @@ const en = {
   done: "done",
   goOn: "done: continue with `mockube lab next`",
   allDone: "all steps are done",
+  expected: (output: string) => `Expected: ${output}`,
+  found: (output: string) => `Found: ${output}`,
+  noOutput: "(no output)",
+  repeatAction:
+    "The record of how this step began was missing, so mockube has recorded the current state. Repeat the step's action, then check again.",
   lastHint: "(that was the last hint; `mockube lab solution` shows the commands)",
   noKubectl: "kubectl is not on your PATH, and this lab needs it. Install it: https://kubernetes.io/docs/tasks/tools/",
   noHint: "this step has no hints: see `mockube lab solution`",
@@ -40,6 +45,11 @@ const ko: LabPhrases = {
   done: "완료",
   goOn: "해냈습니다: `mockube lab next`로 계속하세요",
   allDone: "모든 단계를 마쳤습니다",
+  expected: (output) => `기대한 출력: ${output}`,
+  found: (output) => `실제 출력: ${output}`,
+  noOutput: "(출력 없음)",
+  repeatAction:
+    "이 단계를 시작할 때의 기록이 없어서 지금 상태를 새로 기록했습니다. 이 단계의 작업을 한 번 더 하고 다시 확인하세요.",
   lastHint: "(마지막 힌트입니다. `mockube lab solution`이 명령을 보여 줍니다)",
   noKubectl: "PATH에 kubectl이 없습니다. 이 실습에 필요하니 설치하세요: https://kubernetes.io/ko/docs/tasks/tools/",
   noHint: "이 단계에는 힌트가 없습니다. `mockube lab solution`을 보세요",

@@ -12,6 +12,8 @@ export interface Progress {
   readonly lab: string;
   /** The zero-based index of the current step, or the number of steps once all are done. */
   readonly step: number;
+  /** The number of steps whose check has passed. Neither a reset nor a later failure lowers it. */
+  readonly passedSteps: number;
   /** The tasks of an exam that are prepared. */
   readonly prepared: readonly number[];
   /** When the step was last started or reset, in milliseconds since the epoch. */
@@ -39,6 +41,7 @@ const readScore = (text: string): ExamScore =>
 export const firstStep = (lab: Lab, desk: string, language: string): Progress => ({
   lab: labReference(lab),
   step: 0,
+  passedSteps: 0,
   prepared: [],
   begun: Date.now(),
   hints: 0,
@@ -67,6 +70,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   return {
     lab: data.lab,
     step: Number(data.step),
+    passedSteps: Number(data.passedSteps) || 0,
     // Earlier versions did not store `prepared`, because they prepared tasks in order.
     prepared:
       data.prepared === undefined
@@ -82,10 +86,12 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   };
 }
 
+export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun">;
+
 /** Returns the step in the progress ConfigMap, or undefined for any other object. */
-export const parseStep = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
+export const parseStep = ({ metadata, data }: ConfigMap): StepProgress | undefined =>
   metadata.namespace === "kube-system" && metadata.name === NAME
-    ? { step: Number(data?.step), begun: Number(data?.begun) }
+    ? { step: Number(data?.step), passedSteps: Number(data?.passedSteps), begun: Number(data?.begun) }
     : undefined;
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
@@ -100,6 +106,12 @@ export async function saveProgress(api: ClusterApi, { score, ...progress }: Prog
       "application/apply-patch+yaml",
     ),
   );
+}
+
+/** Saves only `passedSteps`, because another page or terminal may have changed the other fields during a check. */
+export async function savePassedSteps(api: ClusterApi, passedSteps: number): Promise<void> {
+  const patch = { data: { passedSteps: String(passedSteps) } };
+  await requireSuccess(api.ask("PATCH", `${COLLECTION_PATH}/${NAME}`, patch, "application/merge-patch+json"));
 }
 
 /**

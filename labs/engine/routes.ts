@@ -4,11 +4,13 @@ import { UserError } from "../../client/user-error.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import type { CheckResult, ExamSummary, LabCourse } from "../../ui/lab/state.js";
 import type { CheckFailure } from "./check.js";
-import { checkStep, finishExam, goTo, nextHint, nextStep, restartStep, solutions } from "./course.js";
+import { checkStep, finishExam, goTo, hasPassedAll, nextHint, nextStep, restartStep, solutions } from "./course.js";
+import { describeFailures, failureMessage } from "./evidence.js";
 import { minutesLeft } from "./exam.js";
 import { inLanguage, type Lab, labReference, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { explainFailure, type LabSession, localized, stepAt } from "./steps.js";
+import { type LabSession, localized } from "./steps.js";
+import { findSubjects } from "./subjects.js";
 
 interface LabRouteOptions {
   /** The lab and its current progress. */
@@ -33,16 +35,21 @@ async function describeCourse(
   const progress = localized(session);
   const { title, intro, steps } = inLanguage(lab, progress.language);
   const texts = textsAt(lab, progress);
-  const next = texts ? undefined : await after?.();
+  const isFinished = hasPassedAll(session);
+  const next = isFinished ? await after?.() : undefined;
   const hints = texts?.hints.slice(0, progress.hints) ?? [];
   return {
     name: lab.name,
     title,
     intro,
     step: progress.step,
+    passedSteps: progress.passedSteps,
     begun: progress.begun,
     steps: lab.steps.length,
-    ...(texts ? { now: { title: texts.title, text: texts.text } } : {}),
+    ...(texts
+      ? { now: { title: texts.title, text: texts.text, subjects: findSubjects(lab.steps[progress.step]) } }
+      : {}),
+    ...(isFinished ? { recap: steps.map((step) => ({ title: step.title, why: step.why })) } : {}),
     ...(lab.exam
       ? {
           exam: {
@@ -64,14 +71,7 @@ async function describeCourse(
 
 async function describeCheck(session: LabSession, failures: readonly CheckFailure[]): Promise<CheckResult> {
   const texts = textsAt(session.lab, localized(session));
-  const missing: CheckResult["missing"][number][] = [];
-  for (const failure of failures) {
-    const [text, why] = [
-      texts?.missing.get(failure.check.name) ?? failure.check.name,
-      await explainFailure(session, failure),
-    ];
-    missing.push({ text, ...(failure.found ? { found: failure.found } : {}), ...(why ? { why } : {}) });
-  }
+  const missing = await describeFailures(session, failures);
   return { missing, ...(missing.length === 0 && texts?.why ? { why: texts.why } : {}) };
 }
 
@@ -114,6 +114,11 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     ...(await options.session()),
     language: requestedLanguage(query),
   });
+  function recordCheck(current: LabSession, failures: readonly CheckFailure[]): void {
+    lastCheck.record(current, failures);
+    // Report failures in the lab's language, which the teacher's board uses.
+    onChecked?.(failures.map((failure) => failureMessage(current.lab, current.progress, failure)));
+  }
   async function course(current: LabSession): Promise<LabCourse> {
     const checked = await lastCheck.resultFor(current);
     return { ...(await describeCourse(current, options)), ...(checked ? { checked } : {}) };
@@ -123,19 +128,18 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     async "POST lab/check"(query) {
       const current = await session(query);
       const failures = await checkStep(current);
-      lastCheck.record(current, failures);
-      // Report failures in the lab's language, which the teacher's board uses.
-      const messages = textsAt(current.lab, current.progress)?.missing;
-      onChecked?.(failures.map(({ check }) => messages?.get(check.name) ?? check.name));
+      recordCheck(current, failures);
       return (await lastCheck.resultFor(current)) as CheckResult;
     },
     "POST lab/hint": async (query) => nextHint(await session(query)),
     "GET lab/solution": async (query) => ({ commands: solutionText(await session(query)) }),
     async "POST lab/next"(query) {
       const current = await session(query);
-      const failures = !current.lab.exam && stepAt(current) ? await checkStep(current) : [];
+      // A passed step is checked again, because the next one builds on the cluster's state.
+      const needsCheck = !current.lab.exam && !hasPassedAll(current);
+      const failures = needsCheck ? await checkStep(current) : [];
       if (failures.length === 0) return course(await nextStep(current));
-      lastCheck.record(current, failures);
+      recordCheck(current, failures);
       throw new UserError(phrasesFor(localized(current)).notDone);
     },
     "POST lab/step": async (query) =>

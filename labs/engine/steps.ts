@@ -1,9 +1,9 @@
 /** Prepares, starts and checks the steps of a lab, independently of the user interface. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckFailure, type LabCheckContext, pollChecks, recordStart } from "./check.js";
+import { type CheckFailure, type LabCheckContext, pollChecks, recordStart, replaceMissingRecord } from "./check.js";
 import { run, withLimit } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
-import { parseGetArgs } from "./get.js";
+import { shareSetupFiles } from "./home.js";
 import { type ExamScore, type Progress, saveProgress, snapshotStep } from "./progress.js";
 
 /** A lab that a learner works on. */
@@ -27,13 +27,14 @@ const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...ses
 
 /** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is recreated. */
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
-  const { desk, lab } = session;
+  const { desk, home, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
   const recreate = namespace
     ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
     : "";
   if (recreate || before) {
-    const { code, stderr } = await withLimit(desk, () => run(recreate + before, desk));
+    const setUp = () => run(recreate + before, desk);
+    const { code, stderr } = await withLimit(desk, () => (home ? shareSetupFiles(desk.folder, home, setUp) : setUp()));
     if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
   }
   if (lab.steps[step]) await recordStart(lab.steps[step], atStep(session, step));
@@ -63,7 +64,18 @@ export async function waitForStep(
   quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
   const step = stepAt(session);
-  return step ? pollChecks(step, session, timeoutMs, quietMs) : [];
+  if (!step) return [];
+  const unrecorded = await replaceMissingRecord(step, session);
+  if (unrecorded) return [{ check: unrecorded, wasRecordMissing: true }];
+  return pollChecks(step, session, timeoutMs, quietMs);
+}
+
+/** Returns the indexes of an exam task's failed checks. */
+async function scoreTask(step: StepDefinition, context: LabCheckContext): Promise<readonly number[]> {
+  // Nothing can be repeated after an exam, so without a record the objects count as unchanged.
+  await replaceMissingRecord(step, context);
+  const failures = await pollChecks(step, context, 0);
+  return failures.map(({ check }) => step.checks.indexOf(check));
 }
 
 /** Scores an exam against the cluster's current state. */
@@ -71,24 +83,6 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
   const { lab, progress } = session;
   const score: (readonly number[] | undefined)[] = [];
   for (const [i, step] of lab.steps.entries())
-    score.push(
-      progress.prepared.includes(i)
-        ? (await pollChecks(step, atStep(session, i), 0)).map(({ check }) => step.checks.indexOf(check))
-        : undefined,
-    );
+    score.push(progress.prepared.includes(i) ? await scoreTask(step, atStep(session, i)) : undefined);
   return score;
-}
-
-/** Returns the `mockube why` explanation for a failed check's object, or undefined if the object is not waiting. */
-export async function explainFailure(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
-  const { api } = session;
-  const request = check.get ? parseGetArgs(check.get) : undefined;
-  if (!request?.name) return undefined;
-  const query = new URLSearchParams({
-    object: `${request.type}/${request.name}`,
-    namespace: request.namespace ?? api.namespace,
-    language: localized(session).language,
-  });
-  const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
-  return code === 200 && body.reasons.length > 0 ? body.text : undefined;
 }

@@ -1,4 +1,7 @@
 /** Parses a lab's Markdown file, which has a title and one section per step with hints and failure messages. */
+import type { Env } from "markdown-it";
+import { parseMarkdown } from "../../ui/lab/markdown-tree.js";
+
 export interface StepTexts {
   readonly title: string;
   readonly text: string;
@@ -21,17 +24,29 @@ interface Section {
   readonly text: string;
 }
 
-/** Splits Markdown at its headings, apart from lines in code blocks. */
+/** Appends the definitions of the reference links that a section uses, because each section is rendered on its own. */
+function withLinkDefinitions(text: string, { references = {} }: Env): string {
+  const used = Object.entries(references).filter(([label]) => text.toUpperCase().includes(`[${label}]`));
+  return [text, ...used.map(([label, { href }]) => `[${label}]: <${href}>`)].join("\n\n");
+}
+
+/** Splits Markdown at its `#`, `##` and `###` headings, apart from those in lists and quotes. */
 function splitSections(text: string): Section[] {
-  const sections: { depth: number; title: string; lines: string[] }[] = [];
-  let isCode = false;
-  for (const line of text.split(/\r?\n/)) {
-    if (line.startsWith("```")) isCode = !isCode;
-    const [, marks, title] = (isCode ? undefined : /^(#{1,3}) +(.+?) *$/.exec(line)) ?? [];
-    if (marks && title) sections.push({ depth: marks.length, title, lines: [] });
-    else sections.at(-1)?.lines.push(line);
-  }
-  return sections.map(({ depth, title, lines }) => ({ depth, title, text: lines.join("\n").trim() }));
+  const lines = text.split(/\r\n?|\n/);
+  const env: Env = {};
+  const headings = parseMarkdown(text, env)
+    .filter(({ token }) => token.type === "heading_open" && /^#{1,3}$/.test(token.markup))
+    .map(({ token, children: [title] }) => ({
+      depth: token.markup.length,
+      title: title.token.content,
+      line: token.map?.[0] ?? 0,
+    }));
+  return headings.map(({ depth, title, line }, i) => {
+    const body = lines.slice(line + 1, headings[i + 1]?.line).join("\n");
+    // Keep the first line's indentation, which may make it a code block.
+    const trimmed = body.replace(/^\s*\n/, "").trimEnd();
+    return { depth, title, text: withLinkDefinitions(trimmed, env) };
+  });
 }
 
 /**
@@ -52,7 +67,7 @@ export function parseLabTexts(text: string): LabTexts {
       else if (section.title === "Hint") step.hints.push(section.text);
       else if (section.title === "Why") step.why = section.text;
       else step.text += `\n\n### ${section.title}\n\n${section.text}`;
-    }
+    } else intro += `\n\n### ${section.title}\n\n${section.text}`;
   }
   return { title, intro, steps };
 }

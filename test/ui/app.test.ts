@@ -443,11 +443,28 @@ describe("the text of a lab", () => {
     ["offers to paste an sh block", "sh", true],
     ["offers to paste a console block", "console", true],
     ["offers to paste a block without a language", "", true],
+    ["offers to paste a bash block", "bash title=x", true],
     ["does not offer to paste a yaml block", "yaml", false],
     ["does not offer to paste a text block", "text", false],
   ])("%s", (_name, language, can) => {
     render(h(Markdown, { text: `\`\`\`${language}\nkubectl get pods\n\`\`\``, onCode: (code) => `[${code}]` }), page);
     expect(readAloud(page)).toBe(`kubectl get pods${can ? "\n[kubectl get pods]" : ""}`);
+  });
+  it.each([
+    ["code in a list", "2. a\n   ```sh\n   ls\n   ```", "ol[start='2'] > li output", "ls"],
+    ["a nested list", "- a\n  - *b*", "ul ul em", "b"],
+    ["a quote", "> a", "blockquote", "a"],
+    ["a table", "| a |\n|-|\n| `b` |", "td code", "b"],
+    ["raw HTML as text", "<script>a</script>", "p", "<script>a</script>"],
+    [
+      "a transcript, of which only commands are pasted",
+      "```console\n$ a \\\n  b\nout\n$ cat <<'E'\nx\nE\nx\n```",
+      "output",
+      "a \\\n  b\ncat <<'E'\nx\nE",
+    ],
+  ])("renders %s", (_name, text, selector, content) => {
+    render(h(Markdown, { text, onCode: (code) => h("output", {}, code) }), page);
+    expect(element(selector).textContent).toBe(content);
   });
 });
 
@@ -475,13 +492,16 @@ describe("untrusted text from objects and labs", () => {
   });
   it.each([
     ["[a](https://kubernetes.io/docs/)", "https://kubernetes.io/docs/"],
-    ["[a](http://kubernetes.io/)", undefined],
+    ["[a](http://kubernetes.io/)", "http://kubernetes.io/"],
     ["[a](javascript:alert(1))", undefined],
     ["[a](//elsewhere.example)", undefined],
-    ["[a]( https://elsewhere.example)", undefined],
+    ["[a](JaVa&#83;cript:alert(1))", undefined],
+    ["[a](#token)", undefined],
+    ["![a](https://elsewhere.example/a.png)", "https://elsewhere.example/a.png"],
     ["<a href='https://elsewhere.example'>a</a>", undefined],
-  ])("becomes a link only for https URLs: %s", (text, href) => {
+  ])("becomes a link only for web URLs: %s", (text, href) => {
     render(h(Markdown, { text }), page);
     expect([...page.querySelectorAll("a")].map((link) => link.getAttribute("href"))).toEqual(href ? [href] : []);
+    expect(page.querySelector("img")).toBeNull();
   });
 });

@@ -105,9 +105,11 @@ describe.runIf(CHROMIUM)("the deployment-or-statefulset lesson in a browser", ()
       await solve(step);
       await press("Check");
       await shown("✓ Done!");
-      await press("Next step");
+      if (step < 3) await press("Next step");
     }
     await shown("✓ All steps are done.");
+    await shown("What you did");
+    await shown("The next lab is");
     await page.locator(".map .slot-tile.ready", { hasText: "redis-1" }).waitFor(PATIENCE);
     expect(await barriersOn(page)).toEqual([]);
   });

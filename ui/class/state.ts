@@ -6,8 +6,10 @@ export interface LearnerRow {
   readonly page: string;
   /** The learner's join code. */
   readonly code: string;
-  /** The 0-based index of the current step. Equals the number of steps once the lab is finished. */
+  /** The 0-based index of the current step. */
   readonly step: number;
+  /** The number of steps whose check has passed; see `completionOf`. */
+  readonly passedSteps?: number;
   /** The failure messages from this step's last check. Undefined before the first check. */
   readonly missing?: readonly string[];
   /** The number of failed checks since the learner last made progress. */

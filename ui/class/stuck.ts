@@ -1,11 +1,12 @@
+import { completionOf } from "../lab/completion.js";
 import type { Board, LearnerRow } from "./state.js";
 
 const MAX_FAILED_CHECKS = 3;
 const STEP_TIME_FACTOR = 2;
 const MINUTE_MS = 60_000;
 
-export const isFinished = ({ step, exam }: LearnerRow, { steps }: Pick<Board, "steps">): boolean =>
-  step >= steps || exam !== undefined;
+export const isFinished = (learner: LearnerRow, { steps }: Pick<Board, "steps">): boolean =>
+  completionOf(learner, steps).isFinished || learner.exam !== undefined;
 
 /**
  * Whether a learner has failed three checks, or made no progress for twice the average step time. Always false for

@@ -1,5 +1,6 @@
 /** The teacher's board, with a row for each learner. */
 import { useState } from "preact/hooks";
+import { completionOf } from "../lab/completion.js";
 import { renderInline } from "../lab/markdown.js";
 import { ThemeButton } from "../views/theme.js";
 import type { Board, LearnerRow } from "./state.js";
@@ -29,7 +30,7 @@ function Step({ of, board, texts }: Omit<LearnerProps, "actions">) {
     return <td class={exam.passed ? "step done" : "step"}>{texts.score(exam.points, exam.all, exam.passed)}</td>;
   return (
     <td class="step">
-      <progress max={board.steps} value={step} aria-hidden="true" />{" "}
+      <progress max={board.steps} value={completionOf(of, board.steps).stepsDone} aria-hidden="true" />{" "}
       {isFinished(of, board) ? <span class="done">✓ {texts.finished}</span> : texts.stepOf(step + 1, board.steps)}
     </td>
   );

@@ -105,6 +105,8 @@ export function createLabActions(
       const checked = await requestLab<CheckResult>("/lab/check", {});
       const { lab } = get();
       if (lab) change({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
+      // A pass changes the progress, and may finish the lab.
+      if (checked.missing.length === 0) await load();
     }),
     hint: exclusive(async () => {
       await requestLab("/lab/hint", {});

@@ -1,77 +1,69 @@
-/** Renders the Markdown of labs. Unknown syntax stays text. */
-import type { ComponentChild, JSX } from "preact";
-
-const PIECES = /`([^`]+)`|\*\*([^*]+)\*\*|\[([^\]]+)\]\((https:\/\/[^\s)]+)\)/g;
-
-export function renderInline(text: string): ComponentChild[] {
-  const pieces: ComponentChild[] = [];
-  let from = 0;
-  for (const found of text.matchAll(PIECES)) {
-    const [whole, code, strong, label, link] = found;
-    pieces.push(text.slice(from, found.index));
-    if (code) pieces.push(<code>{code}</code>);
-    else if (strong) pieces.push(<strong>{strong}</strong>);
-    else
-      pieces.push(
-        <a href={link} rel="noopener noreferrer" target="_blank">
-          {label}
-        </a>,
-      );
-    from = found.index + whole.length;
-  }
-  return [...pieces, text.slice(from)];
-}
-
-/** Groups lines into list items. A line without a list marker continues the previous item. */
-function parseListItems(lines: readonly string[]): string[] {
-  const items: string[] = [];
-  for (const line of lines) {
-    const item = /^(?:[-*]|\d+\.) +(.*)$/.exec(line);
-    if (item) items.push(item[1] ?? "");
-    else items.push(`${items.pop() ?? ""} ${line.trim()}`);
-  }
-  return items;
-}
-
-/** The code block languages that contain shell commands. This includes blocks without a language. */
-const COMMANDS = ["", "sh", "console"];
+/** Renders the Markdown of labs. It builds elements and never HTML source, so no text can become markup. */
+import { type ComponentChild, type ComponentChildren, h } from "preact";
+import { useMemo } from "preact/hooks";
+import { codeOf, type MarkdownNode, parseInlineMarkdown, parseMarkdown, urlOf } from "./markdown-tree.js";
+import { commandsInBlock } from "./shell-block.js";
 
 interface MarkdownProps {
   readonly text: string;
+  /** A symbol to show before the text. */
+  readonly marker?: string;
   /** Adds buttons to a block of commands. */
   readonly onCode?: (code: string) => ComponentChild;
 }
 
-export function Markdown({ text, onCode }: MarkdownProps) {
-  const blocks: JSX.Element[] = [];
-  const lines = text.split("\n");
-  for (let i = 0; i < lines.length; i++) {
-    const line = lines[i] ?? "";
-    if (line.trim() === "") continue;
-    if (line.startsWith("```")) {
-      const end = lines.indexOf("```", i + 1);
-      const code = lines.slice(i + 1, end < 0 ? undefined : end).join("\n");
-      blocks.push(<Code text={code}>{COMMANDS.includes(line.slice(3).trim()) && onCode?.(code)}</Code>);
-      i = end < 0 ? lines.length : end;
-      continue;
+function renderNode({ token, children }: MarkdownNode, onCode?: MarkdownProps["onCode"]): ComponentChildren {
+  const content = children.map((child) => renderNode(child, onCode));
+  switch (token.type) {
+    case "inline":
+      return content;
+    case "softbreak":
+      return " ";
+    case "code_inline":
+      return <code>{token.content}</code>;
+    case "fence":
+    case "code_block": {
+      const commands = commandsInBlock(token.info, codeOf(token));
+      return <Code text={codeOf(token)}>{commands && onCode?.(commands)}</Code>;
     }
-    const heading = /^#{1,6} +(.*)$/.exec(line);
-    if (heading) {
-      blocks.push(<h3>{renderInline(heading[1] ?? "")}</h3>);
-      continue;
-    }
-    const mark = /^(?:([-*])|\d+\.) +/.exec(line);
-    const from = i;
-    while (i + 1 < lines.length && !/^$|^```|^#{1,6} /.test(lines[i + 1] ?? "")) i++;
-    const block = lines.slice(from, i + 1);
-    if (!mark) {
-      blocks.push(<p>{renderInline(block.join(" "))}</p>);
-      continue;
-    }
-    const items = parseListItems(block).map((item) => <li key={item}>{renderInline(item)}</li>);
-    blocks.push(mark[1] ? <ul>{items}</ul> : <ol>{items}</ol>);
+    // An image becomes a link, because the page loads nothing from the network.
+    case "image":
+    case "link_open":
+      return (
+        <a href={urlOf(token)} rel="noopener noreferrer" target="_blank">
+          {content.length > 0 ? content : urlOf(token)}
+        </a>
+      );
+    // The step's title is the second level.
+    case "heading_open":
+      return <h3>{content}</h3>;
+    // The paragraphs of a tight list are marked as hidden.
+    case "paragraph_open":
+      return token.hidden ? content : <p>{content}</p>;
+    case "table_open":
+      return (
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard
+        <div class="table-scroller" tabIndex={0}>
+          <table>{content}</table>
+        </div>
+      );
+    default:
+      return token.tag ? h(token.tag, Object.fromEntries(token.attrs ?? []), content) : token.content;
   }
-  return <>{blocks}</>;
+}
+
+export const renderInline = (text: string): ComponentChildren =>
+  parseInlineMarkdown(text).map((node) => renderNode(node));
+
+/** Puts a marker at the start of the first paragraph, or above any other block, whose syntax it would break. */
+function withMarker(text: string, marker: string): string {
+  const startsWithParagraph = parseMarkdown(text)[0]?.token.type === "paragraph_open";
+  return marker + (startsWithParagraph ? " " : "\n\n") + text;
+}
+
+export function Markdown({ text, marker, onCode }: MarkdownProps) {
+  const blocks = useMemo(() => parseMarkdown(marker ? withMarker(text, marker) : text), [text, marker]);
+  return <div class="markdown">{blocks.map((block) => renderNode(block, onCode))}</div>;
 }
 
 /** Renders a block of commands. */

@@ -2,6 +2,8 @@
 interface LabStep {
   readonly title: string;
   readonly text: string;
+  /** The keys of the objects that the step is about, the most important first. */
+  readonly subjects?: readonly string[];
 }
 
 /** The response to `GET lab`. */
@@ -11,12 +13,14 @@ export interface LabCourse {
   readonly intro: string;
   /** The 0-based index of the current step. */
   readonly step: number;
+  /** The number of steps whose check has passed; see `completionOf`. */
+  readonly passedSteps?: number;
   /**
    * When the step was last started or reset, in milliseconds since the epoch. Results from before that are out of date.
    */
   readonly begun: number;
   readonly steps: number;
-  /** The current step. Absent once the lab is finished. */
+  /** The current step. Absent once the learner has left the last step. */
   readonly now?: LabStep;
   readonly exam?: {
     readonly minutesLeft: number;
@@ -24,7 +28,9 @@ export interface LabCourse {
     /** The titles of all tasks, which can be taken in any order. */
     readonly tasks: readonly string[];
   };
-  /** The next lab, after the last step. */
+  /** Each step's title and explanation, once the lab is finished. */
+  readonly recap?: readonly { readonly title: string; readonly why?: string }[];
+  /** The next lab, once this one is finished. */
   readonly next?: { readonly name: string; readonly title: string };
   /** The command that begins the lab again. Absent in a class, where the teacher does that. */
   readonly again?: string;
@@ -48,9 +54,12 @@ export interface NoCourse {
   readonly title?: undefined;
 }
 
-interface CheckMessage {
+/** A failed check. It has at most three lines of evidence, in either `found` or `why`. */
+export interface CheckMessage {
   readonly text: string;
+  /** An error message, or the expected and the actual output. */
   readonly found?: string;
+  /** What the checked object is waiting for. */
   readonly why?: string;
 }
 

@@ -3,7 +3,9 @@ import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { Texts } from "../texts/index.js";
+import { completionOf } from "./completion.js";
 import { Code, Markdown, renderInline } from "./markdown.js";
+import { Recap } from "./recap.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";
 
@@ -41,19 +43,20 @@ function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
         <Button label={texts.finish} onClick={actions.finish} isBusy={isBusy} look="main" />
       </div>
     );
-  const canGoOn = checked?.missing.length === 0 && (!exam || step + 1 < steps);
+  const isPassed = checked?.missing.length === 0;
+  const canGoOn = isPassed && step + 1 < steps;
   return (
     <div class="buttons">
       <Button
         label={isBusy ? texts.checking : texts.check}
         onClick={actions.check}
         isBusy={isBusy}
-        look={canGoOn ? undefined : "main"}
+        look={isPassed ? undefined : "main"}
       />
       {canGoOn && (
         <Button label={exam ? texts.nextTask : texts.next} onClick={actions.next} isBusy={isBusy} look="main" />
       )}
-      {!hasNoMoreHints && !canGoOn && <Button label={texts.hint} onClick={actions.hint} isBusy={isBusy} />}
+      {!hasNoMoreHints && !isPassed && <Button label={texts.hint} onClick={actions.hint} isBusy={isBusy} />}
       <Button label={texts.solution} onClick={actions.solution} isBusy={isBusy} />
       <Button label={texts.reset} onClick={actions.reset} isBusy={isBusy} />
     </div>
@@ -118,7 +121,7 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
           {checked.why && <Markdown text={checked.why} onCode={onCode} />}
           {checked.missing.map(({ text, found, why }) => (
             <div key={text} class="undone">
-              <Markdown text={`✕ ${text}`} />
+              <Markdown text={text} marker="✕" onCode={onCode} />
               {found && <pre>{found}</pre>}
               {why && <p class="why">{why}</p>}
             </div>
@@ -144,7 +147,8 @@ export function Lab({ of, texts, actions }: LabProps) {
         {texts.copyToTerminal}
       </button>
     );
-  const at = Math.min(step + 1, steps);
+  const stepNumber = Math.min(step + 1, steps);
+  const { stepsDone, isFinished } = completionOf(course, steps);
   return (
     <section class="lab" aria-labelledby="lab">
       <div class="lab-heading">
@@ -152,11 +156,11 @@ export function Lab({ of, texts, actions }: LabProps) {
           {title}
         </p>
         <div class="lab-progress">
-          {now && <p>{texts.step(at, steps)}</p>}
-          <progress max={steps} value={at} aria-label={texts.step(at, steps)} />
+          {now && <p>{texts.step(stepNumber, steps)}</p>}
+          <progress max={steps} value={exam ? stepNumber : stepsDone} aria-label={texts.step(stepNumber, steps)} />
           {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
         </div>
-        <h2 id="lab">{now ? renderInline(now.title) : `✓ ${texts.finished}`}</h2>
+        <h2 id="lab">{now && !isFinished ? renderInline(now.title) : `✓ ${texts.finished}`}</h2>
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <div key={course.begun} class="lab-text" tabIndex={0}>
@@ -166,8 +170,12 @@ export function Lab({ of, texts, actions }: LabProps) {
           </div>
         )}
         {now && <Markdown text={now.text} onCode={onCode} />}
-        {course.next && <p>{renderInline(texts.nextLab(course.next))}</p>}
         <Checks of={of} texts={texts} onCode={onCode} />
+        {isFinished && !exam && (
+          <Revealed>
+            <Recap course={course} texts={texts} />
+          </Revealed>
+        )}
         {result && (
           <Revealed>
             <Result of={result} again={course.again} texts={texts} />

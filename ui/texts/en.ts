@@ -177,6 +177,11 @@ export const en = {
   passed: "passed",
   notPassed: (pass: number) => `not passed: you need ${pass}% of the points within the time limit`,
   finished: "All steps are done.",
+  recap: "What you did",
+  whatNext: "What to do next",
+  labAgain: (command: string) => `To repeat this lab, exit its shell and run \`${command}\`.`,
+  waitForTeacher:
+    "Your teacher can see that you have finished. The next lab appears here when your teacher starts it. Until then, you can experiment with the cluster: your result is saved.",
   nextLab: ({ name, title }: { readonly name: string; readonly title: string }) =>
     `The next lab is "${title}". Press Ctrl-D in this lab's shell to exit, then run \`mockube lab start ${name}\`.`,
   nextTask: "Next task",

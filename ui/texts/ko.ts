@@ -174,6 +174,11 @@ export const ko: PageTexts = {
   passed: "합격",
   notPassed: (pass) => `불합격: 제한 시간 안에 점수의 ${pass}%를 얻어야 합니다`,
   finished: "모든 단계를 마쳤습니다.",
+  recap: "지금까지 한 일",
+  whatNext: "다음에 할 일",
+  labAgain: (command) => `이 실습을 다시 하려면 셸을 끝내고 \`${command}\` 명령을 실행하세요.`,
+  waitForTeacher:
+    "선생님 화면에 완료로 표시됩니다. 선생님이 다음 실습을 시작하면 여기에 나타납니다. 결과는 저장되었으니 그때까지 클러스터를 자유롭게 써 보세요.",
   nextLab: ({ name, title }) =>
     `다음 실습은 "${title}"입니다. 이 실습의 셸을 Ctrl-D로 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
   nextTask: "다음 문제",

@@ -12,6 +12,7 @@ import { loadChoice, saveChoice } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
 import { Events, filterEvents, latestEvents } from "./events.js";
 import { NamespaceMaps } from "./map/map.js";
+import { useRevealSubject } from "./map/reveal.js";
 import { Nodes } from "./nodes.js";
 import { RelatedKeys } from "./object-button.js";
 import { Roving, useRovingFocus } from "./roving.js";
@@ -131,6 +132,7 @@ export function Cluster({ state, actions }: ClusterProps) {
   useLayoutEffect(() => {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
+  useRevealSubject(panel, state.lab?.course);
   const related = useContext(RelatedKeys);
   const clear = (): void => {
     setFilter(NO_FILTER);

@@ -1,5 +1,5 @@
 /** A learner's sandbox, which is created when the first command runs. */
-import { closeSync } from "node:fs";
+import { closeSync, writeFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
@@ -11,6 +11,7 @@ import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
 import { startPiped } from "./piped.js";
 import { startOnTerminal } from "./terminal.js";
 import {
+  CHECK_KUBECONFIG,
   type Sandbox,
   SandboxBusy,
   type SandboxedCommand,
@@ -30,10 +31,15 @@ interface OpenedSandbox {
 /** Disables Nagle's algorithm and ignores socket errors, because kubectl may drop a connection at any time. */
 const prepare = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
 
-async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions): Promise<OpenedSandbox> {
+async function open(
+  tools: SandboxTools,
+  { ports, checkKubeconfig, ...options }: SandboxOptions,
+): Promise<OpenedSandbox> {
   const namespaces = await openNamespaces(tools, options);
   const broker = createSocketBroker(tools, namespaces.owner);
   try {
+    // No command has run yet, so the path cannot contain a learner's symlink.
+    if (checkKubeconfig) writeFileSync(`/proc/${namespaces.owner}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
     const wanted = Object.entries(ports);
     const servers = await Promise.all(wanted.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
     for (const [i, [, enter]] of wanted.entries())

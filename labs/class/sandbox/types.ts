@@ -51,10 +51,15 @@ export interface Sandbox {
   close(): Promise<void>;
 }
 
+/** The path of the checks' kubeconfig in the sandbox. The learner's shell cannot see it. */
+export const CHECK_KUBECONFIG = "/tmp/check-kubeconfig";
+
 export interface SandboxOptions {
   /** The learner's folder on this machine, and its path in the sandbox. */
   readonly home: { readonly source: string; readonly path: string };
   readonly kubectl: string;
+  /** The contents of `CHECK_KUBECONFIG`. */
+  readonly checkKubeconfig?: string;
   /** Connection handlers for the loopback ports in the sandbox, such as that of the learner's API server. */
   readonly ports: Readonly<Record<number, (connection: Duplex) => void>>;
 }

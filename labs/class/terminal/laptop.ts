@@ -50,12 +50,20 @@ const MAX_HOME_BYTES = 100 * 1024 * 1024;
 /** The editor bridge's port, chosen to be unlikely to clash with a learner's port-forward. */
 const EDITOR_PORT = 61_000;
 /** Discards the output of the container's idle main process. */
-const DISCARD: Sink = {
+export const DISCARD: Sink = {
   put(_, done) {
     done(true);
     return () => {};
   },
 };
+
+/** Builds an NXDOMAIN response. Source: RFC 1035, 4.1.1. */
+export function nxdomain(question: Uint8Array): Uint8Array {
+  const answer = Uint8Array.from(question);
+  answer[2] |= 0x80;
+  answer[3] = (answer[3] & 0xf0) | 3;
+  return answer;
+}
 
 /** Builds the system-wide bashrc. Learners customize their shell in `~/.bashrc`. */
 const bashrc = (name: string): string => `PS1='${name}:\\w$ '
@@ -120,6 +128,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     sandbox() {
       sandbox ??= openSandbox({
         home: { source: folder, path: home },
+        checkKubeconfig: kubeconfig,
         ports: {
           [cluster.port]: (connection) => proxyTo(connection, host, cluster.port),
           [EDITOR_PORT]: (connection) => editors.accept(connection),

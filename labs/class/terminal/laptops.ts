@@ -7,18 +7,23 @@ import { systemClock } from "../../../client/clock/clock.js";
 import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
 import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
+import { quote } from "../../../testing/process/shell-quote.js";
 import { attachShell, type Terminals } from "../../../ui/server/terminal.js";
 import type { ScriptResult } from "../../engine/commands.js";
+import type { LearnerHome } from "../../engine/home.js";
+import { CHECK_KUBECONFIG } from "../sandbox/types.js";
 import { createKubectlProgram } from "./kubectl.js";
-import { createLaptop, type Laptop, type LaptopOwner, type OpenSandbox } from "./laptop.js";
+import { createLaptop, type Laptop, type LaptopOwner, nxdomain, type OpenSandbox } from "./laptop.js";
 import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
+import { findUnsupported } from "./unsupported.js";
 import { createMockubeProgram } from "./why.js";
 
 interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
   /** The terminals shown on the learner's page. */
   readonly terminals: Terminals;
-  /** Runs a script in the learner's home folder. */
+  readonly home: LearnerHome;
+  /** Runs a script as the learner would in a terminal. */
   run(script: string): Promise<ScriptResult>;
 }
 
@@ -30,17 +35,28 @@ export interface Laptops {
 /** Terminals that a learner can have open at a time. */
 const MAX_TERMINALS = 10;
 
-/** Builds an NXDOMAIN response. Source: RFC 1035, 4.1.1. */
-function nxdomain(question: Uint8Array): Uint8Array {
-  const answer = Uint8Array.from(question);
-  answer[2] |= 0x80;
-  answer[3] = (answer[3] & 0xf0) | 3;
-  return answer;
-}
+/** Gives a lab access to a learner's files. `unsupported` caches the results of `findUnsupported` for all learners. */
+const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefined>>): LearnerHome => ({
+  findUnsupported(script) {
+    const reason = unsupported.get(script) ?? findUnsupported(script, laptop.owner.files);
+    unsupported.set(script, reason);
+    return reason;
+  },
+  async runCheck(script) {
+    return runScript(await laptop.container(), `export KUBECONFIG=${CHECK_KUBECONFIG} KUBERC=off; ${script}`);
+  },
+  async writeFile(name, content, mode) {
+    // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
+    const file = quote(`./${name}`);
+    const script = `mkdir -p "$(dirname ${file})"; rm -f ${file}; cat > ${file}; chmod ${mode.toString(8)} ${file}`;
+    await runScript(await laptop.container(), script, { input: content });
+  },
+});
 
 /** Creates the learners' simulated machines, with their home folders in `folder`. */
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
   const laptops = new Map<string, Laptop>();
+  const unsupported = new Map<string, Promise<string | undefined>>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
   // All learners share one runtime, so that their programs are scheduled fairly.
   const containers = createContainers({
@@ -88,7 +104,8 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
       return {
         terminals,
         restoreKubeconfig: laptop.restoreKubeconfig,
-        run: async (script) => runScript(await laptop.container(), script),
+        home: homeOf(laptop, unsupported),
+        run: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),
       };
     },
     async close() {

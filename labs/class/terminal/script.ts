@@ -1,37 +1,50 @@
-import { Writable } from "node:stream";
+import { Readable, Writable } from "node:stream";
 import type { RunningContainer } from "../../../containers/container.js";
-import { SCRIPT_TIMEOUT_MS, type ScriptResult } from "../../engine/commands.js";
+import { SCRIPT_TIMEOUT_MS, type ScriptResult, TOO_MUCH_OUTPUT, timeoutMessage } from "../../engine/commands.js";
 
 /** The limit on captured output, far above what any check compares. */
-const MAX_OUTPUT_LENGTH = 1024 * 1024;
+const MAX_OUTPUT_BYTES = 1024 * 1024;
 
-function collector() {
-  let text = "";
+function createCollector(onOverflow: () => void) {
+  const chunks: Buffer[] = [];
+  let size = 0;
   const stream = new Writable({
-    decodeStrings: true,
     write(bytes: Buffer, _, done) {
-      // Never acknowledge excess output: the program blocks until its timeout.
-      if (text.length > MAX_OUTPUT_LENGTH) return;
-      text += bytes.toString();
+      size += bytes.length;
+      if (size > MAX_OUTPUT_BYTES) queueMicrotask(onOverflow);
+      else chunks.push(Buffer.from(bytes));
       done();
     },
   });
-  return { stream, text: () => text };
+  return { stream, text: () => Buffer.concat(chunks).toString() };
+}
+
+interface TerminalScriptOptions {
+  readonly shell?: "sh" | "bash";
+  readonly input?: Buffer;
+  readonly limitMs?: number;
 }
 
 /**
  * Runs a script in a learner's container, stopping at the first failed command. labs/engine/commands.ts has the
  * equivalent for the host.
  */
-export async function runScript(container: RunningContainer, script: string): Promise<ScriptResult> {
-  const [stdout, stderr] = [collector(), collector()];
-  const command = container.exec(["sh", "-e", "-c", script], { stdout: stdout.stream, stderr: stderr.stream });
-  let isCutOff = false;
-  const timer = setTimeout(() => {
-    isCutOff = true;
+export async function runScript(
+  container: RunningContainer,
+  script: string,
+  { shell = "sh", input, limitMs = SCRIPT_TIMEOUT_MS }: TerminalScriptOptions = {},
+): Promise<ScriptResult> {
+  let killReason = "";
+  function kill(reason: string): void {
+    killReason = reason;
     command.kill();
-  }, SCRIPT_TIMEOUT_MS);
+  }
+  const stdout = createCollector(() => kill(TOO_MUCH_OUTPUT));
+  const stderr = createCollector(() => kill(TOO_MUCH_OUTPUT));
+  const streams = { stdin: input && Readable.from(input), stdout: stdout.stream, stderr: stderr.stream };
+  const command = container.exec([shell, "-e", "-c", script], streams);
+  const timer = setTimeout(() => kill(timeoutMessage(limitMs)), limitMs);
   const code = await command.exited;
   clearTimeout(timer);
-  return { code, stdout: stdout.text(), stderr: stderr.text(), timedOut: isCutOff };
+  return { code, stdout: stdout.text(), stderr: stderr.text() + killReason, timedOut: killReason !== "" };
 }

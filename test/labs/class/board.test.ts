@@ -65,9 +65,9 @@ const results = async (): Promise<string[]> =>
   (await at(opened.link).request<ResultsFile>("/board/results")).csv.replaceAll('"', "").split("\r\n").slice(1, -1);
 const learnerFile = (...names: string[]): string => path.join(state, "learners", ...names);
 
-async function createMap(id: string): Promise<number> {
+async function createMap(id: string, name = "first"): Promise<number> {
   const api = await connect(learnerFile(id, "kubeconfig"));
-  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name: "first" } })).code;
+  return (await api.ask("POST", "/api/v1/namespaces/default/configmaps", { metadata: { name } })).code;
 }
 /** Makes the folder look as the releases before rounds wrote it. */
 function dropNewFields(id: string): void {
@@ -77,7 +77,54 @@ function dropNewFields(id: string): void {
   }
 }
 
+describe("a class that did not finish starting", () => {
+  it("repeats a half-finished setup in an empty cluster", async () => {
+    const blocker = path.join(folder, "setup.blocked");
+    writeLab("setup", STEPS.replace(/before: .*/, `before: kubectl create configmap once; test ! -e '${blocker}'`));
+    writeFileSync(blocker, "");
+    await expect(open("setup", ["ana"])).rejects.toThrow("could not be prepared");
+    rmSync(blocker);
+    await resume({ names: ["ana"], lab: path.join(folder, "setup") });
+    expect(await results()).toEqual(["ana,setup,not started,0,2,0,0,,,"]);
+  });
+  it("can start with another lab, which finds nothing of the first", async () => {
+    await open("quiz", ["ana"]);
+    await createMap("ana");
+    rmSync(path.join(state, "class.json"));
+    await restart({ names: ["ana"], lab: path.join(folder, "maps") });
+    expect(await createMap("ana")).toBe(201);
+    expect(await results()).toEqual(["ana,maps,not started,0,2,0,0,,,"]);
+  });
+});
+
 describe("the teacher's board", () => {
+  it("counts a passed check at once, and keeps it after a reset and a restart", async () => {
+    await open("maps", ["ana"]);
+    await createMap("ana");
+    await pageOf(0).request("/lab/check", {});
+    expect(await results()).toEqual(["ana,maps,unfinished,1,2,0,0,,,"]);
+    await pageOf(0).request("/lab/next", {});
+    await createMap("ana", "second");
+    await pageOf(0).request("/lab/check", {});
+    expect(await results()).toEqual(["ana,maps,finished,2,2,0,0,,,"]);
+    await pageOf(0).request("/lab/reset", {});
+    await restart();
+    expect(await results()).toEqual(["ana,maps,finished,2,2,0,0,,,"]);
+    expect((await board()).learners).toMatchObject([{ passedSteps: 2 }]);
+    expect(await pageOf(0).request("/lab")).toMatchObject({
+      passedSteps: 2,
+      recap: [{ title: "One" }, { title: "Two" }],
+    });
+  });
+  it("counts a check that passed under an earlier release", async () => {
+    await open("maps", ["ana"]);
+    await opened.stop();
+    const file = learnerFile("ana", "notes.json");
+    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), missing: [] }));
+    await resume();
+    expect(await results()).toEqual(["ana,maps,unfinished,1,2,0,0,,,"]);
+    expect(await pageOf(0).request("/lab")).toMatchObject({ passedSteps: 1 });
+  });
   it("counts each hint and solution once, across resets and restarts, but not those that the teacher opens", async () => {
     await open("maps", ["ana"]);
     for (let i = 0; i < 3; i++) await pageOf(0).request("/lab/hint", {});
@@ -109,7 +156,7 @@ describe("the teacher's board", () => {
 
   it("starts the next lab for everyone, including absent learners, and keeps links and results", async () => {
     await open("maps", ["ana", "ben", "eve"]);
-    await Promise.all(["ana", "eve"].map(createMap));
+    await Promise.all(["ana", "eve"].map((id) => createMap(id)));
     await Promise.all([0, 2].map((index) => pageOf(index).request("/lab/next", {})));
     await restart({ names: ["ana", "ben"] });
     const { kubeconfig } = opened.learners[0];

@@ -7,18 +7,20 @@ import { connect } from "../../../client/remote/cluster-api.js";
 import { startCluster } from "../../../cluster/index.js";
 import { holds, pollChecks } from "../../../labs/engine/check.js";
 import { run } from "../../../labs/engine/commands.js";
+import { explainFailure } from "../../../labs/engine/evidence.js";
 import { findByReference, findLab, readLab } from "../../../labs/engine/format.js";
 import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js";
-import { playAll, playLab } from "../../../labs/engine/play.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
-import { explainFailure, type LabSession } from "../../../labs/engine/steps.js";
+import type { LabSession } from "../../../labs/engine/steps.js";
 import { parseLabTexts } from "../../../labs/engine/texts.js";
+import { playAll, playLab } from "../../../labs/play/index.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
 
 const LABS = path.join(ROOT, "labs/lessons");
 const LANGUAGES = ["en", "ko"];
+const NO_FINDINGS = { problems: [], warnings: [] };
 
 let folder: string;
 beforeAll(() => {
@@ -34,12 +36,12 @@ describe("each built-in lab", () => {
     ...["custom-resources", "debug-statefulset", "deployment-or-statefulset", "exam", "failures", "names"],
     ...["replicas", "rollouts", "statefulset", "storage-classes", "volumes"],
   ];
-  let plays: readonly Promise<readonly string[]>[];
+  let plays: ReturnType<typeof playAll>;
   beforeAll(async () => {
     plays = playAll(await Promise.all(played.map((name) => readLab(path.join(LABS, name)))), { isQuick: true });
   });
   it.each(played)("fails its checks before the solution and passes them after it: %s", async (name) => {
-    expect(await plays[played.indexOf(name)]).toEqual([]);
+    expect(await plays[played.indexOf(name)]).toEqual(NO_FINDINGS);
   });
   it.each(names)("uses only portable sed syntax: %s", async (name) => {
     const { steps } = await readLab(path.join(LABS, name));
@@ -204,7 +206,7 @@ describe("the `get` of a check", () => {
     });
     const session = { api: { namespace: "mine", ask }, progress: { language: "ko" } } as unknown as LabSession;
     for (const got of ["deployment/client -n shop", "pod web-0", "pods"])
-      await explainFailure(session, { check: { name: "ready", get: got }, found: "" });
+      await explainFailure(session, { check: { name: "ready", get: got } });
     expect(asked).toEqual(
       ["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map(
         (query) => `/mockube/why?object=${query}&language=ko`,
@@ -259,7 +261,7 @@ describe("a custom lab", () => {
   it("passes its own test as created by mockube lab new", async () => {
     const own = path.join(folder, "mine");
     expect((await mockube(["lab", "new", own]).ended).code).toBe(0);
-    expect(await playLab(await readLab(own))).toEqual([]);
+    expect(await playLab(await readLab(own))).toEqual(NO_FINDINGS);
     expect((await mockube(["lab", "new", own]).ended).stderr).toBe(`mockube: ${own} already exists\n`);
   });
   it("reports all validation errors at once", async () => {
@@ -311,8 +313,8 @@ describe("a custom lab", () => {
           .join("\n"),
       );
     }
-    const wrong = await playLab(await readLab(own), { timeoutMs: 2000 });
-    expect(wrong).toEqual(['bad, step 1: the check "running" fails after the solution']);
+    const wrong = await playLab(await readLab(own), { isQuick: true, timeoutMs: 2000 });
+    expect(wrong.problems).toEqual(['bad, step 1: the check "running" fails after the solution']);
   });
   it("fails its test if a check accepts a wrong answer or rejects a correct one", async () => {
     const own = path.join(folder, "tried");
@@ -333,9 +335,9 @@ describe("a custom lab", () => {
       });
     writeFileSync(path.join(own, "en.md"), "# A\n## One\n### Why\nBecause.\n### Missing: count\nm\n");
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) > 1"));
-    expect(await playLab(await readLab(own), { timeoutMs: 2000 })).toEqual([]);
+    expect(await playLab(await readLab(own), { timeoutMs: 2000 })).toEqual(NO_FINDINGS);
     writeFileSync(path.join(own, "lab.yaml"), lab("int(object.data.count) < 3"));
-    expect(await playLab(await readLab(own), { timeoutMs: 2000 })).toEqual([
+    expect((await playLab(await readLab(own), { timeoutMs: 2000 })).problems).toEqual([
       `tried, step 1: its checks accept a wrong answer: ${create(1)}`,
       `tried, step 1: its checks reject a correct answer (count): ${create(3)}`,
     ]);
@@ -345,6 +347,13 @@ describe("a custom lab", () => {
     ["object.status.ready == 2", {}, "no such key: status"],
   ])("evaluates the CEL expression %s", (expression, object, wanted) => {
     expect(holds(expression, object)).toBe(wanted);
+  });
+  it("has Markdown sections that keep tilde fences, introduction headings and link definitions", () => {
+    const texts = parseLabTexts(
+      "# A\n### Goals\ng\n## One\n[docs]\n~~~\n## no\n~~~\n## Two\n[docs]: https://kubernetes.io/\n",
+    );
+    expect(texts.intro).toContain("### Goals");
+    expect(texts.steps[0].text).toBe("[docs]\n~~~\n## no\n~~~\n\n[DOCS]: <https://kubernetes.io/>");
   });
   it("has Markdown text in which a # inside a code block is not a heading", () => {
     const texts = parseLabTexts(

@@ -7,6 +7,7 @@ import { type ClusterApi, connect, requireSuccess } from "../../../client/remote
 import { type Cluster, startCluster } from "../../../cluster/index.js";
 import { pollChecks } from "../../../labs/engine/check.js";
 import { restartStep } from "../../../labs/engine/course.js";
+import { describeFailures } from "../../../labs/engine/evidence.js";
 import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { beginStep, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
@@ -32,7 +33,14 @@ afterAll(async () => {
 
 function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"]): LabSession {
   const lab: Lab = {
-    ...{ name: "test", folder, level: "beginner", minutes: 1, texts: new Map(), exam },
+    ...{
+      name: "test",
+      folder,
+      level: "beginner",
+      minutes: 1,
+      texts: new Map([["en", { title: "", intro: "", steps: [] }]]),
+      exam,
+    },
     steps: steps.map((checks) => ({ checks, solution: "" })),
   };
   return { api, lab, desk: { folder, env: {} }, progress: firstStep(lab, folder, "en") };
@@ -191,13 +199,42 @@ describe("the check variable `before`", () => {
     session = await beginStep(await beginStep(session, 0), 1);
     expect(await scoreNow(session)).toEqual([[], [0]]);
   });
-  it("does not block a step that began without a record", async () => {
+  it("is recorded anew if it is missing, and the learner is asked to repeat the action", async () => {
     await recreate("d");
-    expect(await waitForStep(sessionFor([kept("d")]), 0)).toEqual([]);
+    const session = sessionFor([[{ name: "new", get: "configmap/d", holds: "!(object.metadata.uid in before)" }]]);
+    const [{ text }] = await describeFailures(session, await waitForStep(session, 0));
+    expect(text).toContain("Repeat the step's action");
+    expect(await waitForStep(session, 0)).toHaveLength(1);
+    await recreate("d");
+    expect(await waitForStep(session, 0)).toEqual([]);
   });
 });
 
 it("reports checks with the same name once", async () => {
   const check = { name: "never", get: "namespace/default", holds: "false" };
   expect(await waitForStep(sessionFor([[check, { ...check }]]), 0)).toHaveLength(1);
+});
+
+describe("the evidence of a failed check", () => {
+  const check = { name: "version", run: "the script", prints: "1.10" };
+  const error = "Defaulted container a\nfirst\nsecond\n";
+
+  it("has three short lines, however long the output is", async () => {
+    const [{ found }] = await describeFailures(sessionFor([[check]]), [
+      { check, output: "y\n".repeat(100_000), error },
+    ]);
+    expect(found).toMatch(/^Expected: 1\.10\nFound: y ⏎ y.{1,500}…\nfirst$/);
+  });
+  it("is only the error for a quiet check, and is not repeated", async () => {
+    const failure = { check: { ...check, quiet: true }, output: "1.1", error };
+    const messages = await describeFailures(sessionFor([[check]]), [failure, failure]);
+    expect(messages.map(({ found }) => found)).toEqual(["first", undefined]);
+  });
+  it("says what an object waits for, without suggesting a remedy", async () => {
+    const spec = { selector: { app: "nobody" }, ports: [{ port: 80 }] };
+    await api.ask("POST", `${CORE}/services`, { metadata: { name: "lonely" }, spec });
+    const session = sessionFor([[{ name: "pods", get: "service/lonely", holds: "false" }]]);
+    const why = async () => (await describeFailures(session, await waitForStep(session, 0)))[0].why;
+    await expect.poll(why).toMatch(/^service lonely .*app=nobody.*$/);
+  });
 });

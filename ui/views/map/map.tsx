@@ -203,7 +203,7 @@ export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps
         </div>
       </RelatedKeys.Provider>
       {hidden > 0 && <p class="empty">{texts.moreNamespaces(hidden)}</p>}
-      <Legend of={sheets} hasSelection={chosen.size > 0} texts={texts} />
+      <Legend sheets={sheets} hasSelection={chosen.size > 0} texts={texts} />
     </div>
   );
 }

@@ -161,7 +161,7 @@ describeSandboxed("a learner's terminal", () => {
     const { origin, hash } = new URL(opened.learners[0].link);
     const page = createPageApi(hash.slice(1), origin);
     expect((await page.request<CheckResult>("/lab/check", {})).missing).toMatchObject([
-      { text: "no note", found: "$ cat note\ncat: note: No such file or directory" },
+      { text: "no note", found: "Expected: kept\nFound: (no output)\ncat: note: No such file or directory" },
     ]);
     await screen.run("echo kept > note");
     expect(await page.request<CheckResult>("/lab/check", {})).toEqual({ missing: [] });

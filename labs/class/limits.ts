@@ -1,0 +1,50 @@
+/** The limits that let many learners share one process. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { createLimiter, type Limiter } from "../../client/limiter.js";
+import { UserError } from "../../client/user-error.js";
+import { HEAP_SIZE } from "../../cluster/options/heap-limits.js";
+
+const MIB = 1024 * 1024;
+
+/** The options that restrict a learner's cluster. */
+export const LEARNER_LIMITS = {
+  // A learner administers the cluster, but must not reach this machine's network or files.
+  outside: false,
+  // These are low because all learners share one heap, and may all make the same mistake at once.
+  maxPods: 1000,
+  programMemory: 32 * MIB,
+} as const;
+
+/** The measured heap usage of mockube itself, and of each learner's empty cluster. */
+const BASE_HEAP = 30 * MIB;
+const HEAP_PER_LEARNER = 1.66 * MIB;
+/** The share of the heap that empty clusters may fill. The rest is for the learners' work and for garbage. */
+const USABLE_HEAP_SHARE = 0.8;
+/** A class of up to this size, which `--learners` also allows, is refused only if it could not even start. */
+const ORDINARY_CLASS_SIZE = 200;
+
+const clustersThatFit = (bytes: number): number => Math.floor((bytes - BASE_HEAP) / HEAP_PER_LEARNER);
+
+/** Throws a UserError if the clusters of this many learners cannot fit in the heap. */
+export function assertClassFits(learnerCount: number, heapSize = HEAP_SIZE): void {
+  const ordinaryLimit = Math.min(clustersThatFit(heapSize), ORDINARY_CLASS_SIZE);
+  const limit = Math.max(ordinaryLimit, clustersThatFit(heapSize * USABLE_HEAP_SHARE));
+  if (learnerCount <= limit) return;
+  throw new UserError(
+    `${learnerCount} learners do not fit in memory: the limit is ${limit} with Node's heap of ${Math.round(heapSize / MIB)} MiB. ` +
+      "List only the learners of one class, or enlarge the heap with NODE_OPTIONS=--max-old-space-size=MIB",
+  );
+}
+
+/** Keeps the server responsive when a whole class presses Check. */
+const MAX_CONCURRENT_CHECKS = 2;
+/** A check that takes longer gives up its slot. It may hang on a learner's file, and must not hold up the class. */
+const MAX_SLOT_MS = 5000;
+
+export function createCheckLimiter(): Limiter {
+  const schedule = createLimiter(MAX_CONCURRENT_CHECKS);
+  return (check) =>
+    new Promise((resolve, reject) => {
+      void schedule(() => Promise.race([check().then(resolve, reject), sleep(MAX_SLOT_MS, undefined, { ref: false })]));
+    });
+}

@@ -1,0 +1,87 @@
+/**
+ * Decides whether the simulated shell can run a check. The answer depends only on the lab, never on a learner's files
+ * or cluster, so a learner cannot move a check out of the sandbox.
+ */
+import path from "node:path";
+import { systemClock } from "../../../client/clock/clock.js";
+import { DEFAULT_PROGRAM_MEMORY } from "../../../cluster/options/heap-limits.js";
+import { removeFolder, temporaryFolder } from "../../../cluster/state/temporary/index.js";
+import { listPrograms } from "../../../containers/images/classify.js";
+import { laptopImage } from "../../../containers/images/laptop.js";
+import { isNotSimulatedError, unsimulatedStub } from "../../../containers/kernel/unsimulated.js";
+import type { Program } from "../../../containers/program.js";
+import { createContainers } from "../../../containers/runtime.js";
+import { isBuiltin } from "../../../containers/shell/language/builtins/index.js";
+import { parseScript, type ShellCommand } from "../../../containers/syntax.js";
+import { makeHome } from "./home.js";
+import { DISCARD, nxdomain } from "./laptop.js";
+import { runScript } from "./script.js";
+
+/** A dry run that takes longer is waiting for the cluster, which it does not have. */
+const DRY_RUN_MS = 3000;
+const DRY_RUN_PROGRAMS: Readonly<Record<string, Program>> = {
+  kubectl: async () => 0,
+  mockube: async (process) => (process.args[1] === "why" ? 0 : unsimulatedStub(process)),
+};
+
+const isCommand = (node: object): node is ShellCommand => "redirections" in node;
+
+/** Yields all commands in a syntax tree, including those in loops and command substitutions. */
+function* commandsIn(node: unknown): Generator<ShellCommand> {
+  if (typeof node !== "object" || node === null) return;
+  if (isCommand(node)) yield node;
+  for (const child of Object.values(node)) yield* commandsIn(child);
+}
+
+/** Returns the first program that a script names and the terminal lacks. */
+function findMissingProgram(script: string): string | undefined {
+  const { known } = listPrograms(laptopImage(DRY_RUN_PROGRAMS).layer);
+  const commands = [...commandsIn(parseScript(script, true))];
+  const functions = commands.flatMap((command) => (command.kind === "function" ? command.name : []));
+  const names = commands.flatMap((command) => (command.kind === "simple" ? (command.words[0]?.plain ?? []) : []));
+  return names.find((name) => {
+    const isLearnersFile = name.includes("/") && !path.isAbsolute(name);
+    return !isLearnersFile && !functions.includes(name) && !isBuiltin(name) && !known.has(path.basename(name));
+  });
+}
+
+/** Runs a script on a copy of the lab's files, with a kubectl that does nothing. Returns its error output. */
+async function dryRun(script: string, files: string): Promise<string> {
+  const state = temporaryFolder();
+  try {
+    const folder = path.join(state, "homes", "dry-run");
+    await makeHome({ folder, files, kubeconfig: "" });
+    const containers = createContainers({
+      time: systemClock,
+      memory: DEFAULT_PROGRAM_MEMORY,
+      state,
+      ask: async (question) => nxdomain(question),
+      laptop: DRY_RUN_PROGRAMS,
+    });
+    const container = await containers.start({
+      image: "laptop",
+      env: new Map(),
+      hostname: "laptop",
+      address: "10.0.0.1",
+      workingDir: "/root",
+      mounts: [{ path: "/root", source: { kind: "folder", folder, mode: 0o755 } }],
+      startedAt: Date.now(),
+      stdout: DISCARD,
+      stderr: DISCARD,
+    });
+    const { stderr } = await runScript(container, `set +e; ${script}`, { limitMs: DRY_RUN_MS });
+    container.kill();
+    return stderr;
+  } finally {
+    await removeFolder(state);
+  }
+}
+
+/** Returns why the terminal cannot run a script, or undefined if it can. `files` is the folder with the lab's files. */
+export async function findUnsupported(script: string, files: string): Promise<string | undefined> {
+  const program = findMissingProgram(script);
+  if (program) return `the terminal has no ${program}`;
+  // Only running the script reveals unsupported options, and what the scripts among the lab's files call.
+  const errors = await dryRun(script, files);
+  return errors.split("\n").find(isNotSimulatedError);
+}

@@ -1,0 +1,83 @@
+/** Describes failed checks to the learner: the lab's message, and a few lines of evidence. */
+import type { Reason } from "../../cluster/calls/why.js";
+import type { CheckMessage } from "../../ui/lab/state.js";
+import type { CheckFailure } from "./check.js";
+import { type Lab, textsAt } from "./format.js";
+import { parseGetArgs } from "./get.js";
+import { type LabPhrases, phrasesFor } from "./phrases.js";
+import type { Progress } from "./progress.js";
+import { type LabSession, localized } from "./steps.js";
+
+const MAX_LINES = 3;
+const MAX_LINE_LENGTH = 240;
+/** What `kubectl exec` prints about itself, which says nothing about the learner's work. */
+const KUBECTL_NOTICE = /^(?:command terminated with exit code|Defaulted container|Found \d+ pods, using)/;
+
+const shorten = (line: string): string => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
+
+/** Returns the first error message, because later ones usually follow from it. */
+export function firstError({ error = "" }: CheckFailure): string[] {
+  for (const [line] of error.matchAll(/\S.*/g)) if (!KUBECTL_NOTICE.test(line)) return [shorten(line)];
+  return [];
+}
+
+/** Returns the expected and the actual output of a `run` check, on one line each. */
+export function compareOutput({ check, output }: CheckFailure, phrases: LabPhrases): string[] {
+  if (output === undefined) return [];
+  const onOneLine = (text: string): string => shorten(text.trim()).replace(/\r?\n/g, " ⏎ ") || phrases.noOutput;
+  return [phrases.expected(onOneLine(String(check.prints))), phrases.found(onOneLine(output))];
+}
+
+/** Returns the reasons at the end of a chain: the crashing container, rather than the Deployment that waits for it. */
+const rootCauses = (reason: Reason): Reason[] =>
+  reason.below.length > 0 ? reason.below.flatMap(rootCauses) : [reason];
+
+/**
+ * Returns what a failed check's object is waiting for. The remedies that `mockube why` suggests are left out, because
+ * they ignore what the step asks for, and may name commands that a class's terminal lacks.
+ */
+export async function explainFailure(session: LabSession, { check }: CheckFailure): Promise<string[]> {
+  const { api } = session;
+  const request = check.get ? parseGetArgs(check.get) : undefined;
+  if (!request?.name) return [];
+  const query = new URLSearchParams({
+    object: `${request.type}/${request.name}`,
+    namespace: request.namespace ?? api.namespace,
+    language: localized(session).language,
+  });
+  const { code, body } = await api.ask("GET", `/mockube/why?${query}`);
+  const reasons: readonly Reason[] = code === 200 ? body.reasons : [];
+  // Replicas usually fail for the same reason, so one of them is enough.
+  const distinct = new Map(reasons.flatMap(rootCauses).map(({ because, sentence }) => [because, sentence]));
+  return [...distinct.values()].slice(0, MAX_LINES).map(shorten);
+}
+
+export function failureMessage(lab: Lab, progress: Progress, { check, wasRecordMissing }: CheckFailure): string {
+  if (wasRecordMissing) return phrasesFor(progress).repeatAction;
+  return textsAt(lab, progress)?.missing.get(check.name) ?? check.name;
+}
+
+async function findEvidence(session: LabSession, failure: CheckFailure): Promise<Omit<CheckMessage, "text">> {
+  if (failure.wasRecordMissing) return {};
+  if (failure.check.quiet) return { found: firstError(failure).join("\n") };
+  const reasons = await explainFailure(session, failure);
+  if (reasons.length > 0) return { why: reasons.join("\n") };
+  const comparison = compareOutput(failure, phrasesFor(localized(session)));
+  return { found: [...comparison, ...firstError(failure)].join("\n") };
+}
+
+/** Describes the failed checks of the current step. Evidence that several checks share is shown only once. */
+export async function describeFailures(
+  session: LabSession,
+  failures: readonly CheckFailure[],
+): Promise<CheckMessage[]> {
+  const messages: CheckMessage[] = [];
+  for (const failure of failures) {
+    const text = failureMessage(session.lab, localized(session), failure);
+    const evidence = await findEvidence(session, failure);
+    const isEmpty = !evidence.found && !evidence.why;
+    const isRepeated = messages.some(({ found, why }) => found === evidence.found && why === evidence.why);
+    messages.push(isEmpty || isRepeated ? { text } : { text, ...evidence });
+  }
+  return messages;
+}

@@ -1,0 +1,44 @@
+/**
+ * In a class, a learner's files are in the home folder of a sandboxed terminal. Commands on the host never see that
+ * folder: they run in a separate copy of the lab's files.
+ */
+import { lstat, readdir, readFile } from "node:fs/promises";
+import path from "node:path";
+import type { ScriptResult } from "./commands.js";
+
+export interface LearnerHome {
+  /** Returns what a check's script needs and the terminal lacks, such as `python3`. Learners cannot influence this. */
+  findUnsupported(script: string): Promise<string | undefined>;
+  /** Runs a check's script in the sandbox. Its kubectl ignores the learner's kubeconfig. */
+  runCheck(script: string): Promise<ScriptResult>;
+  /** Writes a file, unless the learner has made that impossible, for example by filling the folder. */
+  writeFile(name: string, content: Buffer, mode: number): Promise<void>;
+}
+
+interface FileVersion {
+  readonly mode: number;
+  readonly content: Buffer;
+}
+
+async function readFolder(folder: string): Promise<ReadonlyMap<string, FileVersion>> {
+  const files = new Map<string, FileVersion>();
+  for (const name of await readdir(folder, { recursive: true })) {
+    const file = path.join(folder, name);
+    const stats = await lstat(file);
+    if (stats.isFile()) files.set(name, { mode: stats.mode & 0o777, content: await readFile(file) });
+  }
+  return files;
+}
+
+/** Runs a step's setup, and copies the files that it creates or changes in `folder` to the learner's home. */
+export async function shareSetupFiles(
+  folder: string,
+  home: LearnerHome,
+  setUp: () => Promise<ScriptResult>,
+): Promise<ScriptResult> {
+  const oldFiles = await readFolder(folder);
+  const result = await setUp();
+  for (const [name, { content, mode }] of await readFolder(folder))
+    if (!oldFiles.get(name)?.content.equals(content)) await home.writeFile(name, content, mode);
+  return result;
+}

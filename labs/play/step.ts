@@ -1,0 +1,97 @@
+/** The tests of one step. Each returns the problems that it finds. */
+import { parseScript } from "../../containers/syntax.js";
+import type { CheckFailure } from "../engine/check.js";
+import { compareOutput, firstError } from "../engine/evidence.js";
+import type { StepDefinition } from "../engine/format.js";
+import { phrasesFor } from "../engine/phrases.js";
+import { waitForStep } from "../engine/steps.js";
+import type { LabStage } from "./stage.js";
+
+/**
+ * How long to check a wrong solution, unless the cluster settles sooner. It might wrongly pass only after its pods have
+ * started.
+ */
+const NEAR_MISS_MS = 2000;
+const QUIET_MS = 300;
+
+/** A stage whose session is at the start of `step`. */
+export interface StepTrial extends LabStage {
+  readonly step: StepDefinition;
+  /** How long checks may take to pass. */
+  readonly timeoutMs: number;
+}
+
+/** Plays the near misses and the alternative solutions. */
+export async function testOtherAnswers({
+  step,
+  session,
+  timeoutMs,
+  runAsLearner,
+  tryAndUndo,
+}: StepTrial): Promise<string[]> {
+  const problems: string[] = [];
+  for (const commands of step.wrong ?? [])
+    await tryAndUndo(async () => {
+      await runAsLearner(commands);
+      const failures = await waitForStep(session, NEAR_MISS_MS, QUIET_MS);
+      if (failures.length === 0) problems.push(`its checks accept a wrong answer: ${commands.trim()}`);
+    });
+  for (const commands of step.also ?? [])
+    await tryAndUndo(async () => {
+      const { code, stderr } = await runAsLearner(commands);
+      const [failure] = await waitForStep(session, timeoutMs);
+      if (code !== 0 || failure)
+        problems.push(
+          `its checks reject a correct answer (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`,
+        );
+    });
+  return problems;
+}
+
+/** Returns a script's first command, its first two commands, and so on up to the whole script. */
+export function prefixesOf(script: string): string[] {
+  const lines = script.trimEnd().split("\n");
+  const startLines = new Set(parseScript(script, true)?.map(({ first }) => first.commands[0].line));
+  const lengths = [...startLines].slice(1).map((line) => line - 1);
+  return [...lengths, lines.length].map((length) => lines.slice(0, length).join("\n"));
+}
+
+/** Plays a learner who gets partway, and then pastes the whole solution. */
+export async function testHalfFinished({
+  step,
+  session,
+  timeoutMs,
+  runAsLearner,
+  tryAndUndo,
+}: StepTrial): Promise<string[]> {
+  const problems: string[] = [];
+  for (const commands of [...prefixesOf(step.solution), ...(step.partial ?? [])])
+    await tryAndUndo(async () => {
+      await runAsLearner(commands);
+      // A terminal continues after an error, such as "already exists".
+      await runAsLearner(`set +e\n${step.solution}`);
+      const [failure] = await waitForStep(session, timeoutMs);
+      if (failure)
+        problems.push(
+          `the solution fails the check "${failure.check.name}" if the learner has already run: ${commands.trim()}`,
+        );
+    });
+  return problems;
+}
+
+async function describeFailure({ session }: StepTrial, failure: CheckFailure): Promise<string> {
+  const { name, run } = failure.check;
+  const details = [...compareOutput(failure, phrasesFor(session.progress)), ...firstError(failure)];
+  const unsupported = run && (await session.home?.findUnsupported(run));
+  if (unsupported) details.push(`It runs outside the sandbox, without the learner's files: ${unsupported}`);
+  return [`the check "${name}" fails after the solution`, ...details].join("\n  ");
+}
+
+/** Plays the solution, and leaves the step solved. */
+export async function testSolution(trial: StepTrial): Promise<string[]> {
+  const { code, stderr } = await trial.runAsLearner(trial.step.solution);
+  const problems = code === 0 ? [] : [`the solution fails: ${stderr.trim()}`];
+  for (const failure of await waitForStep(trial.session, trial.timeoutMs))
+    problems.push(await describeFailure(trial, failure));
+  return problems;
+}

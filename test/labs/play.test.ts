@@ -1,0 +1,110 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { findUnsupported } from "../../labs/class/terminal/unsupported.js";
+import { type Lab, readLab } from "../../labs/engine/format.js";
+import { beginStep, waitForStep } from "../../labs/engine/steps.js";
+import { playLab } from "../../labs/play/index.js";
+import { withStage } from "../../labs/play/stage.js";
+import { prefixesOf } from "../../labs/play/step.js";
+import { describeSandboxed, SANDBOX } from "./class/terminal/sandbox.js";
+
+const folder = mkdtempSync(path.join(os.tmpdir(), "play-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const NO_FINDINGS = { problems: [], warnings: [] };
+
+/** Creates a lab with one step and one check. `prints` is written without quotes. */
+async function labWith(run: string, prints: string, step: object): Promise<Lab> {
+  const lab = mkdtempSync(path.join(folder, "lab-"));
+  const steps = [{ checks: [{ name: "answer", run, prints: "PRINTS" }], solution: "true", ...step }];
+  const definition = JSON.stringify({ level: "beginner", minutes: 1, steps });
+  writeFileSync(path.join(lab, "lab.yaml"), definition.replace('"PRINTS"', prints));
+  writeFileSync(path.join(lab, "en.md"), "# A\n## One\n### Missing: answer\nno\n");
+  return { ...(await readLab(lab)), name: "own" };
+}
+
+describe("mockube lab test", () => {
+  it.each(["1.10", "007", "1e3", "True", "null"])("reads `prints: %s` as text", async (text) => {
+    expect((await labWith("true", text, {})).steps[0].checks[0].prints).toBe(text);
+  });
+  it("shows the expected output, and does not let one answer's files help the next", async () => {
+    const lab = await labWith("cat version", "1.10", { also: ["echo 1.10 > version"], solution: "touch version" });
+    expect((await playLab(lab, { timeoutMs: 0 })).problems).toEqual([
+      'own, step 1: the check "answer" fails after the solution\n  Expected: 1.10\n  Found: (no output)',
+    ]);
+  });
+  it("warns of a solution that does not work from a half-finished step", async () => {
+    const lab = await labWith("cat a/b", "ok", { solution: "mkdir a && echo ok > a/b", partial: ["mkdir a"] });
+    expect(await playLab(lab, { timeoutMs: 0 })).toEqual({
+      problems: [],
+      warnings: ['own, step 1: the solution fails the check "answer" if the learner has already run: mkdir a'],
+    });
+  });
+  it("interrupts a solution only between whole commands", () => {
+    const [first, second] = ["cat <<E\nx\nE", "a |\n  b"];
+    expect(prefixesOf(`${first}\n${second}\nc\n`)).toEqual([first, `${first}\n${second}`, `${first}\n${second}\nc`]);
+  });
+  it("warns of a check that reads a file, where a class has no terminals", async () => {
+    const lab = await labWith("cat a", "ok", { solution: "echo ok > a" });
+    expect(await playLab(lab, { timeoutMs: 0, inClass: {} })).toEqual({
+      problems: [],
+      warnings: [expect.stringMatching(/without terminals.*the check "answer" fails/)],
+    });
+  });
+});
+
+describe("where a check runs in a class", () => {
+  it.each(["kubectl get ns | grep -cFf answer", "./answer.sh", "f() { cat a; }; f", "kubectl exec a -- python3 -V"])(
+    "is the sandbox for `%s`",
+    async (script) => expect(await findUnsupported(script, path.join(folder, "none"))).toBeUndefined(),
+  );
+  it.each(["false && echo $(helm list 2> /dev/null)", "kubectl get ns | python3 -V", "mockube status"])(
+    "is the host for `%s`",
+    async (script) => expect(await findUnsupported(script, path.join(folder, "none"))).toBeDefined(),
+  );
+});
+
+describeSandboxed("a check in a class", () => {
+  const inClass = { sandbox: SANDBOX };
+  const options = { timeoutMs: 0, isQuick: true, inClass };
+
+  it("compares a file with the cluster, whatever the learner does to the kubeconfig", async () => {
+    const lab = await labWith("kubectl get service kubernetes -o name | grep -cFf answer", "1", {
+      before: "mkdir given; echo service/kubernetes > given/name",
+    });
+    await withStage(lab, inClass, async ({ session, runAsLearner }) => {
+      await beginStep(session, 0);
+      expect(await waitForStep(session, 0)).toHaveLength(1);
+      await runAsLearner("cp given/name answer; rm -r .kube");
+      expect(await waitForStep(session, 0)).toEqual([]);
+    });
+  });
+  it("can use a program of the host, but not on the learner's files", async () => {
+    const copy = "node -e 'process.stdin.pipe(process.stdout)'";
+    const ofCluster = await labWith(`kubectl get cm a -o name | ${copy}`, "configmap/a", {
+      solution: "kubectl create cm a",
+    });
+    expect(await playLab(ofCluster, options)).toEqual(NO_FINDINGS);
+    const ofFile = await labWith(`${copy} < a`, "ok", { solution: "echo ok > a" });
+    expect((await playLab(ofFile, options)).problems).toEqual([
+      expect.stringMatching(/in a class: the check "answer" fails.*the terminal has no node/s),
+    ]);
+  });
+  it("keeps a learner's scripts, symlinks and endless files in the sandbox", async () => {
+    const [secret, marker] = [path.join(folder, "secret"), path.join(folder, "marker")];
+    writeFileSync(secret, "hidden");
+    const lab = await labWith("sh script # kubectl", "hidden", { before: "echo new > given" });
+    await withStage(lab, inClass, async ({ session, runAsLearner }) => {
+      await runAsLearner(
+        `ln -s '${secret}' given; ln -s '${secret}' link; echo "touch '${marker}'; cat link" > script`,
+      );
+      await beginStep(session, 0);
+      expect(await waitForStep(session, 0)).toMatchObject([{ output: "" }]);
+      await runAsLearner("echo cat /dev/zero > script");
+      expect((await waitForStep(session, 0))[0].error).toContain("printed too much");
+    });
+    expect([existsSync(marker), readFileSync(secret, "utf8")]).toEqual([false, "hidden"]);
+  });
+});

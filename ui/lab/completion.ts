@@ -1,0 +1,18 @@
+/** How much of a lab is done. The learner's page, the teacher's board and the CSV file all use these figures. */
+interface LabPosition {
+  /** The 0-based index of the current step. */
+  readonly step: number;
+  /** The number of steps whose check has passed, including the current one. Earlier releases did not store it. */
+  readonly passedSteps?: number;
+}
+
+interface LabCompletion {
+  readonly stepsDone: number;
+  readonly isFinished: boolean;
+}
+
+/** A step is done as soon as its check has passed. This does not apply to exams, which are scored when they end. */
+export function completionOf({ step, passedSteps = 0 }: LabPosition, stepCount: number): LabCompletion {
+  const stepsDone = Math.min(Math.max(step, passedSteps), stepCount);
+  return { stepsDone, isFinished: stepsDone === stepCount };
+}

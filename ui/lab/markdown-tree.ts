@@ -1,0 +1,40 @@
+/** Parses the Markdown of labs, which is CommonMark with tables, for the page and the terminal. */
+import markdownIt, { type Env, type Token } from "markdown-it";
+
+export interface MarkdownNode {
+  /** For an element with content, this is its opening token. */
+  readonly token: Token;
+  readonly children: MarkdownNode[];
+}
+
+const parser = markdownIt({ html: false });
+// Other links stay text. That includes relative ones, because the page's URL fragment holds the learner's token.
+parser.validateLink = (url) => /^(?:https?:\/\/|mailto:)/i.test(url);
+
+/** Nests markdown-it's flat list of opening and closing tokens. */
+function toTree(tokens: readonly Token[]): MarkdownNode[] {
+  const roots: MarkdownNode[] = [];
+  const ancestors: MarkdownNode[] = [];
+  for (const token of tokens) {
+    if (token.nesting < 0) {
+      ancestors.pop();
+      continue;
+    }
+    const node = { token, children: toTree(token.children ?? []) };
+    const siblings = ancestors.at(-1)?.children ?? roots;
+    siblings.push(node);
+    if (token.nesting > 0) ancestors.push(node);
+  }
+  return roots;
+}
+
+/** Parses a document. Its link reference definitions are added to `env`. */
+export const parseMarkdown = (text: string, env: Env = {}): MarkdownNode[] => toTree(parser.parse(text, env));
+
+export const parseInlineMarkdown = (text: string): MarkdownNode[] => toTree(parser.parseInline(text, {}));
+
+/** Returns the text of a code block, without its final line break. */
+export const codeOf = ({ content }: Token): string => content.replace(/\n$/, "");
+
+/** Returns the URL of a link or an image. */
+export const urlOf = (token: Token): string => String(token.attrGet("href") ?? token.attrGet("src"));

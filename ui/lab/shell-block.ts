@@ -1,0 +1,33 @@
+/** Finds the commands in a code block. Pure. */
+
+/** The languages of blocks that contain shell commands. This includes blocks without a language. */
+const SHELL_LANGUAGE = /^(?:|sh|bash|zsh|ksh|shell|shell-?script|console|terminal|(?:sh|shell)-?session)$/i;
+const PROMPT = "$ ";
+const HERE_DOCUMENT = /(?<!<)<<-?\s*['"\\]?(\w+)/;
+const CONTINUED_LINE = /(?:\\|\||&&)\s*$/;
+
+/** Removes the prompts and the output from a transcript. */
+function commandsInTranscript(lines: readonly string[]): string {
+  const commands: string[] = [];
+  let isContinued = false;
+  let hereDocumentEnd: string | undefined;
+  for (const line of lines) {
+    const isInCommand = isContinued || hereDocumentEnd !== undefined;
+    if (!isInCommand && !line.startsWith(PROMPT)) continue;
+    const text: string = isInCommand ? line.replace(/^> /, "") : line.slice(PROMPT.length);
+    commands.push(text);
+    if (hereDocumentEnd === undefined) hereDocumentEnd = HERE_DOCUMENT.exec(text)?.[1];
+    else if (text.trim() === hereDocumentEnd) hereDocumentEnd = undefined;
+    isContinued = CONTINUED_LINE.test(text);
+  }
+  return commands.join("\n");
+}
+
+/** Returns what to paste for a code block, or undefined if it has no commands. `info` is the text after the fence. */
+export function commandsInBlock(info: string, code: string): string | undefined {
+  const [language] = info.trim().split(/\s/);
+  if (!SHELL_LANGUAGE.test(language)) return undefined;
+  const lines = code.split("\n");
+  const firstCommand = lines.find((line) => line.trim() !== "" && !line.startsWith("#"));
+  return firstCommand?.startsWith(PROMPT) ? commandsInTranscript(lines) : code;
+}

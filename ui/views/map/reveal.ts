@@ -1,0 +1,36 @@
+import type { RefObject } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+import type { LabCourse } from "../../lab/state.js";
+
+/** Scrolls an object into view, together with its whole workload if that fits. */
+function reveal(button: Element): void {
+  button.closest(".boxes > li")?.scrollIntoView({ block: "nearest", inline: "nearest" });
+  button.scrollIntoView({ block: "nearest", inline: "nearest" });
+}
+
+/**
+ * Scrolls the map in `panel` to the object that the lab's step is about. It scrolls again only when a more important
+ * object appears, so that the learner is free to look elsewhere.
+ */
+export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: LabCourse | undefined): void {
+  const subjects = course?.now?.subjects ?? [];
+  /** The subjects that are more important than the one that was last revealed. */
+  const awaited = useRef(subjects);
+  const shownMap = useRef<Element | null | undefined>(undefined);
+  useEffect(() => {
+    awaited.current = subjects;
+  }, [course?.begun]);
+  useEffect(() => {
+    const map = panel.current?.querySelector(".map .lands");
+    // The learner has returned from another view, which resets the scroll position.
+    if (map !== shownMap.current) awaited.current = subjects;
+    shownMap.current = map;
+    for (const [i, key] of awaited.current.entries()) {
+      const button = map?.querySelector(`[data-choose="${key}"]:not(.reach)`);
+      if (!button) continue;
+      reveal(button);
+      awaited.current = awaited.current.slice(0, i);
+      return;
+    }
+  });
+}
