@@ -39,7 +39,7 @@ export const progress = (text = ""): void =>
     process.stderr.isTTY && process.stderr.write(`\r\x1b[K${sanitizeLine(text).slice(0, process.stderr.columns - 1)}`)
   );
 
-/** Splits a text that is meant to have several lines, such as that of a lab. */
+/** Splits multi-line text for `print`, which would otherwise escape the newlines. */
 export const linesOf = (text: string): readonly string[] => text.split("\n");
 
 export const printJson = (json: string): void => void process.stdout.write(`${escapeJsonControls(json)}\n`);

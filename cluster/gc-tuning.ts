@@ -130,7 +130,7 @@ const MARKING_BYTES = 65 * 1024 * 1024;
  */
 export function releaseMemory(): Promise<void> {
   return new Promise((resolve) => {
-    // otherwise mostly empty pages stay: a quarter of the heap after a load
+    // Force compaction, because mostly empty pages make up a quarter of the heap after heavy load.
     setFlagsFromString("--compact-on-every-full-gc");
     whenCollected(() => {
       setFlagsFromString("--no-compact-on-every-full-gc");

@@ -48,7 +48,7 @@ export interface ControlPlaneOptions {
   readonly audit?: AuditSink;
   /** The folder of named snapshots; undefined if they live only as long as the cluster. */
   readonly snapshots?: SnapshotsFolder;
-  /** Only for a fork that a client created over HTTP or gRPC. */
+  /** The fork's lease, if a client created this cluster over HTTP or gRPC. */
   readonly forkLease?: ForkLease;
   /** Injected to avoid an import cycle: the control API creates forks, and forks serve the control API. */
   readonly createControlRoutes: (plane: ControlPlane) => ControlRoutes;
@@ -81,7 +81,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly volumesDir: string;
   /** Undefined if nodes are not simulated. */
   readonly pods: SimulatedPods | undefined;
-  /** Where pods reach the API server; undefined until it listens. */
+  /** The API server's listener for pods, or undefined before it has started. */
   apiListener: InProcessListener | undefined;
   /** Undefined if DNS is off or has not started. */
   dns: DnsResponder | undefined;

@@ -66,7 +66,7 @@ export interface SetupContext {
   readonly followPods: () => void;
   /** Overrides the `pods` mode of the `kubernetes` plugin. */
   readonly pods: PodsMode | undefined;
-  /** The folder for relative file names: that of the Corefile. */
+  /** The Corefile's folder, against which relative paths are resolved. */
   readonly folder: string;
 }
 

@@ -11,14 +11,14 @@ const COREFILE = { namespace: "kube-system", name: "coredns", key: "Corefile" };
 interface ZoneFeed {
   /** Starts watching. Later calls have no effect. */
   begin(): void;
-  /** Also follows pods from now on. */
+  /** Starts watching pods in addition to Services and their endpoints. */
   pods(): void;
   stop(): void;
 }
 
 /**
- * Updates the zone when the cluster changes, from `begin` on. Informers call this in the turn of the commit, so a
- * client that has awaited a write gets answers from the new state.
+ * Keeps the DNS zone in sync with the cluster after `begin` is called. Updates are synchronous with the commit, so a
+ * query that follows a write sees the new state.
  */
 export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
   const cleanups: (() => void)[] = [];

@@ -1,6 +1,6 @@
 /**
- * Predicts how a command ends without running it: `sleep` takes its time, `false` and `exit` fail, `echo` succeeds at
- * once.
+ * Predicts a command's duration and exit code without running it, for simple commands such as `sleep`, `exit` and
+ * `echo`.
  */
 import { inlineScriptOf } from "../containers/syntax.js";
 import { DONE, type ScriptOutcome, scriptOutcome, UNKNOWN } from "./script-outcome.js";
@@ -25,7 +25,7 @@ const FOREGROUND: Readonly<Record<string, RegExp>> = {
   httpd: /FOREGROUND|^-f/,
   apache2: /FOREGROUND/,
 };
-/** With these options a server only prints something and ends. */
+/** Options that make a server print information and exit. */
 const INFO_OPTIONS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 
 /** Commands that run the command after them. Only one such prefix is read. */

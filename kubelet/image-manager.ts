@@ -46,7 +46,7 @@ interface ImagePullFailure {
 }
 
 export interface ImageManager {
-  /** Pulls an image where the pull policy asks for it. Source: EnsureImageExists. */
+  /** Pulls an image if the pull policy requires it. Source: EnsureImageExists. */
   ensureImageExists(request: ImageRequest): { readonly events: PodEvent[]; readonly fault?: ImagePullFailure };
   /** Records the image of a container that was already running before a restart. */
   adopt(node: string, image: string): void;

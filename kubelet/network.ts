@@ -151,7 +151,7 @@ export function createNetwork(services?: string): AddressAllocator {
       const number = nodeNumber(nodeIPs.get(node) ?? "");
       if (number !== undefined) freeNodes.release(number);
       nodeIPs.delete(node);
-      // Pods of the node can still hold addresses in its subnets; each of those stays in use.
+      // Keep each subnet reserved while a pod still has an address in it.
       for (const prefix of subnets.get(node) ?? []) {
         const number = ranges.numberOf(prefix);
         if (number !== undefined) freeSubnets.release(number);

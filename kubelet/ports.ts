@@ -16,7 +16,10 @@ export const hasDefaultConfig = ({ env = [], envFrom = [], volumeMounts = [], li
   !lifecycle &&
   volumeMounts.every((mount) => mount.mountPath === TOKEN_MOUNT);
 
-/** The port of the probe; undefined if it has none, asks another host, or uses an unknown port name. */
+/**
+ * Resolves a probe's port number. Returns undefined if the probe has no port, targets another host, or uses an unknown
+ * port name.
+ */
 export function resolveProbePort({ ports = [] }: ContainerSpec, { httpGet, tcpSocket }: Probe): number | undefined {
   const action = httpGet ?? tcpSocket;
   if (!action || action.host) return undefined;

@@ -47,8 +47,8 @@ export const isProbed = (view: ProbedPod, container: ContainerRuntime, type: Pro
   failureWindowOf(view, container, type) !== undefined || isHandledByProgram(view, container, type);
 
 /**
- * Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go
- * doProbe.
+ * Whether a probe is active. The startup probe runs until it succeeds, and then liveness and readiness probes take
+ * over. Source: prober/worker.go doProbe.
  */
 const isDue = (container: ContainerRuntime, type: ProbeType): boolean =>
   container.state.kind === "running" && container.postStart === undefined && (type === "startup") !== container.started;

@@ -92,7 +92,7 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
       (await requireRunningContainer(target)).attach(streams),
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
       const currentPod = getPod(namespace, pod);
-      // another pod can have the same name by now
+      // The pod may have been replaced by another with the same name.
       if (currentPod?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
       try {
         return await containers.connect(currentPod.status?.podIP ?? "", port);

@@ -100,7 +100,7 @@ export interface ApiServer {
   readonly aggregator: Aggregator;
   /** Creates the HTTP server, which can listen on a port or be called directly. */
   http(options: HttpOptions): ReturnType<typeof createApp>;
-  /** Creates an HTTP server for connections that are accepted elsewhere, as those of forks are. */
+  /** Creates an HTTP server without a listener of its own, as forks use. */
   attachedHttp(options: HttpOptions): ReturnType<typeof createAttachedServer>;
   /**
    * Creates the default objects and starts the background work: the expiry of Events and the registration of custom

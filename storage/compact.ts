@@ -13,7 +13,7 @@ export interface CompactionOptions {
    * --etcd-compaction-interval.
    */
   readonly everyMs?: number;
-  /** Called when a compaction fails; the next one runs all the same. */
+  /** Called when a compaction fails. Later compactions still run. */
   onError?(error: unknown): void;
 }
 

@@ -36,7 +36,7 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
    * the log.
    */
   readonly recent?: Partial<RingLimits>;
-  /** Called with one line if the file was copied, or replaced by another one. */
+  /** Called with a one-line notice if the database file was copied or replaced. */
   onNotice?(notice: string): void;
   /**
    * Called if a watcher throws, which it must not do; the watcher is stopped. By default the error goes unhandled,

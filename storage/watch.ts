@@ -66,8 +66,8 @@ export class Watchers {
       group.batch = [];
       const firstRevision = batch[0].revision;
       const lastRevision = batch[batch.length - 1].revision;
-      // The set may change during a callback: a stopped watcher is not called any more, and a new one has seen this
-      // commit already.
+      // Callbacks may add or remove subscriptions. Removed ones are skipped, and so are new ones, which start after
+      // this commit.
       for (const subscription of group.subscriptions) {
         if (subscription.after >= lastRevision) continue;
         this.#deliver(
@@ -90,7 +90,7 @@ export class Watchers {
     try {
       subscription.onEvents(batch);
     } catch (error) {
-      // The commit is done, so the other watchers and the callers must still be told.
+      // Do not rethrow: the commit has succeeded, and the remaining watchers and writers must still be notified.
       this.#remove(prefix, subscription);
       this.#onError(error);
     }

@@ -18,7 +18,7 @@ export interface FieldEntry {
   readonly optional: boolean;
 }
 
-/** In a select, `written` is the escaped name as it appears in the source, if that differs from the property's name. */
+/** A node of the syntax tree. For a select of an escaped field name, `written` keeps the spelling from the source. */
 export type Expr =
   | {
       readonly kind: "literal";

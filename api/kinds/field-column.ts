@@ -8,7 +8,7 @@ export const fieldColumn = (struct: string, field: string): TableColumn => ({
   type: "string",
   get description() {
     const text = descriptions(getRelease(NEWEST_VERSION)).field(`io.k8s.api.${struct}`, field);
-    // Only OpenAPI appends the values of an enum.
+    // Drop the list of enum values, which appears only in the OpenAPI description.
     return text?.split("\n\n\nPossible enum values:")[0];
   },
 });

@@ -1,4 +1,4 @@
-/** Prints JSON values as Go's fmt does: errors of patches and custom objects quote them. */
+/** Formats JSON values like Go's fmt package, for error messages about patches and custom objects. */
 
 import { NumberText, RawText } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";

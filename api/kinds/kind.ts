@@ -59,7 +59,7 @@ export interface Printer<T extends ApiObject = ApiObject> {
   ): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
 }
 
-/** What a strategy may know about the request and the cluster. */
+/** The request and cluster details that are passed to a strategy. */
 export interface PrepareContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -133,7 +133,7 @@ export interface GracefulDeletion<T extends ApiObject = ApiObject> {
  * parts with the given one. Converting there and back loses nothing that the version can express.
  */
 export interface StoredAs<T extends ApiObject = ApiObject> {
-  /** The stored kind, with the same resource name; it has no `storedAs` itself. */
+  /** The version of this resource that is stored. It must not have a `storedAs` of its own. */
   readonly kind: Kind;
   toStored(object: T): ApiObject;
   fromStored(object: ApiObject): T;

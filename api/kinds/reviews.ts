@@ -1,4 +1,4 @@
-/** What the AdmissionReview and ConversionReview protocols share. */
+/** Helpers shared by the AdmissionReview and ConversionReview protocols. */
 import { quote } from "../machinery/field.js";
 import { isObject, jsonKind } from "./go-fmt.js";
 

@@ -1,6 +1,6 @@
 import { jsonText } from "./exact.js";
 
-/** Characters that Go's encoder escapes, but JSON.stringify does not: those of HTML, and two line separators. */
+/** Characters that Go's JSON encoder escapes but JSON.stringify does not. */
 const ESCAPED: Readonly<Record<string, string>> = {
   "<": "\\u003c",
   ">": "\\u003e",

@@ -146,7 +146,7 @@ export function isQualifiedName(value: string): string[] {
     const prefix = parts[0];
     if (prefix === "") result.push(`prefix part ${MUST_BE_NON_EMPTY}`);
     else {
-      // The subdomain check of validate/content says bytes where util/validation says characters.
+      // Upstream uses validate/content here, whose length message says "bytes" rather than "characters".
       if (byteLength(prefix) > 253) result.push(`prefix part ${maxBytes(253)}`);
       if (!RE.subdomain.test(prefix))
         result.push(`prefix part ${regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com")}`);

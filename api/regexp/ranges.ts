@@ -150,7 +150,10 @@ const CATEGORY = new Map(
 const properties = new Map<string, Ranges | undefined>();
 
 const BLOCK = 0x800;
-/** Planes above this one have only variation selectors, private and unassigned characters. */
+/**
+ * The end of the range to scan. Higher Unicode planes contain only variation selectors, private use and unassigned code
+ * points.
+ */
 const LAST_PLANE = 0x40000;
 const SELECTORS = 0xe0000;
 

@@ -84,7 +84,10 @@ async function describeOtherContext(state: string): Promise<string> {
   return `kubectl's current context, ${currentName}, points to another cluster${folder ? ` (${folder})` : ""}`;
 }
 
-/** Only its kubeconfig leads to an in-memory cluster in the background. If several share one, each `down` stops the next. */
+/**
+ * Stops a detached in-memory cluster, which can be found only through its kubeconfig. If several clusters share the
+ * file, each call stops one.
+ */
 async function stopByKubeconfig(file: string, current: FoundCluster): Promise<void> {
   const { readContexts, useContext } = await import("../../client/kubeconfig/contexts.js");
   const config = readContexts(file);

@@ -67,7 +67,7 @@ export async function findAt(access: ServerAccess): Promise<FoundCluster> {
   throw new UserError(`${url}: ${response.body.message ?? `the server responded with ${response.code}`}`);
 }
 
-/** Returns the running in-memory clusters of a kubeconfig: that of the current context first, then the last added. */
+/** Returns the running in-memory clusters in a kubeconfig, starting with the current context and then newest first. */
 export async function findInMemory(
   file: string,
   isWanted: (pid: number | undefined) => boolean = () => true,

@@ -32,7 +32,7 @@ export interface UpPlan {
   readonly specified: FlagValues;
   /** The saved options of a named cluster that this start uses. */
   readonly resumed: FlagValues;
-  /** The options of the last start that this one omits. */
+  /** Options that the previous start had, but this start lacks. */
   readonly dropped: FlagValues;
   /** The specified options that differ from those of the last start. */
   readonly changed: FlagValues;

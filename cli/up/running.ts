@@ -15,8 +15,8 @@ import { formatFlags, type UpFlags, type UpPlan } from "./plan.js";
 import { downCommandLine } from "./summary.js";
 
 /**
- * Returns the report of the cluster if it is running, after waiting for one that is starting or stopping. `wasLocked`
- * says that another process holds the state folder, even if it has not recorded that yet.
+ * Returns the report of a running cluster, first waiting for a start or stop to finish. `wasLocked` means that another
+ * process has locked the state folder, even if it has not written its status yet.
  */
 export async function reportIfRunning({ flags, changed }: UpPlan, wasLocked = false): Promise<StartReport | undefined> {
   const status = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags, wasLocked);
@@ -57,7 +57,7 @@ async function reuseInFolder(flags: UpFlags, wasLocked: boolean): Promise<Cluste
   }, LIFECYCLE_TIMEOUT_MS);
   if (status.status !== "running") return undefined;
   if (!flags.kubeconfig) return status;
-  // As after a start, the file must point to this cluster, or the tests that follow would run against another one.
+  // Update the kubeconfig as a fresh start would, so that subsequent tests do not run against a different cluster.
   const kubeconfig = path.resolve(flags.kubeconfig);
   await rememberKubeconfigs(state, [kubeconfig]);
   const { context } = await writeKubeconfig(kubeconfig, await readAdminConnection(state), state);

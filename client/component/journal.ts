@@ -20,11 +20,11 @@ export interface NamedObject {
 /** Why something has not happened yet. It is shown as "`about` `state`: `because`; `rule`". */
 export interface DecisionStatement {
   readonly about: NamedObject;
-  /** The object whose controller makes the statement, if it is not the one that was queried. */
+  /** The object whose controller makes the statement. Defaults to the queried object. */
   readonly of?: NamedObject;
-  /** For example, `is not created`. */
+  /** The object's state as a predicate, such as `is not created`. */
   readonly state: Phrase;
-  /** For example, `web-0 is not Ready`. */
+  /** The cause of that state, such as `web-0 is not Ready`. */
   readonly because: Phrase;
   /**
    * Set if `because` describes a part of the object. It is then rendered as `its container nginx is …`, or as `web-0's

@@ -119,7 +119,7 @@ export function createDiskFolders(root: string): DiskFolders {
       const location = find(volume);
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
-      // the name can be taken by a retained disk whose volume had the same name
+      // The folder name may still belong to the retained disk of an earlier volume with this name.
       const isFree = name !== undefined && readRecord(byFolder(name)) === undefined;
       const folder = location?.folder ?? (isFree ? name : `disk_${hashOf(disk.key)}`);
       record(disk, folder);

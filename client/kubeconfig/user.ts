@@ -25,7 +25,7 @@ export function putUser(
   return { text: document.text(), context };
 }
 
-/** Whether `putUser` made the context for one of these clusters. */
+/** Whether `putUser` created this context for the cluster of one of `contexts`. */
 export function isUserOf(context: KubeconfigItem, contexts: readonly KubeconfigItem[]): boolean {
   const { cluster, user } = itemFields(context, "context");
   return (

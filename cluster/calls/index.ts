@@ -22,7 +22,7 @@ import { createWaitCall, type Wait } from "./wait.js";
  * an object that you applied or read. The namespace is `default` unless you pass `{ namespace }`.
  */
 export interface ClusterMethods {
-  // The overloads of these types have no doc comments, because editors would show them instead of the comments below.
+  // Document the methods here. Editors would show comments on the types' overloads instead, so those have none.
   /**
    * Creates or updates objects, and resolves to them in the order given. Pass YAML or JSON text, the path or file URL
    * of a file or folder, an object, or an array of these.

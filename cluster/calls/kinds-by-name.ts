@@ -20,7 +20,7 @@ import type * as resourceV1 from "../../api/kinds/schema/api/resource.v1.js";
 import type * as schedulingV1 from "../../api/kinds/schema/api/scheduling.v1.js";
 import type * as storageV1 from "../../api/kinds/schema/api/storage.v1.js";
 
-/** The built-in kinds by the words that kubectl knows them by. */
+/** Maps kubectl's resource names, including singular and short names, to the built-in types. */
 export interface KindsByName {
   apiservice: apiregistrationV1.APIService;
   apiservices: apiregistrationV1.APIService;

@@ -22,7 +22,7 @@ function parsePort(given: number | string): number | string {
   throw badRequest(`the port must be a number from 1 to 65535 or a port name, not ${formatOptionValue(given)}`);
 }
 
-/** Translates a Service's port to that of its pods. Source: kubectl pkg/util LookupContainerPortNumberByServicePort. */
+/** Resolves a Service port to its target port. Source: kubectl pkg/util LookupContainerPortNumberByServicePort. */
 async function findTargetPort(
   { client }: CallContext,
   target: ObjectTarget,

@@ -38,7 +38,7 @@ export interface Reason {
   readonly rule?: string;
   /** The objects that it is waiting for. */
   readonly waitsFor: readonly NamedObject[];
-  /** What would resolve it. */
+  /** The action or event that would unblock the object. */
   readonly unblocks?: string;
   /** When the wait began, if known. */
   readonly since?: string;

@@ -11,13 +11,16 @@ import { ADMIN_GROUP } from "../identity/admin.js";
 
 const RBAC = "rbac.authorization.k8s.io";
 const annotations = { [ADDON_ANNOTATION]: "true" };
-/** With `--containers opaque`, a placeholder for kube-proxy would answer on every port of its node. */
+/**
+ * Always simulate these pods. In opaque mode, kube-proxy's placeholder would accept connections on every port of its
+ * node.
+ */
 const podAnnotations = { ...annotations, "simulate.mockube.dev/containers": "simulated" };
 const nodeSelector = { "kubernetes.io/os": "linux" };
 const DNS_LABELS = { "k8s-app": "kube-dns" };
 const PROXY_LABELS = { "k8s-app": "kube-proxy" };
 
-/** It has no probes, because the default Corefile opens no health ports. */
+/** The CoreDNS Deployment. It has no probes, because the default Corefile opens no health ports. */
 const coredns: Deployment = {
   metadata: { name: "coredns", labels: DNS_LABELS, annotations },
   spec: {

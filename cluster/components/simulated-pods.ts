@@ -69,7 +69,7 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
    * idle.
    */
   waitForQuiet(): Promise<void>;
-  /** Where pods reach the API server; undefined until it listens. */
+  /** Returns the API server's listener for pods, or undefined before it has started. */
   api(): InProcessListener | undefined;
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
@@ -108,7 +108,7 @@ const PEER = { address: "127.0.0.1", port: 0 };
  */
 export function toForwardedAnswer(response: Uint8Array): Uint8Array {
   if ((response[3] & 15) !== RCODE.REFUSED) return response;
-  // copied, because the server may send the same bytes again
+  // Modify a copy, because the DNS server caches the response bytes.
   const changed = Uint8Array.from(response);
   changed[3] = (changed[3] & ~15) | RCODE.NXDOMAIN;
   return changed;

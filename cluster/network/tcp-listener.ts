@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 /** A port whose connections are passed to a server. */
 export interface ListeningPort {
   readonly port: number;
-  /** Also closes the connections. */
+  /** Stops listening and closes all connections. */
   close(): void;
 }
 

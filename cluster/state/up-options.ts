@@ -6,7 +6,7 @@ import { isObject } from "../options/rules.js";
 
 export const UP_OPTIONS_FILE = "up-options.json";
 
-/** Only options that were specified, with absolute paths. */
+/** The saved options of `mockube up`. Defaults are omitted, and paths are absolute. */
 export interface UpOptionsRecord {
   readonly lastStart: FlagValues;
   /** The options that a named cluster resumes with. */

@@ -60,7 +60,7 @@ export interface CallbackResult {
 interface ThreadError {
   readonly name: string;
   readonly message: string;
-  /** Only for an ApiError. */
+  /** The Status object, if the error is an ApiError. */
   readonly status?: ApiError["status"];
   readonly headers?: ApiError["headers"];
   /** Further properties, such as `code` and `port` of a system error. */

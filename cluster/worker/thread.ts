@@ -59,8 +59,8 @@ export class WorkerThread {
       transferList: [main.port2, sync.port2],
       // modules that the user preloads are not meant for this thread
       execArgv: [],
-      // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread
-      // removes
+      // A worker gets no exit event when the process ends, so put its temporary files in a folder that the main thread
+      // removes.
       env: { ...process.env, NODE_OPTIONS: "", TMPDIR: this.#folder, TEMP: this.#folder, TMP: this.#folder },
     });
     this.#port.on("message", (message: ThreadReply | CallbackRequest) =>

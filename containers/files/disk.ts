@@ -397,7 +397,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
-    // even with the privilege to create links, Windows would rewrite the target as one of its own paths
+    // Windows would rewrite the link's target as a Windows path, even if it allowed creating the link.
     if (this.disk.names.host.isWindows) throw new SystemError("EPERM", "volumes have no symbolic links on Windows");
     this.createEntry(name, "link", 0o777, owner, (hostPath) => symlinkSync(target, hostPath));
   }

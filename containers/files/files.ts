@@ -25,7 +25,7 @@ export interface Stat {
   readonly isDevice?: true;
   /** Set for a named pipe. The object's identity identifies the pipe. */
   readonly pipe?: object;
-  /** The file is one of mockube's programs. */
+  /** Set if the file is an executable that mockube implements. */
   readonly program?: Program;
 }
 

@@ -22,7 +22,7 @@ const LOGGING_COMMANDS = set("echo printf date hostname id env printenv uname");
 const PREAMBLE = set("echo export set trap");
 /** Signal handlers without a visible effect. */
 const WITHOUT_EFFECT = /^(?:-|:|exit(?: \d+)?)?$/;
-/** With these arguments, a server only prints something. */
+/** Flags that make a server print information and exit. */
 const INFO_FLAGS = /^(?:-v|-V|-t|-T|-h|-{0,2}version|--help)$/;
 /**
  * A sleep of at least this length counts as idle. A shorter sleep must really run, because its container exits soon.

@@ -15,7 +15,7 @@ export interface Image {
   /** The image's STOPSIGNAL. */
   readonly stopSignal?: Signal;
   readonly layer: FolderEntry;
-  /** The base names of its servers: programs that are idle once they have started. */
+  /** The base names of the image's server programs, which stay idle after startup. */
   readonly servers?: ReadonlySet<string>;
   /**
    * Paths that the servers write at startup. A container without write access to them is started at once, so that it

@@ -42,7 +42,7 @@ interface SoleListener<T> {
   onPortInUse(): Promise<T>;
 }
 
-/** Listens until the work has ended, and lets the server report a port conflict in its own way. */
+/** Listens on a port until the work finishes. If the port is taken, `onPortInUse` reports the conflict. */
 export async function listenOrReport<T>(
   process: Process,
   port: number,

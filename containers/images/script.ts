@@ -9,7 +9,7 @@ export interface Script {
    * time.
    */
   readonly commands: readonly (readonly string[])[];
-  /** Some commands run only if another one fails. */
+  /** Whether the script runs some commands only after a failure. */
   readonly hasBranches: boolean;
   readonly hasLoops: boolean;
   /** The script writes files, or has effects that cannot be known here. */

@@ -2,7 +2,7 @@
 const SLICE_MS = 8;
 /** After this many consecutive slices, other work gets an equal share of the time. */
 const MAX_CONSECUTIVE_SLICES = 25;
-/** A turn of the event loop without other work takes less than this, in milliseconds. */
+/** An event loop iteration shorter than this is considered idle. */
 const IDLE_TURN_MS = 0.2;
 
 /** Calls `done` once the event loop is idle, or after other work has had one time slice. */

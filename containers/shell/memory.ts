@@ -1,7 +1,7 @@
 /** Helpers with which commands declare the memory that grows with their input. See `Process.allocate`. */
 import type { Process } from "../program.js";
 
-/** What V8 needs for a short string and the reference to it, in addition to its characters. */
+/** V8's memory overhead per short string, in bytes. */
 export const STRING_OVERHEAD = 40;
 /** The overhead of a Map entry, including its key and value. */
 export const ENTRY_OVERHEAD = 120;

@@ -32,7 +32,7 @@ export interface SupervisorOptions {
   readonly isServer?: boolean;
   /** Whether to abandon the command at the first missing program. */
   readonly stopsAtProgram?: boolean;
-  /** Only missing programs are gaps. */
+  /** Treats only missing programs as unsimulated, rather than every unknown result. */
   readonly isStrict?: boolean;
   onGap(gap: Gap): void;
   /** Called when the command is abandoned. It must end the command's processes. */

@@ -1,4 +1,4 @@
-/** What a certificate request waits for, for `mockube why`. */
+/** Explains for `mockube why` what a CertificateSigningRequest is waiting for. */
 
 import type {
   CertificateSigningRequest,

@@ -1,4 +1,4 @@
-/** The progress of a rollout, and what it waits for, for `mockube why`. */
+/** Explains a Deployment's rollout progress for `mockube why`. */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";

@@ -95,7 +95,7 @@ export function trackTaintRules(
     });
   }
 
-  // A rule's status announces its evictions before they begin.
+  // This queue updates each rule's status, which must report pending evictions before they start.
   const queue = createWorkQueue(ctx, {
     name: "device-taint-rules",
     reconcile: (name) => updateStatus(name).finally(onChange),

@@ -29,7 +29,7 @@ export interface Survey {
   readonly failed: number;
   /** The backoff record, with the pods that finished since the last status. */
   readonly record: BackoffRecord;
-  /** For Indexed jobs. */
+  /** The state of the completion indexes. Set only for Indexed Jobs. */
   readonly indexes?: {
     /** The completed indexes in the current status. */
     readonly before: Indexes;

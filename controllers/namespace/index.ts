@@ -30,7 +30,7 @@ export interface NamespaceOptions {
    * moment. Upstream waits 5 s (namespaceDeletionGracePeriod).
    */
   readonly delayMs?: number;
-  /** Deletes what aggregated API servers have in a namespace, and returns what is left. */
+  /** Deletes a namespace's objects in aggregated API servers, and reports the remaining objects. */
   readonly others?: (namespace: string) => Promise<Pick<Content, "remaining" | "errors">>;
 }
 
@@ -110,8 +110,8 @@ function start(
           ctx.clock.now(),
         );
         const content = await deleter.deleteContents([pods], name);
-        // OrderedNamespaceDeletion: other objects stay while a pod may still need them, and the conditions do not count
-        // them yet.
+        // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
+        // in the conditions.
         if (content.remaining.size > 0) {
           await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
           return { requeueAfterMs: (Math.floor((estimate || FINALIZER_ESTIMATE) / 2) + 1) * 1000 };

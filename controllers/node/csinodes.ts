@@ -80,7 +80,7 @@ export function buildCSINode({ metadata, spec }: Node, environment: ClusterEnvir
   };
 }
 
-/** Creates the CSINode of each node, and makes it again when it is deleted. */
+/** Creates a CSINode for each node, and recreates it after a deletion. */
 export function startCSINodes(ctx: ControllerContext, environment: ClusterEnvironment): RunningController {
   const nodes: Informer<Node> = ctx.informers.informer(NODES);
   const csiNodes = ctx.informers.informer(CSI_NODES);

@@ -1,4 +1,4 @@
-/** What a ReplicaSet or ReplicationController waits for, for `mockube why`. */
+/** Explains for `mockube why` what a ReplicaSet or ReplicationController is waiting for. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";

@@ -37,7 +37,10 @@ export class ResourceClaims {
     this.podClient = client.resource(PODS);
   }
 
-  /** Creates missing claims, names them in the pod's status, and reserves allocated ones for a pod that has a node. */
+  /**
+   * Creates a pod's missing ResourceClaims and records them in its status. If the pod is scheduled, also reserves its
+   * allocated claims.
+   */
   async syncPod(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const pod = this.pods.get(namespace, name);

@@ -190,7 +190,7 @@ class Quotas implements RunningController {
     }
   };
 
-  /** Watches objects, and counts again when one is deleted or its usage shrinks. */
+  /** Watches a resource, and recalculates quota usage when an object is deleted or shrinks. */
   private watchResource({ resource, evaluator }: CountedResource): void {
     const { group, resource: name } = resource;
     const id = `${group}/${name}`;

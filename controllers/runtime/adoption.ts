@@ -1,5 +1,5 @@
 /**
- * Which dependents belong to a controller: it adopts objects that match, and releases those that no longer do. Source:
+ * Adopts objects that match a controller's selector, and releases objects that no longer match. Source:
  * pkg/controller/controller_ref_manager.go.
  */
 

@@ -8,7 +8,7 @@ import { isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
 /** The maximum number of objects named in a message. */
 export const MAX_NAMES_SHOWN = 3;
 
-/** What the user can do about a write that the API refused. The controller also tries it again. */
+/** Suggests how to fix a write that the API server rejected. The controller retries the write by itself. */
 export function adviceForRejectedWrite(error: unknown): Phrase {
   const message = errorMessage(error);
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];

@@ -10,7 +10,7 @@ export type CSIStorageCapacity = storage.CSIStorageCapacity;
 /** The known capacity of the storage classes. */
 export interface CapacityListers {
   driver(name: string): CSIDriver | undefined;
-  /** What drivers have reported for a class, on all nodes. */
+  /** Lists the capacities that CSI drivers have reported for a StorageClass. */
   capacities(className: string): readonly CSIStorageCapacity[];
 }
 

@@ -61,7 +61,8 @@ export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): D
 }
 
 /**
- * Why the claims cannot be allocated on any node: the scheduler allocates one for another pod, or a class is missing.
+ * Returns a message if the claims are unallocatable on every node, because a claim is being allocated for another pod
+ * or its DeviceClass is missing.
  */
 export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): string | undefined {
   for (const claim of claims) {

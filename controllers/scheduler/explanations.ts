@@ -162,7 +162,7 @@ export function explainUnscheduledClaim(
     !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
   if (!isWaiting || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
     return [];
-  // at least one of the pods does go through the scheduler
+  // There is nothing to explain unless every pod bypasses the scheduler by setting nodeName.
   if (pods.some((pod) => !pod.spec.nodeName)) return [];
   const names = formatNameList(pods.map((pod) => pod.metadata.name));
   return [

@@ -77,7 +77,7 @@ function countClaim(
     counted.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
   else if (volume) countInTree(volume.spec, csiNode, counted);
   else {
-    // The volume does not exist yet, or is gone: the claim counts as one volume of its class's driver.
+    // Without a PersistentVolume, count the claim as one volume of its StorageClass's driver.
     const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
     if (!provisioner) return;
     const migrated = migratedDriver(provisioner);

@@ -17,7 +17,7 @@ interface CachedMatcher {
   readonly byNode: Map<NodeInfo, number>;
 }
 
-/** How many selectors are remembered. Pods of one workload come one after the other, so a few are enough. */
+/** The number of cached selectors. A few suffice, because a workload's pods are scheduled consecutively. */
 const CACHE_SIZE = 8;
 
 /**

@@ -323,7 +323,7 @@ export class Scheduler implements RunningController {
     this.runInBackground(this.evictions.run(info, nominated, victims));
   }
 
-  /** Removes the nomination of a pod whose room a higher-priority pod takes. */
+  /** Clears a pod's nominated node, because a higher-priority pod needs the capacity. */
   private async displace(info: PodInfo): Promise<void> {
     this.nominate(info, "");
     const drop = (current: Pod): Pod | undefined => {

@@ -15,7 +15,7 @@ export interface SchedulerResources {
   readonly scalars: Map<string, number>;
 }
 
-/** What scoring assumes for a container without requests. */
+/** The default requests that scoring uses for a container without requests. */
 const DEFAULT_CPU = 100;
 const DEFAULT_MEMORY = 200 * 1024 * 1024;
 

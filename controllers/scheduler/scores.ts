@@ -21,7 +21,7 @@ interface ScoreInput {
   readonly context: SchedulingContext;
   /** The volumes that the pod would get on each node. */
   readonly choices: ReadonlyMap<NodeInfo, VolumeChoice>;
-  /** Only for pods that claim devices. */
+  /** Scores a node's devices. Set only for pods with ResourceClaims. */
   readonly deviceScore?: (node: NodeInfo) => number;
 }
 

@@ -184,7 +184,7 @@ export function chooseVolumes(
     else satisfied = false;
   }
   if (satisfied) {
-    // Small requests choose first, so that each gets the smallest volume that fits.
+    // Match the smallest claims first, so that each gets the smallest sufficient volume.
     findable.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
     const excluded = new Set<string>();
     for (const claim of findable) {

@@ -124,7 +124,7 @@ export function setIdentity(set: StatefulSet, pod: Pod): void {
   pod.metadata.labels = { ...pod.metadata.labels, [POD_NAME_LABEL]: name, [POD_INDEX_LABEL]: String(ordinal) };
 }
 
-/** Sets the pod's volumes for its claims; volumes with other names stay, after these. */
+/** Adds a volume to the pod for each claim template, ahead of the pod's other volumes. */
 export function setStorage(set: StatefulSet, pod: Pod): void {
   const ordinal = ordinalOf(pod);
   const templates = claimTemplates(set);

@@ -10,7 +10,7 @@ import { replicasOf } from "./identity.js";
 export interface RollingUpdateStep {
   /** The outdated pods to delete now, in order. */
   readonly deletions: readonly Pod[];
-  /** What the other outdated pods wait for. */
+  /** Set if further outdated pods have to wait. */
   readonly blocker?: Blocker;
 }
 

@@ -69,7 +69,7 @@ export interface StatefulSetPhase {
 
 export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
-  /** What is not done yet, and why. */
+  /** The operations that have to wait, with their reasons. */
   readonly blockers: readonly Blocker[];
   /** The status to write afterwards. The caller decrements `currentReplicas` for each pod that it deletes for an update. */
   readonly status: ReplicaCounts;
@@ -233,7 +233,7 @@ function planReplica(
     const step: StatefulSetStep = { do: "create", ordinal: replica.missing, revision: replica.revision };
     return { steps: hasStaleClaim(input, replica.missing) ? [] : [step], mustWait: true };
   }
-  // A finished pod is replaced for any exit code; the new one is created once the old one is gone.
+  // Replace a terminated pod regardless of its exit code. The replacement is created after the deletion completes.
   if (isPodTerminal(replica)) {
     const keep = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
     return { steps: keep ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };

@@ -1,7 +1,4 @@
-/**
- * The StorageClasses of a new cluster, by the environment that it imitates. Each is what the environment ships, as
- * `kubectl get sc -o yaml` shows it.
- */
+/** The default StorageClasses of each environment, matching `kubectl get sc -o yaml` on the real platform. */
 
 import { DEFAULT_CLASS } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
@@ -122,7 +119,7 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
       applied: ["volumeBindingMode"],
     },
   ],
-  // On GKE standard-rwo is the default; `standard` stays for compatibility and binds at once.
+  // GKE's default is standard-rwo. The legacy class `standard` uses Immediate binding.
   gke: [
     gkeDisk("premium-rwo", "pd-ssd", {
       labels: { ...ADDON_RECONCILED, "k8s-app": "gcp-compute-persistent-disk-csi-driver" },

@@ -1,4 +1,4 @@
-/** What to do about a claim that waits because the cluster has no default StorageClass. Pure. */
+/** Suggests a fix for a claim that is pending because the cluster has no default StorageClass. */
 
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { PersistentVolumeClaim, StorageClass } from "./api.js";

@@ -28,7 +28,7 @@ import { CLAIMS_BY_SOURCE, CLONING_PROTECTION, dataSourceOf, sourceKey } from ".
 /** Index of the claims that wait for a volume, a class or a pod. */
 export const WAITING_CLAIMS = "volume.waiting";
 
-/** One queue for each controller. Keys are those of claims, names of volumes, or keys of pods. */
+/** The work queues of the volume controllers. */
 export interface VolumeQueues {
   readonly claims: WorkQueue;
   readonly volumes: WorkQueue;

@@ -66,7 +66,7 @@ interface VolumeOptions {
   readonly served?: ServedResources;
 }
 
-/** Where local-path makes its directories on the nodes, as the environments configure it. */
+/** The node directory in which the local-path provisioner creates volumes, by environment. */
 const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
   kind: "/var/local-path-provisioner",
   k3s: "/var/lib/rancher/k3s/storage",

@@ -104,7 +104,7 @@ export function findBestMatch(
 }
 
 /**
- * Why the volume that a claim names does not fit; undefined when it does. Source: pv_controller.go
+ * Returns the reason why a volume does not satisfy the claim that requests it by name, if any. Source: pv_controller.go
  * checkVolumeSatisfyClaim.
  */
 export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {

@@ -1,4 +1,4 @@
-/** Follows what an object waits for, and what those objects wait for in turn. Pure. */
+/** Builds the chain of reasons that block an object, following its dependencies recursively. */
 import { type ControllerDecision, isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { chain, type DecisionChain } from "./sentence.js";

@@ -41,7 +41,7 @@ function finalSound(text: string): FinalSound {
   return /[a-z]/i.test(word) ? finalOfLatin(word) : finalOfHangul(word);
 }
 
-/** Each notation, with its form after a consonant and its form after a vowel. */
+/** Maps each particle placeholder to the particle used after a consonant and after a vowel. */
 const FORMS: Readonly<Record<string, readonly [string, string]>> = {
   "은(는)": ["은", "는"],
   "이(가)": ["이", "가"],

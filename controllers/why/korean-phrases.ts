@@ -115,7 +115,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   statefulset: "스테이트풀셋",
   volume: "볼륨",
 
-  // what comes next
+  // names of the next automatic step
   available: "사용 가능",
   done: "완료",
   killed: "강제 종료",

@@ -52,8 +52,8 @@ export function podResolverConfig(
 }
 
 /**
- * The names that a pod tries one after the other until one has an answer, without the trailing dot. Source:
- * resolv.conf(5).
+ * Expands a name with the search path, in the order in which a pod's resolver queries the results. The names have no
+ * trailing dot. Source: resolv.conf(5).
  */
 export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];

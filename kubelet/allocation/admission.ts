@@ -91,7 +91,7 @@ function forbiddenSysctl({ spec }: Pod, features: Features): PodRejection | unde
     : { reason: "SysctlForbidden", message: `forbidden sysctl: ${quote(unsafe)} not allowlisted` };
 }
 
-/** Why the node rejects the pod; undefined when it accepts it. The first reason counts, as in the kubelet. */
+/** Returns the first reason why the node rejects the pod, if any. */
 export function findRejection(
   pod: Pod,
   demand: PodDemand,

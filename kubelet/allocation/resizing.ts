@@ -1,5 +1,5 @@
 /**
- * In-place resize of pods: the node first allocates the new resources, then the containers get them. Sources:
+ * Resizes pods in place. The node first allocates the new resources, and then applies them to the containers. Sources:
  * pkg/kubelet/allocation/allocation_manager.go, pkg/kubelet/status/status_manager.go.
  */
 
@@ -53,7 +53,7 @@ interface Resize {
 interface ResizingOptions {
   readonly pace: Pace;
   now(): number;
-  /** Reserves what the pod asks for now, or returns why the node cannot. */
+  /** Reserves the pod's current requests on the node, or returns the reason for rejecting them. */
   allocate(pod: Pod): PodRejection | undefined;
 }
 

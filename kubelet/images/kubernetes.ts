@@ -51,7 +51,7 @@ export const KUBERNETES: Readonly<Record<string, ImageProfile>> = {
   "docker.io/jocatalin/kubernetes-bootcamp": { versions: "v1 v2", ports: [8080] },
 };
 
-/** Other registries with the same images: the prefix of a name, and its replacement. */
+/** Pairs of a mirror's image prefix and the canonical prefix that replaces it. */
 export const MIRRORS: readonly (readonly [string, string])[] = [
   ["k8s.gcr.io/", "registry.k8s.io/"],
   ["gcr.io/google_containers/", "registry.k8s.io/"],

@@ -6,7 +6,7 @@ const UBUNTU =
   "lucid precise quantal raring saucy trusty utopic vivid wily xenial yakkety zesty artful bionic cosmic disco eoan focal groovy hirsute impish jammy kinetic \
 lunar mantic noble oracular plucky questing resolute stonking";
 const WINDOWS = "nanoserver windowsservercore";
-/** What follows a dash in tags for one release of Windows: `-nanoserver-ltsc2022`, `-nanoserver-1809`. */
+/** Tag suffixes for a specific Windows release, as in `-nanoserver-ltsc2022` and `-nanoserver-1809`. */
 const ON_WINDOWS = `${WINDOWS} ltsc sac 0`;
 const SYSTEMS = `${ALPINE} ${DEBIAN}`;
 const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;

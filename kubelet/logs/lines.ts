@@ -8,7 +8,7 @@ export type OutputName = "stdout" | "stderr";
 /** The time at the start of a line, with nanoseconds. Source: RFC3339NanoFixed in apimachinery. */
 export const formatLogTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, -1)}000000Z`;
 const STAMP_LENGTH = 30;
-/** Where the text of a line begins: after the time, `stdout` or `stderr`, and the tag. */
+/** The offset of the message in a log line, after the timestamp, stream name and partial/full tag. */
 const TEXT_AT = STAMP_LENGTH + " stdout F ".length;
 const TAG_AT = TEXT_AT - 2;
 
@@ -123,11 +123,11 @@ export class Splitter {
 }
 
 export interface LogLineOptions {
-  /** Only lines from this time on. */
+  /** Omits lines older than this timestamp. */
   readonly since?: string;
   readonly stream?: OutputName;
   readonly timestamps: boolean;
-  /** Lines stay as they are on the disk. */
+  /** Returns lines in their on-disk format. */
   readonly isRaw?: boolean;
 }
 

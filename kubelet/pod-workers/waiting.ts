@@ -7,7 +7,7 @@ const lacksConfig = ({ mounted, mounting, containers }: PodRuntime): boolean =>
 export class WaitingPods {
   private readonly lists = { volumes: new Set<string>(), config: new Set<string>() };
 
-  /** Notes what the pod waits for, if anything. */
+  /** Tracks a pod if it is waiting for volumes or configuration. */
   add(key: string, runtime: PodRuntime): void {
     if (!runtime.mounted && !runtime.terminated) this.lists.volumes.add(key);
     if (lacksConfig(runtime)) this.lists.config.add(key);

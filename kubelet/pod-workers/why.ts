@@ -1,4 +1,4 @@
-/** Explains why a pod is not Ready or not deleted yet, from what its node knows. Pure; called when a client asks. */
+/** Explains for `mockube why` why a pod is not Ready or not yet deleted, based on the kubelet's state. */
 import type { Node, Pod } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";

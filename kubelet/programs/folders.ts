@@ -35,7 +35,7 @@ export interface Folders {
   read(folder: string, path: string): string | undefined;
   /** Whether a path stays in the folder when its links are followed. The end of the path may be missing. */
   contains(folder: string, path: string): boolean;
-  /** What containers have created at a path of a node's disk; undefined if that is not known. */
+  /** Returns the type of the file at a path on a node's disk, or undefined if it is unknown. */
   onNode(node: string, path: string): FileKind | undefined;
   /** The uids of the pods that have a folder. */
   pods(): readonly string[];

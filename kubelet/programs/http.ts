@@ -25,7 +25,7 @@ export interface ProbeResponse {
 /** Source: pkg/probe/http maxRespBodyLength. */
 const MAX_BODY_BYTES = 10 * 1024;
 
-/** The address that a pod sees when its node connects to it: the first one of the node's range. */
+/** Returns the first address of a pod's subnet, which is the source of connections from its node. */
 export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/, "1");
 
 /** The server does not speak TLS. The message is Go's. */

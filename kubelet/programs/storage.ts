@@ -34,7 +34,7 @@ export function hasStorageLimit({ spec }: Pod): boolean {
   );
 }
 
-/** Why the pod is evicted; undefined when it can stay. */
+/** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
 export function findStorageExcess(
   pod: Pod,
   runtime: PodRuntime,

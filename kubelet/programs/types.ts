@@ -23,7 +23,7 @@ export interface PodEnvironment {
   readonly object: Lookup;
   /** Looks up the version of an object that the pod's volumes expose, which may be outdated. */
   readonly mounted: Lookup;
-  /** All services of the cluster; the same array until one changes. */
+  /** Lists all Services. The array keeps its identity until a Service changes. */
   services(): readonly StoredService[];
   node(): Node | undefined;
   /** The PersistentVolume that is bound to a claim in the pod's namespace. */
@@ -33,7 +33,7 @@ export interface PodEnvironment {
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
   readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
-  /** A service account token for the pod, the same until it must be renewed; undefined if none can be issued. */
+  /** Returns a service account token for the pod, cached until it needs renewal, or undefined if none can be issued. */
   token?(audience: string | undefined, seconds: number): string | undefined;
   /** Resolves clusterTrustBundle and podCertificate sources. Undefined if the cluster does not have them. */
   readonly certificates?: Pick<CertificateProjections, "resolve"> | undefined;
@@ -107,7 +107,7 @@ export interface ContainerAccess {
   wakeAddress(address: string): Promise<boolean>;
   /** Whether the kubelet has synced the pod at least once. */
   hasSynced(uid: string): boolean;
-  /** What was not really run in a container. */
+  /** Lists the commands in a container that were skipped because they are not simulated. */
   skipped(uid: string, name: string): readonly Skip[];
   /** How many bytes a container has written outside of its volumes. */
   writtenBytes(uid: string, name: string): number;

@@ -45,13 +45,13 @@ export interface RuntimeManager extends RunningController {
   find(uid: string): PodRuntime | undefined;
   /** Why the pod's sandbox cannot be configured; undefined when it can. */
   checkSandbox(pod: Pod): string | undefined;
-  /** What is missing for the container's environment; undefined when it is complete. */
+  /** Returns an error message if the container's environment variables cannot be resolved. */
   checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Why the container runtime cannot create the container; undefined when it can. */
   checkCreation(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Why a mount does not fit the container's image; undefined when it does. */
+  /** Returns an error message if a volume mount conflicts with the image's files. */
   checkMounts(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Why the pod is evicted for its disk usage; undefined when it can stay. */
+  /** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
   checkDiskUsage(pod: Pod, runtime: PodRuntime): string | undefined;
   /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
   allocateAddress(pod: Pod): string | undefined;

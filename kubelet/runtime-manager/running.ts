@@ -1,4 +1,4 @@
-/** The stages of running containers: how they become ready, and how they end by themselves. */
+/** State transitions of running containers: becoming ready, and exiting on their own. */
 import { timestamp } from "../../client/helpers/time.js";
 import { hookFailedEvent, killingEvent } from "../events.js";
 import { longest, NO_DELAY, type PacedDuration } from "../pace.js";

@@ -1,4 +1,4 @@
-/** Stops containers, and knows how long that takes. Source: kuberuntime_container.go killContainer. */
+/** Stops containers, and computes how long stopping takes. Source: kuberuntime_container.go killContainer. */
 
 import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
@@ -76,8 +76,8 @@ export function stoppedAt(view: PodView, container: ContainerRuntime): number | 
 }
 
 /**
- * Pods stop at multiples of this time, so that pods that are deleted together are gone together. kubectl waits for them
- * one by one, and would miss the deletion of a pod whose name is used again at once.
+ * Stop times are rounded to this interval, so that pods that are deleted together disappear together. kubectl waits for
+ * pods one by one, and would miss a deletion if the pod had already been recreated.
  */
 const STOP_ALIGNMENT_MS = 100;
 

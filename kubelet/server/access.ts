@@ -8,7 +8,9 @@ const VERBS: Readonly<Record<string, string>> = {
   DELETE: "delete",
 };
 
-/** Subresources of the node, by the first part of the request's path. Access to one of them is enough. */
+/**
+ * Maps the first path segment of a kubelet request to the Node subresources that authorize it. Any one is sufficient.
+ */
 const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
   checkpoint: ["checkpoint"],
   configz: ["configz", "proxy"],

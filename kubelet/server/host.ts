@@ -20,7 +20,7 @@ export interface KubeletHost {
   /** The bytes that pods have on the node's disk. */
   readonly disk: {
     emptyDir(pod: Pod, name: string): number;
-    /** What a container has written outside of its volumes. */
+    /** Returns the size of a container's writable layer in bytes. */
     layer(uid: string, container: string): number;
     log(attempt: ContainerAttempt): number;
   };

@@ -36,7 +36,7 @@ interface SharingOptions {
 export interface Sharing {
   /** Resolves when this process has taken its first nodes. */
   readonly firstRun: Promise<void>;
-  /** Gives all nodes back, so that other processes take them at once. */
+  /** Releases all nodes, so that other processes can take them over immediately. */
   stop(): Promise<void>;
 }
 

@@ -45,7 +45,7 @@ export function createStatusManager({
     buildStatus: (current: Pod) => PodStatus,
   ): Promise<void> => {
     const { namespace = "", name = "" } = pod.metadata;
-    // another pod can have the same name by now
+    // The pod may have been replaced by another with the same name.
     const change = (current: Pod): Pod | undefined =>
       current.metadata.uid === uid ? { ...current, status: buildStatus(current) } : undefined;
     await client(node).modify(namespace, name, change, { subresource: "status" });

@@ -56,8 +56,8 @@ export class NodeDisk {
   ) {}
 
   /**
-   * Creates what the hostPath's type asks for, or returns why the path does not fit. Source: pkg/volume/hostpath
-   * checkTypeInternal.
+   * Creates a hostPath's file or directory if its type allows that. Returns an error message if the path has the wrong
+   * type. Source: pkg/volume/hostpath checkTypeInternal.
    */
   setUp({ path, type = "" }: HostPath): string | undefined {
     const normalized = cleanPath(path);

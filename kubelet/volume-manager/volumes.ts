@@ -114,7 +114,7 @@ function validateBinding(
     : `found PV object ${name} but its pv.Spec.ClaimRef.UID ${claimRef.uid} does not point to claim.UID ${claimUID}`;
 }
 
-/** Why a node cannot begin to mount a volume; undefined when it can. Source: createVolumeSpec. */
+/** Returns the reason why the node cannot start mounting a volume, if any. Source: createVolumeSpec. */
 function validateVolume(
   pod: Pod,
   podVolume: core.Volume,

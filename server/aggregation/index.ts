@@ -186,7 +186,8 @@ export class Aggregator {
   }
 
   /**
-   * Returns the OpenAPI documents of the available servers. The promises stay the same until a server is checked again.
+   * Returns the OpenAPI documents of the available aggregated servers, cached until each server's next availability
+   * check.
    */
   openApiDocuments(): readonly Promise<AggregatedOpenApi>[] {
     return this.availableServices().map((spec) => {

@@ -3,7 +3,10 @@ import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { RequestContext, RequestTarget } from "../pipeline/types.js";
 
-/** Only recorded requests get annotations with this prefix, so the audit log stays like kube-apiserver's. */
+/**
+ * The prefix of diagnostic audit annotations. They appear in `cluster.requests` but not in the audit log, which must
+ * match kube-apiserver's.
+ */
 export const DIAGNOSIS_PREFIX = "diagnosis.mockube.dev/";
 export const PRUNED_FIELDS = `${DIAGNOSIS_PREFIX}pruned-fields`;
 export const IGNORED_STATUS = `${DIAGNOSIS_PREFIX}ignored-status`;

@@ -28,7 +28,7 @@ export function getAuthorizerAttributes(
   if (parsed.type === "other") return { user, verb: method.toLowerCase(), path: unescaped(pathname) };
   const { group, resource, subresource, watch } = parsed.path;
   let { name, namespace } = parsed.path;
-  // a Namespace counts as being in itself, so a Role in it can allow access to it
+  // A request for a Namespace is scoped to that namespace, so a Role there can authorize it.
   if (resource === "namespaces" && name && !parsed.path.inNamespace) namespace = name;
   let verb = watch ? "watch" : (VERBS[method] ?? "");
   if (!name && verb === "get") {

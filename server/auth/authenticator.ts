@@ -106,7 +106,7 @@ export function createAuthenticator({
     if (!parsed) return undefined;
     if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
     return then(authenticateToken(parsed.token, annotate), (user) => {
-      // the server must answer with one of the other protocols
+      // Remove the token's subprotocol, so that it is never selected and echoed in the response.
       headers["sec-websocket-protocol"] = parsed.protocols;
       return user;
     });

@@ -4,7 +4,7 @@ const PREFIX = "base64url.bearer.authorization.k8s.io.";
 
 interface ProtocolToken {
   readonly token: string;
-  /** The other protocols; one of them is needed for the response. */
+  /** The remaining subprotocols, from which the server must select one. */
   readonly protocols: string;
 }
 

@@ -16,7 +16,7 @@ interface CertificateTemplate {
   readonly now: number;
   /** How much earlier the certificate becomes valid; default: five minutes. */
   readonly backdateMs?: number;
-  /** The authority, if the caller knows it; otherwise it is read from its certificate. */
+  /** The issuer's details. By default, they are parsed from the CA certificate. */
   readonly issuer?: Issuer;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Decodes and encodes custom objects. Upstream keeps them as maps, and uses the schema where others have Go structs.
- * `metadata` is the typed ObjectMeta; other fields stay unchanged. Source: apiextensions-apiserver
- * customresource_handler.go unstructuredSchemaCoercer, schema/objectmeta.
+ * Decodes and encodes custom objects, which upstream represents as maps rather than Go structs. Only `metadata` is
+ * decoded as a typed struct. Source: apiextensions-apiserver customresource_handler.go unstructuredSchemaCoercer,
+ * schema/objectmeta.
  */
 
 import { coerceEmbedded } from "../../api/kinds/apiextensions/objects/embedded.js";

@@ -7,7 +7,7 @@ import type { Decoded } from "./run.js";
 
 /** An object in a file of JSON or YAML, such as the configuration of a Kubernetes program. */
 interface ConfigDocument {
-  /** Its apiVersion and kind; "" for missing ones. */
+  /** The document's apiVersion and kind. Missing values are empty strings. */
   readonly gvk: GroupVersionKind;
   /** Decodes the document, reporting unknown and duplicate fields in `strictErrors`. Throws DecodeError. */
   decode(schema: BuiltInSchema): Decoded;

@@ -18,7 +18,7 @@ import { canonicalBase64, getOwnValue, InvalidSpecialValue, READERS } from "./sp
 
 /** Like `decodeValue`, with the converter's errors. `value` has the types of JSON.parse. */
 export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
-  // after apply, custom objects are not decoded with their schema again: nulls stay for the validation
+  // Decode a custom object without its schema, so that validation still sees the nulls in an applied object.
   if (!schema.builtIn) {
     const decoded = decodeCustom({ ...schema, structural: undefined }, value as ExactJson);
     if (schema.structural) dropUnknown(decoded.object, schema.structural);

@@ -7,7 +7,7 @@ import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
 import { goFloat, needsQuoting, parseYamlInteger } from "./yaml-scalar.js";
 
 const WIDTH = 80;
-/** A longer key gets its own line after a question mark. */
+/** Longer keys are written in YAML's explicit `? key` syntax. */
 const MAX_SIMPLE_KEY = 128;
 
 const isBreak = (char: string | undefined): boolean =>

@@ -34,7 +34,7 @@ export const INFINITE = /^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/;
 const DATE =
   /^(\d{4})-(\d{1,2})-(\d{1,2})(?:(?:[Tt](\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?(?:Z|[-+](\d{2}):(\d{2})))|(?: (\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?))?$/;
 
-/** Whether a text is a valid timestamp in one of the four forms. */
+/** Whether a string matches one of the timestamp formats that Go's YAML parser accepts. */
 export function isTimestamp(text: string): boolean {
   const match = DATE.exec(text);
   if (!match) return false;

@@ -8,7 +8,7 @@ import { cidrContains, type ParsedIP, parseCIDRSloppy, parseIPSloppy } from "../
 /** The destination of a request. */
 export interface EgressTarget {
   readonly protocol: "http:" | "https:";
-  /** Without the brackets of IPv6. */
+  /** The host name or IP address, without brackets for IPv6. */
   readonly host: string;
   readonly port: number;
 }

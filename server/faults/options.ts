@@ -1,4 +1,4 @@
-/** The fault types, and the options and validation of those that hit requests. */
+/** Defines the fault types, and validates the options of request faults. */
 import { parseDuration } from "../../api/kinds/time.js";
 import {
   checkFrequency,
@@ -17,7 +17,7 @@ type OptionType = "text" | "list" | "number" | "boolean" | "duration";
 interface FaultType {
   /** The value type of the option that selects this fault type. */
   readonly type: OptionType;
-  /** Its line in `mockube fault --help`. */
+  /** The fault type's line in `mockube fault --help`. */
   readonly usage: string;
   /** Present only for request faults. DNS and claim faults validate their options separately. */
   readonly request?: {
@@ -161,7 +161,7 @@ const ALL_OPTIONS = [
 const WRITES: readonly RequestVerb[] = ["create", "update", "patch", "delete", "deletecollection"];
 const MAX_DELAY_MS = 24 * 3_600_000;
 
-/** Option names with a unit, and the names that they stand for. */
+/** Maps option aliases with a unit suffix to their canonical names. */
 const UNITS = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
 
 /** Replaces the aliases in `UNITS` with the plain option names. Throws a 400 if both are set. */

@@ -149,7 +149,7 @@ export class PriorityLevel {
   }
 
   /**
-   * Takes a seat, or waits for one in a queue. `onWait` gets a function that ends the wait early. Throws
+   * Acquires a concurrency seat, queueing if none is free. `onWait` receives a function that cancels the wait. Throws
    * TooManyRequests.
    */
   async acquireSeat(flow: RequestFlow, maxWaitMs: number, onWait?: (cancel: () => void) => void): Promise<FlowSeat> {

@@ -3,10 +3,7 @@ import { gzip } from "node:zlib";
 /** Larger responses are compressed for clients that accept it. Source: responsewriters defaultGzipThresholdBytes. */
 export const GZIP_THRESHOLD = 128 * 1024;
 
-/**
- * Whether a client accepts gzip: upstream looks for the exact word among the encodings, so one with a weight does not
- * count.
- */
+/** Whether a client accepts gzip. As upstream, a weighted entry such as `gzip;q=0.5` does not count. */
 export const acceptsGzip = (header: string | string[] | undefined): boolean =>
   String(header ?? "")
     .split(",")

@@ -72,7 +72,7 @@ async function merge(local: RenderedDocument, others: readonly AggregatedOpenApi
   for (const { group, version, v2 } of others) {
     const other = await v2();
     if (other) document = mergeDocuments(document, other, `/apis/${group}/${version}/`);
-    // making each document takes a while, so other requests get a turn
+    // Merging a document is slow, so yield to other requests.
     await setImmediate();
   }
   return renderV2(document, new Date());

@@ -11,7 +11,7 @@ export interface TableOptions {
   readonly includeObject: IncludeObject;
   /** meta.k8s.io version: v1 or v1beta1. */
   readonly version: string;
-  /** Only the first event of a watch has the column definitions. */
+  /** Omits the column definitions, which a watch sends only in its first event. */
   readonly withoutColumns?: boolean;
   /** Whether the objects are a list, rather than a single object or a watch event. */
   readonly isList?: boolean;

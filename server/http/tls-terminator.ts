@@ -73,7 +73,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       const key = addressKey(socket);
       const registration = { server };
       serversByAddress.set(key, registration);
-      // another connection may have the same addresses by now
+      // Delete only this registration, because a newer connection may have reused the addresses.
       socket.once("close", () => serversByAddress.get(key) === registration && serversByAddress.delete(key));
       secure.emit("connection", socket);
     },
@@ -120,7 +120,7 @@ export async function createAttachedServer(
     routing(request, response);
   };
   const server = createServer(HTTP_SERVER_OPTIONS, onRequest);
-  // Deno takes a server that is not listening for one that shuts down, and closes each connection after one response
+  // Deno treats a server that is not listening as shutting down, and would close each connection after one response.
   Object.defineProperty(server, "listening", { value: true });
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   server.requestTimeout = 0;

@@ -57,7 +57,7 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
 /** Caches clients' intermediate certificates, because a resumed TLS session provides only the leaf. */
 class CertificateChainCache {
   readonly #sent = new Map<string, readonly Buffer[]>();
-  /** With more clients than this, some resumed sessions are refused. Sessions last for minutes. */
+  /** The cache size. Beyond it, some TLS sessions cannot be resumed. Sessions expire after minutes. */
   static readonly #MAX_ENTRIES = 1000;
 
   getIntermediates(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {

@@ -1,7 +1,4 @@
-/**
- * Requests that change the protocol of their connection. They go through the same routes as all others, so
- * authorization and errors are the same.
- */
+/** Handles HTTP upgrade requests. They use the normal routes, and therefore the normal authorization and errors. */
 import { type IncomingHttpHeaders, type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { FastifyInstance } from "fastify";

@@ -47,7 +47,7 @@ export class Warnings {
     this.texts.add(text);
     const runes = [...text].length;
     if (!this.truncating && this.written + runes > TRUNCATE_TOTAL) {
-      // earlier warnings are added again in short form
+      // Replace the warnings added so far with truncated versions.
       this.truncating = true;
       this.written = 0;
       this.reply.removeHeader("warning");

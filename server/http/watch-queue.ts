@@ -64,7 +64,7 @@ export class WatchQueue {
     this.#bytes += batch.bytes;
   }
 
-  /** Called when the response has begun, and when the client has room again. */
+  /** Starts or resumes sending. Called after the response headers are sent, and whenever the socket drains. */
   begin(): void {
     if (this.#hasEnded) return;
     this.#isPaused = false;

@@ -49,7 +49,7 @@ export function startEventExpiry(
   const startTime = clock.now();
   /** The Events that existed at startup. Undefined until they are sorted. */
   let existing: ExpiryQueue | undefined;
-  // in the order of writes; an Event that was written again is added again
+  // Events are queued in write order. Each update adds another entry.
   const queue = new ExpiryQueue();
   let timer: unknown;
   let isDeleting = false;

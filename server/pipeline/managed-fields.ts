@@ -54,8 +54,7 @@ export function createVersionConverter(
       const type = getMergeType(version.schema, kinds.release);
       if (kind.schema.builtIn)
         return { type, object: canonicalize(version, convert(readApplied(kind, object), kind, version)) };
-      // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the
-      // schema
+      // Custom objects are converted without pruning. The caller detects fields that violate the target schema.
       if (object.apiVersion === apiVersion) return { type, object };
       const typedObject = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
       return {

@@ -401,7 +401,7 @@ export function timestamp(ms: number): string {
 class StoredResponse<T extends ApiObject> implements VerbResponse<T> {
   readonly apiVersion: string;
   readonly kind: string;
-  /** In the served version. */
+  /** The entry, converted to the served version. */
   readonly entry: KeyValue;
   constructor(
     readonly code: VerbResponse["code"],

@@ -16,7 +16,7 @@ export interface PodLimit {
 }
 
 const PODS = "/registry/pods/";
-/** A cluster can always have this many pods, so that it keeps working when another one has filled the heap. */
+/** The number of pods that is always allowed, even if another cluster in the process has filled the heap. */
 const GUARANTEED_PODS = 100;
 
 /**

@@ -60,8 +60,8 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
       // copy first, because `next` may share parts with `current` and later steps edit in place
       const object = copyToEdit(next);
       kind.defaults?.(object, services.kinds.release, services.now());
-      // a status update writes nothing else: unchanged fields are taken from `current` again, so that the comparison
-      // can skip them
+      // For a status update, reuse the unchanged top-level fields of `current`, so that comparisons can skip them by
+      // identity.
       if (subresource === "status")
         for (const name in object)
           if (name !== "metadata" && name !== "status" && next[name] === current?.[name]) object[name] = next[name];

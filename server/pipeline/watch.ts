@@ -38,7 +38,9 @@ export interface WatchSink {
 }
 
 export interface ActiveWatch extends Watcher {
-  /** Runs a function after all events so far were passed on: at once, unless they must be converted first. */
+  /**
+   * Runs a callback after all pending events are delivered. That is immediate unless events are awaiting conversion.
+   */
   afterDelivery(run: () => void): void;
 }
 

@@ -23,7 +23,7 @@ export const escapedKey = (key: string): string =>
     .toString("latin1")
     .replace(ILLEGAL, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
-/** Reads Node's `rawHeaders`: names and values in turn. */
+/** Parses Node's `rawHeaders`, in which names and values alternate. */
 export function parseRawHeaders(raw: readonly string[]): ProxyHeaders {
   const headers: ProxyHeaders = new Map();
   for (let i = 0; i < raw.length; i += 2) {
@@ -56,7 +56,7 @@ export function removeHopByHop(headers: ProxyHeaders): void {
   for (const name of HOP_BY_HOP_HEADERS) headers.delete(name);
 }
 
-/** Headers that only the API server may see: authentication and impersonation remove the ones that they have read. */
+/** Authentication and impersonation headers, which must not be forwarded to the backend. */
 const AUTH_HEADERS = /^(?:Authorization|X-Remote-(?:User|Uid|Group|Extra-.*)|Impersonate-(?:User|Uid|Group|Extra-.*))$/;
 
 /** Returns the request headers to forward, without authentication and impersonation headers. */
@@ -94,7 +94,7 @@ export const sortHeaders = (headers: ProxyHeaders): [string, string[]][] => {
   return [...headers].sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1));
 };
 
-/** Only the API server decides about CORS. Source: removeCORSHeaders. */
+/** CORS headers, which are removed from the backend's response. Source: removeCORSHeaders. */
 const CORS = ["Credentials", "Headers", "Methods", "Origin"].map((what) => `Access-Control-Allow-${what}`);
 
 /** The headers of a response that are passed back to the client. */

@@ -8,7 +8,7 @@ import { deflateRaw, gunzip, gzip, inflateRaw } from "node:zlib";
 import { rewritePage } from "./html.js";
 import { type ProxyOrigin, rewriteUrl } from "./links.js";
 
-/** Larger pages stay unchanged, because a page is rewritten as a whole. */
+/** Larger HTML pages are not rewritten, because rewriting buffers the entire page. */
 const MAX_BYTES = 8 * 1024 * 1024;
 const LIMIT = { maxOutputLength: MAX_BYTES };
 

@@ -131,7 +131,7 @@ export interface ReplicaRequest {
   readonly user: UserInfo;
   /** Whether a component of the process makes the request. */
   readonly trusted?: true;
-  /** The audit level of the request; absent: it is not recorded. */
+  /** The request's audit level, or undefined if it is not audited. */
   readonly audit?: AuditLevel;
 }
 

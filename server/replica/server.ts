@@ -55,7 +55,7 @@ export function createReplicaServer(
       };
       const response = await inject(
         (rawRequest, rawResponse) => {
-          // with the original length, not that of the forwarded body
+          // Set Content-Length to the size of the buffered body.
           const args = body ? { ...headers, "content-length": String(body.length) } : headers;
           const request = Object.assign(rawRequest, { url, headers: args });
           contexts.set(request, {

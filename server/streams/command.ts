@@ -103,7 +103,7 @@ function checkUpgrade({ request }: PodCall): void {
   if (!getUpgradeConnection(request.raw)) throw badRequest("Upgrade request required");
 }
 
-/** What the client's streams are connected to. */
+/** The exec or attach session that a client has requested. */
 interface SessionStart {
   /** Empty for attach. */
   readonly command: readonly string[];

@@ -89,7 +89,7 @@ export async function dial(
       if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else ready();
     };
-    // a connection to a pod must close when its server has ended it, or it would stay among the idle ones
+    // Close the socket when the pod's server ends it, so that it leaves the keep-alive pool.
     socket.allowHalfOpen = false;
     socket.on("error", failed);
     if (existing) connected();

@@ -51,7 +51,7 @@ export function readRange(from: RangeSource, range: KeyRange, atRevision?: numbe
   const { key, rangeEnd } = range;
   if (rangeEnd.length === 0) {
     const name = decodeKey(key);
-    // the key itself comes first among all keys that begin with it
+    // For a single key at an old revision, list by prefix: an exact match sorts first.
     const found = atRevision === undefined ? from.get(name) : from.list(name, { at: atRevision, limit: 1 }).entries[0];
     return found?.key === name ? [found] : [];
   }

@@ -50,7 +50,8 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
   async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
     const values = await decodePutValues(operation);
     for (;;) {
-      // The other writes are attached to the last one with `alsoWrite`, so plan once to find its key.
+      // Plan once up front to find the last write's key. The transaction is committed under that key, with the other
+      // writes attached by `alsoWrite`.
       const initialPlan = planTxn(operation, store, values, contents);
       const lastWrite = initialPlan.writes.at(-1);
       if (!lastWrite) return { ...initialPlan, revision: store.revision };

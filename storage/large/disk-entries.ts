@@ -121,7 +121,7 @@ export class DiskEntries implements EntryBytes {
 
   #row(index: number): DiskRow {
     const row = this.#loaded ? this.#loaded[index] : this.#reader.read(this.#revisions, index);
-    // Only a reader that outlasted a compaction can get here.
+    // The row is missing only if a compaction removed it while this reader was active.
     if (!row) throw new CompactedError(this.#revisions[index], this.#revisions[index] + 1);
     return row;
   }

@@ -17,7 +17,7 @@ class Pack implements EntryBytes {
   readonly #ends: Uint32Array;
   /** Stored as a one-byte string, because Buffers fragment native memory. */
   readonly #compressed: string;
-  /** The unpacked bytes, because the neighbours of an entry are usually read in the same turn. */
+  /** Caches the decompressed bytes, because adjacent entries are usually read together. */
   #unpacked: WeakRef<Buffer> | undefined;
 
   constructor(compressed: Buffer, ends: Uint32Array) {

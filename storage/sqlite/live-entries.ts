@@ -4,7 +4,7 @@ import { DiskEntries, type RowReader } from "../large/disk-entries.js";
 import { LazyKeyRange } from "../large/lazy-key-range.js";
 import type { Database, SqliteStatement } from "./driver.js";
 
-/** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
+/** The number of keys aggregated into one result row, because the SQLite drivers have a high cost per row. */
 const KEYS_PER_QUERY = 4096;
 /**
  * Limits the values loaded eagerly. They stay on the heap without structural sharing, so a restart could otherwise need

@@ -73,7 +73,7 @@ export const readSeal = (db: Database): Seal | undefined =>
   hasTable(db) ? parseSeal((db.prepare("SELECT text FROM seal").pluck().get() as string | undefined) ?? "") : undefined;
 
 export function writeSeal(db: Database, seal: Omit<Seal, "schema" | "made">): void {
-  // files of earlier versions have no seal, and those versions ignore it
+  // Files from earlier versions lack this table. Adding it is safe, because those versions ignore it.
   if (!hasTable(db)) db.exec("CREATE TABLE seal (text TEXT NOT NULL) STRICT");
   const text = formatSeal({
     ...seal,

@@ -83,7 +83,7 @@ function mirrorHostFolder(root: string, folder: string, missing: readonly string
   });
 }
 
-/** Creates the new root, and returns what must be mounted in it, in this order. */
+/** Creates the new root directory, and returns its bind mounts in mount order. */
 function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBinding[] {
   const volumes = requested
     .map((volume) => ({ ...volume, path: resolveParentLinks(volume.path) }))

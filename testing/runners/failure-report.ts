@@ -5,7 +5,7 @@
 import type { Cluster, ThreadCluster } from "mockube";
 import { watchForBlocking } from "./blocked-thread.js";
 
-/** The error of a test, as runners keep it until they print it. */
+/** A test's error object, which the runner prints later. */
 export interface TestFailure {
   message: string;
   stack?: string;

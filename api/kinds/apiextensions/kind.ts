@@ -28,7 +28,7 @@ import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusU
 import { isMap, type JsonMap } from "./objects/values.js";
 import { type Structural, structuralOf } from "./structural.js";
 
-/** In the order in which discovery lists them. Source: customresource_discovery_controller.go. */
+/** The verbs of a custom resource, in discovery order. Source: customresource_discovery_controller.go. */
 const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
 /** Caches the kinds of each CRD, so that all its versions refer to the same storage kind. */
@@ -172,7 +172,7 @@ const createStatusSubresource = (rules: ObjectRules, readBack: Kind["readBack"])
     for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
       if (key !== "status") setOwnProperty(object, key, old[key]);
     object.metadata = { ...old.metadata, managedFields };
-    // a removed status gets its defaults again, which upstream adds when it reads the object from storage
+    // Reapply the defaults of a removed status, as upstream does when it reads the object from storage.
     if (object.status === undefined) readBack?.(object);
   },
   validateUpdate(object, old) {

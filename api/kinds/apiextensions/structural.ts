@@ -11,7 +11,7 @@ export interface Structural {
   /** The node's schema as written in the CRD. */
   readonly props: JSONSchemaProps;
   readonly properties: ReadonlyMap<string, Structural>;
-  /** Only for maps: the schema of the values, or whether other fields are allowed. */
+  /** For a map, the schema of its values, or a boolean that says whether undeclared fields are allowed. */
   readonly additional: Structural | boolean;
   /** The item schema, if the node is a list. */
   readonly items: Structural | undefined;

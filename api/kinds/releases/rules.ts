@@ -33,7 +33,7 @@ function withoutImageVolumes(spec: PodSpec): PodSpec {
   }));
 }
 
-/** Only sidecars keep a restart policy of their own. Source: dropContainerRestartRules. */
+/** Removes the restartPolicy of every container except sidecars. Source: dropContainerRestartRules. */
 const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
   withContainers(spec, (container, isInit) =>
     isInit && container.restartPolicy === "Always" ? container : { ...container, restartPolicy: undefined },
@@ -58,7 +58,7 @@ function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
   return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecycle, hook])) ? path : lifecycle;
 }
 
-/** Only the strategy of claims drops this field, so a StatefulSet's claim templates keep it. */
+/** Matches `healthStatus` in a StatefulSet's claim templates. Upstream drops that field only from actual claims. */
 const isClaimTemplateHealth = (path: FieldSteps): boolean =>
   path[1] === "volumeClaimTemplates" && path.at(-1) === "healthStatus";
 

@@ -26,7 +26,7 @@ export const UNGATED_FEATURES = {
   DeclarativeValidationEnforced: "1.37",
   /** A Binding's node name, labels and annotations are validated. */
   BindingValidation: "1.37",
-  /** Of a Scale's metadata, only the managed fields are validated. */
+  /** Validation of a Scale's metadata checks only managedFields. */
   RelaxedScaleValidation: "1.37",
   /** The tolerations of allocated devices and the bounds of capacity ranges are validated, but unchanged capacities are not. */
   RevisedDeviceValidation: "1.37",
@@ -49,7 +49,7 @@ export const UNGATED_FEATURES = {
   KeyedNodeAllocatableClaimStatuses: "1.37",
   /** The audit annotation of validating policies lists all failures, not only the first. */
   AuditAllPolicyFailures: "1.37",
-  /** Only a list marks a StorageClass as the default, and only the class that takes effect. */
+  /** The "(default)" marker is printed only in lists of StorageClasses, and only for the effective default. */
   EffectiveDefaultStorageClassColumn: "1.37",
   /** ResourceSlices can be selected by `spec.pool.name`. */
   ResourceSlicePoolSelector: "1.37",
@@ -67,7 +67,7 @@ export const UNGATED_FEATURES = {
   UntrackedUpdateKeepsManagers: "1.37",
   /** Objects can be updated although their namespace is gone. */
   UpdatesInMissingNamespace: "1.37",
-  /** TokenRequests know webhook configurations as bound objects, although a gate still rejects them. */
+  /** TokenRequests recognize webhook configurations as bound objects, although a feature gate still rejects them. */
   WebhookTokenRequestValidation: "1.37",
   /** Pod Security has the standards of v1.37, which allow two more TCP sysctls. */
   PodSecurityTCPSysctls: "1.37",

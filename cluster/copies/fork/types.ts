@@ -22,7 +22,7 @@ export interface ForkInfo {
   readonly control?: string;
 }
 
-/** What the cluster keeps about a fork. */
+/** A fork that a client created through the control API. */
 export interface LeasedFork extends ForkHandle {
   readonly info: ForkInfo;
   end(): Promise<void>;

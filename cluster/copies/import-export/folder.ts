@@ -56,7 +56,7 @@ export async function syncExportFolder(
   if (changes.length > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
   for (const [relativePath, text] of changes)
     await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
-  // earlier versions made these files readable for all; a file of another user keeps its mode
+  // Restrict Secret files, which earlier versions made world-readable. Files owned by another user keep their mode.
   for (const relativePath of newIndex.keys())
     if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
   const kept: string[] = [];

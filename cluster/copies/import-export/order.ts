@@ -4,8 +4,9 @@ import type { CustomResourceDefinition } from "../../../api/kinds/schema/api/api
 import { isBuiltIn } from "./groups.js";
 
 /**
- * Kinds that others need, in about the order in which Helm installs them (pkg/release/util/kind_sorter.go). Quotas,
- * policies and webhooks come last, after custom objects, so that they do not check the objects before them.
+ * Kinds to import first because other objects depend on them, roughly in Helm's install order
+ * (pkg/release/util/kind_sorter.go). Quotas, policies and webhooks are imported last, so that they cannot reject the
+ * other objects.
  */
 const INSTALL_FIRST = [
   "CustomResourceDefinition",

@@ -104,7 +104,7 @@ function createStaging(folder: string, id: string): void {
   }
 }
 
-/** Copies the files of a snapshot next to the current ones of a cluster. */
+/** Copies a snapshot's files into a staging folder beside the cluster's current files. */
 export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
   const current = inPlace(cluster.folder);

@@ -100,12 +100,12 @@ export interface FlagDefinition {
   readonly type: FlagValueType;
   /** The name of the argument in the help. Boolean flags have none. */
   readonly argument?: string;
-  /** For a boolean that defaults to true, this describes the `--no-` form. */
+  /** The help text. For a boolean that defaults to true, it describes the `--no-` flag. */
   readonly description: string;
   readonly short?: string;
   readonly isHidden?: boolean;
   readonly conflicts?: readonly FlagKey[];
-  /** What has no use for the flag, and ignores it in a config file. */
+  /** The entry points that ignore this option in a config file. */
   readonly ignoredBy?: readonly ("exec" | "library")[];
   /** Set if a restart does not need the flag: it concerns one invocation, or the cluster stores its effect. */
   readonly isTransient?: boolean;

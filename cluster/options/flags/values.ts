@@ -23,7 +23,7 @@ export const activeKeys = (values: FlagValues): FlagKey[] =>
 export const areInConflict = (a: FlagKey, b: FlagKey): boolean =>
   Boolean(FLAGS[a].conflicts?.includes(b) || FLAGS[b].conflicts?.includes(a));
 
-/** Each of these says where the cluster is stored. */
+/** Mutually exclusive flags that select where the cluster is stored. */
 const LOCATIONS: readonly FlagKey[] = ["name", "state", "memory"];
 
 /** Applies `overrides` to `base`. Maps are merged, and a flag also replaces its alternatives, as `nodes` does `nodePools`. */

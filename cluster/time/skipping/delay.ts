@@ -37,7 +37,7 @@ export function delayBeforeSkip({
   leaps,
 }: SkipState): number {
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
-  // the timer is due at once anyway
+  // There is no time to skip, so check again right after the timer has fired.
   if (dueIn <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
   const reaction = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;

@@ -24,7 +24,7 @@ export type Upstreams = ReadonlyMap<string, UpstreamGroup>;
 
 interface ProxyPass {
   readonly scheme: string;
-  /** As written in the URL, with the port if there is one. */
+  /** The host as written in the URL, including any port. */
   readonly host: string;
   /** The part after the host. */
   readonly uri: string;

@@ -4,7 +4,7 @@
  */
 export type Dialect = "dash" | "ash" | "bash";
 
-/** One value for all shells, or one for each. */
+/** A value that is either shared by all shell dialects or given per dialect. */
 export type PerDialect<T> = T | readonly [dash: T, ash: T, bash: T];
 
 const ORDER: readonly Dialect[] = ["dash", "ash", "bash"];

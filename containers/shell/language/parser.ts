@@ -30,7 +30,7 @@ export class ShellParser extends ShellLexer {
     if (this.isSign("end")) return undefined;
     const list = this.list(true);
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
-    // the next line must not be read before this one has run
+    // Do not look ahead, because the current line must run before the next is read.
     this.token = undefined;
     return list;
   }

@@ -31,7 +31,7 @@ export function afterCommand({ process }: Shell, command: ShellCommand, status: 
   process.trace.onCommandEnd(status, isTest);
 }
 
-/** Abandons the whole command. Throws ProcessEnded, as the shell is one of its processes. */
+/** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */
 export function abandon(shell: Shell): void {
   supervisorOf(shell)?.abandon();
   void shell.process.turn();

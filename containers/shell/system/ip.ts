@@ -8,7 +8,7 @@ import { addedDevices, changeLinks } from "./links.js";
 interface NetworkDevice {
   readonly name: string;
   readonly index: number;
-  /** What follows the name: flags and settings. */
+  /** The flags and settings that are printed after the device's name. */
   readonly title: string;
   readonly link: string;
   readonly inet?: string;

@@ -1,4 +1,7 @@
-/** `nsenter`: runs a command in the mount namespace of the node, whose disk a privileged container has mounted. */
+/**
+ * `nsenter`: runs a command in the node's mount namespace. It requires a privileged container that mounts the node's
+ * disk.
+ */
 import { hasCapability } from "../../files/capabilities.js";
 import type { Program } from "../../program.js";
 import { printError } from "../complain.js";
@@ -8,7 +11,7 @@ import { startOrReport } from "./wrappers.js";
 const NAMESPACE = /^(?:-[muinpUCTrwFa]+|--(?:all|mount|uts|ipc|net|pid|user|cgroup|time|root|wd|no-fork)(?:=(.*))?)$/s;
 
 interface NsenterOptions {
-  /** The file of the mount namespace; undefined when the command stays in its own. */
+  /** The path of the mount namespace to enter, if any. */
   readonly file: string | undefined;
   readonly command: readonly string[];
 }

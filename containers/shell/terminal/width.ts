@@ -40,7 +40,7 @@ export function suffixWithin(text: string, columns: number): string {
 
 const TAB = 8;
 
-/** What a terminal shows for a character that begins in this column. */
+/** Renders a character for the terminal. `column` determines the width of a tab. */
 export function renderChar(char: string, column: number, tab = TAB): string {
   if (char === "\t") return " ".repeat(tab - (column % tab));
   if (char === "\x7f") return "^?";

@@ -70,7 +70,7 @@ export class DeviceSearch {
   /** The devices for options with `allocationMode: All`. */
   private readonly allModeDevices = new Map<RequestOption, readonly DeviceCandidate[]>();
   private readonly counters = new Map<DevicePool, PoolCounters>();
-  /** The devices that this search has taken, with the claims that have them. */
+  /** Maps each device that this search has allocated to the indexes of the claims that use it. */
   private readonly taken = new Map<string, number[]>();
   private readonly shared = new SharedDevices();
 

@@ -28,7 +28,7 @@ export function claimClasses({ spec, status }: Pick<PersistentVolumeClaim, "spec
 const volumeClasses = ({ spec }: PersistentVolume): string[] =>
   spec?.volumeAttributesClassName ? [spec.volumeAttributesClassName] : [];
 
-/** The finalizers that a class needs; undefined when they are right. */
+/** Computes a class's finalizers, or returns undefined if they need no change. */
 export function planFinalizers(attributesClass: AttributesClass, used: boolean): string[] | undefined {
   const { finalizers = [], deletionTimestamp } = attributesClass.metadata;
   const has = finalizers.includes(FINALIZER);

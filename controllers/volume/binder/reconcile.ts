@@ -364,7 +364,7 @@ export class Binder {
         provisioner ? message : `error getting deleter volume plugin for volume "${name}": ${message}`,
       );
     }
-    // Decides again from the latest objects, as a claim may have come back meanwhile.
+    // Recheck with the latest objects, because the volume may have been bound again.
     const latest = this.informers.volumes.get("", name);
     if (!latest || !isVolumeReleased(latest, this.claimOf(latest))) return;
     try {

@@ -15,7 +15,7 @@ export interface ProvisionRequest {
   readonly name: string;
   /** The node that the scheduler selected or, with Immediate binding, a node in an allowed topology. */
   readonly node: Node | undefined;
-  /** The parameters of the class, without those for the sidecar. */
+  /** The StorageClass parameters, excluding those reserved for the external-provisioner sidecar. */
   readonly parameters?: Parameters;
   /** The file system that the class asks for. */
   readonly fsType?: string;

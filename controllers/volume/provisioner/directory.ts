@@ -37,8 +37,8 @@ export function createDirectories(root: string): Directories {
     return directory;
   };
   const remove = async (name: string): Promise<void> => {
-    // The rename comes first: a container that still writes could replace a folder with a link, and `rm` would follow
-    // it elsewhere.
+    // Rename before deleting. Otherwise a running container could replace a folder with a symlink, and `rm` would
+    // follow it out of the volume.
     const trash = join(root, `.${name}.gone`);
     await rm(trash, { recursive: true, force: true });
     await rename(path(name), trash).catch((error: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 /**
- * The external provisioners: they make volumes for the claims that the binder hands to them, and delete released ones.
- * Source: sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
+ * Simulates the external provisioners, which create volumes for claims and delete released volumes. Source:
+ * sigs.k8s.io/sig-storage-lib-external-provisioner controller (shouldProvision, shouldDelete).
  */
 import type { Client, Informer } from "../../../client/client.js";
 import type { DecisionNotes } from "../../../client/component/journal.js";
@@ -257,7 +257,7 @@ export class ExternalProvisioner {
     await this.client.resource<PersistentVolume>(VOLUMES).create("", provisionedVolume(request, provisioned, sidecar));
   }
 
-  /** What the claim's dataSource names; undefined for an empty volume. */
+  /** Resolves a claim's dataSource to a volume or snapshot. Returns undefined if the claim has none. */
   private async resolveDataSource(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,

@@ -73,7 +73,7 @@ export const BOUND_PROTECTION = `${PREFIX}/volumesnapshot-bound-protection`;
 /** Keeps a VolumeSnapshot while a claim is restored from it. */
 export const AS_SOURCE_PROTECTION = `${PREFIX}/volumesnapshot-as-source-protection`;
 export const CONTENT_PROTECTION = `${PREFIX}/volumesnapshotcontent-bound-protection`;
-/** Keeps a claim while a snapshot of it is taken. */
+/** The finalizer that protects a claim from deletion while it is being snapshotted. */
 export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
 /** Marks a VolumeSnapshotContent whose VolumeSnapshot is being deleted. */
 export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;

@@ -1,7 +1,6 @@
 /**
- * The definitions of the snapshot kinds, for environments that ship them. In others, users apply those of the
- * external-snapshotter project, as they would on a real cluster. Source: external-snapshotter client/config/crd; the
- * descriptions are our own.
+ * The VolumeSnapshot CRDs, for environments that preinstall them. Elsewhere, users install the external-snapshotter's
+ * CRDs, as on a real cluster. Source: external-snapshotter client/config/crd; the descriptions are our own.
  */
 
 import type { SpecAndStatus } from "../../../api/kinds/object.js";

@@ -11,7 +11,7 @@ import {
 } from "../../corefile/read.js";
 import { normalizeZone, resolvePluginZones } from "../../corefile/zones.js";
 
-/** The settings of one of the two caches. TTLs in seconds. */
+/** The limits of the success or denial cache. TTLs are in seconds. */
 export interface CacheLimits {
   readonly capacity: number;
   readonly maxTtl: number;

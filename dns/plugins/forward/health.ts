@@ -13,7 +13,10 @@ export interface UpstreamHealth {
 
 const NONE = 0;
 
-/** Checks the health of a server; any answer counts. Source: CoreDNS plugin/pkg/up and plugin/pkg/proxy/health.go. */
+/**
+ * Creates the health checker of an upstream server. Any response counts as healthy. Source: CoreDNS plugin/pkg/up and
+ * plugin/pkg/proxy/health.go.
+ */
 export function createHealth(
   upstream: Upstream,
   { health, forceTcp }: ForwardOptions,

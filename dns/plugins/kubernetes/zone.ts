@@ -17,7 +17,7 @@ export interface ZoneService {
   readonly namespace: string;
   readonly name: string;
   readonly kind: "ClusterIP" | "Headless" | "ExternalName";
-  /** Only for an ExternalName service. */
+  /** The CNAME target of an ExternalName Service. */
   readonly externalName: string;
   /** Cluster IPs; none for a headless service. */
   readonly addresses: readonly DnsAddress[];

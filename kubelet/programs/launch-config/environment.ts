@@ -20,8 +20,8 @@ const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined
   ]);
 
 /**
- * The default limits of a container: those of its pod, or what its node can allocate. Source: kubelet_resources.go
- * defaultPodLimitsForDownwardAPI.
+ * Returns the limits for a container that sets none: the pod-level limits, or else the node's allocatable resources.
+ * Source: kubelet_resources.go defaultPodLimitsForDownwardAPI.
  */
 function defaultLimits({ spec }: Pod, node: Node | undefined): ResourceList {
   const allocatable: ResourceList = node?.status?.allocatable ?? {};

@@ -33,7 +33,7 @@ export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, strin
   return path.split("/").includes("..") ? `unable to provision SubPath \`${path}\`: must not contain '..'` : undefined;
 }
 
-/** Why a `subPath` is invalid: a link in it leads out of the volume. */
+/** Returns an error message if a symlink in the `subPath` points outside the volume. */
 export function validateSubPath(
   start: ContainerStart,
   mount: VolumeMount,

@@ -1,4 +1,4 @@
-/** The initial files on a simulated node's disk: those of every Linux machine that containers often mount. */
+/** The initial files of a simulated node, which are the standard Linux paths that pods often mount. */
 import type { Node } from "../../../client/api.js";
 import type { InitialFile } from "../../../containers/container.js";
 import { nodeHosts } from "./hosts.js";

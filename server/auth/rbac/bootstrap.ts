@@ -32,7 +32,7 @@ export async function ensurePolicy(
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );
   const work: Promise<unknown>[] = [];
-  // an aggregated role may be part of another one, so the innermost come first
+  // Aggregated roles can be nested, so resolve the innermost first.
   for (const role of aggregate ? innermostFirst(roles) : []) role.rules = aggregatedRules(role, roles);
   for (const object of policy) {
     const kind = services.kinds.findKind(RBAC_GROUP, "v1", object.kind as string) as Kind;

@@ -12,7 +12,7 @@ interface ValueField {
   readonly pointer: boolean;
 }
 
-/** A field with an embedded struct: in JSON its fields are those of the object itself. */
+/** An embedded Go struct, which is a nested message in protobuf but is inlined in JSON. */
 interface EmbeddedField {
   readonly number: number;
   readonly goName: string;

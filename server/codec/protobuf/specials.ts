@@ -90,7 +90,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
       };
       if (name === "JSONSchemaPropsOrBool")
         return (writer, value) => {
-          // a schema counts as `allows: true`. Source: apiextensions/v1 marshal.go
+          // Set the `allows` field, which is also true when a schema is given. Source: apiextensions/v1 marshal.go
           writer.tag(1, WireType.Varint).bool(value === true || (typeof value === "object" && value !== null));
           if (typeof value === "object" && value !== null) writeSchema(writer, 2, value);
         };

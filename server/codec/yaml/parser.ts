@@ -245,7 +245,7 @@ export class YamlParser {
     const token = this.flowToken(first, "]");
     if (!token) return this.endCollection();
     if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.nextFlowEntry, "flow");
-    // [a: b] is [{a: b}]
+    // A `key: value` pair in a flow sequence is an implicit mapping: `[a: b]` means `[{a: b}]`.
     this.nodes.begin("mapping", token.line);
     this.scanner.skip();
     return this.pairKey;

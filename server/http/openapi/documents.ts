@@ -40,7 +40,7 @@ interface DocumentOptions {
   readonly now?: () => Date;
   /** The descriptions; by default the file beside the bundle. */
   readonly text?: Descriptions;
-  /** The documents before a change: those of unchanged kinds are reused. */
+  /** The previous documents, which are reused for unchanged kinds. */
   readonly before?: OpenApiDocuments | undefined;
   readonly release?: Release;
 }
@@ -86,7 +86,7 @@ const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): 
 const protobufV3 = (document: OpenApiDocument): Buffer => encode(V3_MESSAGES, "Document", document);
 const writeDocument = (document: OpenApiDocument): string => escaped(JSON.stringify(document));
 
-/** Only v2 does not escape <, > and &. */
+/** Renders the OpenAPI v2 document. Unlike v3, it leaves <, > and & unescaped. */
 export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument =>
   render(
     () => JSON.stringify(document),

@@ -25,7 +25,7 @@ export type Payload = { readonly ref: string } | "string";
 export interface OpenApiOperation {
   readonly path: string;
   readonly method: OpenApiMethod;
-  /** The verb at the beginning of the operation's ID, and the noun after it; group and version are put between them. */
+  /** The operation ID consists of `verb`, the group, the version and `noun`. */
   readonly verb: string;
   readonly noun: string;
   readonly description: string;
@@ -33,7 +33,7 @@ export interface OpenApiOperation {
   readonly body?: { readonly payload: Payload; readonly required: boolean };
   readonly consumes: readonly string[];
   readonly produces: readonly string[];
-  /** By status code; 401 is left out, because every route has it. */
+  /** The operation's responses, except for 401, which every route has. */
   readonly responses: readonly { readonly code: number; readonly description: string; readonly payload: Payload }[];
   readonly action?: string;
   readonly gvk?: { readonly group: string; readonly version: string; readonly kind: string };

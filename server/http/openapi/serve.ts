@@ -17,7 +17,7 @@ const JSON_FORMAT: OpenApiFormat = {
   bytes: (document) => document.json,
 };
 const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
-  // the second spelling is no valid media type; old clients ask for it all the same
+  // The second subtype is not a valid media type, but old clients still request it.
   subtypes: [
     `com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
     `com.github.proto-openapi.spec.${version}@v1.0+protobuf`,
@@ -41,7 +41,7 @@ function negotiateFormat(accept: string | undefined, formats: readonly OpenApiFo
   return undefined;
 }
 
-/** `/openapi/v2`: the one document that upstream compresses (kube-openapi pkg/handler, gziphandler). */
+/** Serves `/openapi/v2`, the only OpenAPI document that upstream compresses (kube-openapi pkg/handler, gziphandler). */
 export async function serveV2(
   documentOf: () => Promise<RenderedDocument>,
   { request, reply }: NonResourceRequest,

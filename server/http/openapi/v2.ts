@@ -85,7 +85,7 @@ function buildOperation(
     responses[code] = { description, schema: schemas.schemaFor(payload) };
   responses["401"] = { description: "Unauthorized" };
   const parameters = ownParams.map(buildParameter);
-  // sorted by name: the body comes before all names after "b"
+  // Insert the body parameter at its alphabetical position.
   if (route.body) {
     const index = ownParams.findIndex((param) => param.name > "body");
     parameters.splice(index < 0 ? parameters.length : index, 0, bodyParameter(route.body, schemas));

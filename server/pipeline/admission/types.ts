@@ -18,7 +18,7 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   /** Empty if the name will be generated. */
   readonly name: string;
   readonly object: T | undefined;
-  /** For the validation of a new object: `object` with the empty lists and maps that storage drops. */
+  /** On create, the object as it was decoded, including the empty lists and maps that storage drops. */
   readonly decoded?: T;
   readonly old: T | undefined;
   /** The DeleteOptions of a deletion. Options of other writes are in the request's context. */
@@ -32,7 +32,7 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
 export interface AdmissionPlugin {
   /** The plugin's name upstream. */
   readonly name: string;
-  /** The operations for which the chain calls it; absent: all. Source: admission.Handler Handles. */
+  /** The operations that the plugin handles. Default: all. Source: admission.Handler Handles. */
   readonly operations?: readonly AdmissionOperation[];
   /** Whether there are webhooks that may get the object. */
   hasWebhooks?(): boolean;

@@ -19,8 +19,8 @@ const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 type PatchContainer = Record<string, unknown> | unknown[];
 
 /**
- * A failing operation, with the text of evanphx/json-patch. Clients always get the same 422; errors about patches of
- * webhooks contain the text.
+ * A failed patch operation, with evanphx/json-patch's message. Clients get a generic 422 instead, unless the patch came
+ * from a webhook.
  */
 export class JsonPatchError extends Error {}
 /** A test operation whose value differs. */

@@ -20,7 +20,7 @@ import { type ExpressionScope, Expressions, OutOfBudget, type PolicyExpression }
 /** The cost budget of one mutation. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
 const BUDGET = 10_000_000;
 
-/** A mutation that cannot be made. The failurePolicy decides what happens to the request. */
+/** Thrown when a mutation cannot be applied. The failurePolicy decides whether the request is rejected. */
 export class MutationError extends Error {}
 
 export type PolicyPatch =

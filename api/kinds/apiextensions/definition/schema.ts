@@ -10,7 +10,7 @@ import { isPlain } from "./walk.js";
 
 /** The strict checks to apply. An update may skip any check that the stored schema already fails. */
 export interface SchemaStrictness {
-  /** Types must be those of OpenAPI v3. */
+  /** Allows only the types that OpenAPI v3 defines. */
   readonly types: boolean;
   /** Items of sets must be atomic. */
   readonly atomicSets: boolean;
@@ -22,7 +22,7 @@ interface SchemaPosition {
   readonly root: boolean;
   /** Whether the node is inside a resource's metadata, kind or apiVersion. */
   readonly inMetadata: boolean;
-  /** Why no default is allowed here; undefined when one is. */
+  /** The error message for a default at this position, or undefined if defaults are allowed. */
   readonly noDefault: string | undefined;
 }
 

@@ -164,7 +164,9 @@ function validateMetadata(
     );
 }
 
-/** Lists and maps that the structural form keeps when they are empty. Source: convert.go newNestedValueValidation. */
+/**
+ * Schema fields that a structural schema keeps even when they are empty. Source: convert.go newNestedValueValidation.
+ */
 const KEPT_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"] as const;
 
 /**

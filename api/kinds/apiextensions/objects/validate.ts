@@ -88,8 +88,8 @@ const newDuplicates = (object: ApiObject, old: ApiObject, schema: Structural): F
 };
 
 /**
- * After one of these errors, rules could see values of a wrong type or size, so they do not run. Source:
- * hasBlockingErr.
+ * Error types that prevent CEL rules from running, because the rules could see values of the wrong type or size.
+ * Source: hasBlockingErr.
  */
 const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
   "FieldValueNotSupported",

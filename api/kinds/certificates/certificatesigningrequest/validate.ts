@@ -134,7 +134,7 @@ function validateCertificate(certificate: string | undefined): string | undefine
   return blocks.length ? undefined : "must contain at least one CERTIFICATE PEM block";
 }
 
-/** Fields that only one of the subresources may set. */
+/** Which protected CSR fields an update may change. This depends on the subresource. */
 interface AllowedCsrChanges {
   readonly approval?: boolean;
   readonly certificate?: boolean;

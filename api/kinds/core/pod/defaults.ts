@@ -218,7 +218,7 @@ export function defaultPod(pod: Pod, { features }: Release): void {
       roundAmounts(status.allocatedResources as MutableAmounts);
       defaultRequirements(status.resources);
     }
-  // podIP and podIPs have the same address; podIP wins when they differ.
+  // Keep the first entry of podIPs in sync with podIP, which takes precedence.
   if (status.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];
   else if (!status.podIP && status.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;
 }

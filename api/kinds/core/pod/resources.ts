@@ -52,7 +52,7 @@ const STANDARD = new Set([
 ]);
 
 export const isHugePageName = (name: string): boolean => name.startsWith(HUGE_PAGES);
-/** Whether the name has no prefix, or one of kubernetes.io. */
+/** Whether a resource name is unprefixed or in the kubernetes.io domain. */
 export const isNativeResource = (name: string): boolean => !name.includes("/") || name.includes("kubernetes.io/");
 /** Whether requests may be less than limits. */
 export const isOvercommitAllowed = (name: string): boolean => isNativeResource(name) && !isHugePageName(name);

@@ -90,8 +90,8 @@ export function preparePodForUpdate(object: Pod, old: Pod, { release }: PrepareC
 export const podSpecChanged = (object: Pod, old: Pod): boolean => !internalEqual("PodSpec", object.spec, old.spec);
 
 /**
- * A pod without a node, or one that has ended, is deleted at once: no kubelet has to stop it. Negative periods mean one
- * second.
+ * Computes a pod's grace period. Unscheduled and finished pods are deleted immediately, because no kubelet has to stop
+ * them. A negative period becomes one second.
  */
 export const podDeletion: GracefulDeletion<Pod> = {
   gracePeriod(object, requested) {

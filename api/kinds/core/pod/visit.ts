@@ -19,6 +19,6 @@ export function visitContainers(
   return result;
 }
 
-/** Whether an init container runs beside the others for the pod's whole life. */
+/** Whether an init container is a sidecar, which keeps running for the pod's lifetime. */
 export const isSidecar = (container: Pick<Container, "restartPolicy"> | undefined): boolean =>
   container?.restartPolicy === "Always";

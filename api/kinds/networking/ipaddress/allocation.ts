@@ -16,7 +16,7 @@ export const familyOf = (address: string): string => (isIPv6String(address) ? "I
 /** Whether an address belongs to a Service. */
 export const isAllocated = (object: IPAddress): boolean => object.metadata.labels?.[MANAGED_BY_LABEL] === ALLOCATOR;
 
-/** Whether the labels are those that the allocator writes. */
+/** Whether an IPAddress has the labels that the Service IP allocator sets. */
 export const hasAllocatorLabels = (object: IPAddress, address: string): boolean =>
   isAllocated(object) && object.metadata.labels?.[FAMILY_LABEL] === familyOf(address);
 

@@ -146,7 +146,9 @@ function validateStruct(type: TypeRef, struct: unknown, old: unknown, path: stri
   ];
 }
 
-/** Upstream labels an `Invalid value` error with the rule that it comes from. These endings tell the rules apart. */
+/**
+ * Message patterns that identify which rule produced an `Invalid value` error. Upstream calls this the error's origin.
+ */
 const ORIGINS = [new RegExp(`(${FIELD_IS_IMMUTABLE}|${NOT_MODIFIABLE})$`), /greater than or equal to \d+$/];
 
 const matchKey = ({ type, field, message }: FieldError): string =>

@@ -1,6 +1,6 @@
 /**
- * Programs that are made with cobra, such as kubectl, complete their own command lines. Source: cobra, completions.go
- * and bash_completionsV2.go
+ * Tab completion for cobra-based programs such as kubectl, which provide their own suggestions. Source: cobra,
+ * completions.go and bash_completionsV2.go
  */
 
 export interface Suggestion {

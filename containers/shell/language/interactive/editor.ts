@@ -78,7 +78,10 @@ interface LineEditState {
   hasCompleted: boolean;
   /** The undo stack, for ^_. */
   readonly undoStack: string[];
-  /** How often Alt+. has been typed, and the length of what it has inserted. */
+  /**
+   * The state of Alt+. (insert last argument): how many history entries it has gone back, and the length of the
+   * inserted text.
+   */
   argument: { readonly back: number; readonly length: number };
 }
 

@@ -6,7 +6,7 @@ import { CHARACTERS, type DumpUnit, floatUnit, formatUnits, integerUnit, NAMED, 
 
 interface OdFormat {
   readonly unit: DumpUnit;
-  /** `z`: the line ends with its characters. */
+  /** Whether each line ends with its printable characters (the `z` suffix). */
   readonly hasText: boolean;
 }
 

@@ -19,7 +19,7 @@ interface LocatedValue {
 interface Closure {
   readonly parameters: readonly string[];
   readonly body: JqFilter;
-  /** Undefined stands for the function's own scope, so that it can call itself. */
+  /** The captured scope. If undefined, the scope that contains this binding is used, which allows recursion. */
   readonly scope: JqScope | undefined;
 }
 /** A linked list of bindings. Variables are named `$name`, labels `*name`, and functions `name/arity`. */

@@ -58,7 +58,7 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
   const valuesBy = keyFlags.map(createSortValueGetter);
   const lines: string[] = [];
-  /** For each key, the sort values of all lines; when the key is the whole line, the lines themselves. */
+  /** Precompute each line's sort value for every key. A plain whole-line key uses the lines directly. */
   const values: SortValue[][] = keyFlags.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
   const signs = keyFlags.map((way) => (way.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {

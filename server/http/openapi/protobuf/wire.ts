@@ -23,7 +23,7 @@ export class OpenApiWriter {
     this.varint(value ? 1 : 0);
   }
 
-  /** A non-negative integer; these documents contain no others. */
+  /** Writes a non-negative integer. OpenAPI documents contain no negative integers. */
   int(field: number, value: number): void {
     this.varint(field * 8);
     this.varint(value);

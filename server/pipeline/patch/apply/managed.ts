@@ -155,7 +155,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
     const sets = folded.get(bucket) ?? [mergedManager.set];
     sets.push(manager.set);
     folded.set(bucket, sets);
-    // the time is that of the last merged entry, which is newer
+    // The merged manager takes the timestamp of its newest entry.
     managed.set(bucket, {
       manager: ANCIENT,
       operation: "Update",

@@ -31,7 +31,7 @@ export interface WriteContext {
   readonly subresource?: string;
   /** The API version of the request, `apps/v1`. */
   readonly apiVersion: string;
-  /** RFC 3339; stored in whole seconds. */
+  /** The time of the write in RFC 3339. It is truncated to seconds when stored. */
   readonly nowIso: string;
   /**
    * Fields that the resource's strategy resets at this endpoint, with all fields below: `[["status"]]` for the main
@@ -252,7 +252,7 @@ export function trackUpdate(
 export function updateManagedFields<T extends ApiObject>(context: UpdateContext & { readonly next: T }): T {
   const { next } = context;
   const managed = startingManagers(context);
-  // an object without managers gets none until a client applies to it; a new object always gets one
+  // An existing object without managedFields stays untracked until its first apply.
   if (managed.size === 0 && context.live?.metadata?.uid) return withManagedFields(next, undefined);
   const type = getMergeType(context.schema, context.release);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);

@@ -139,7 +139,7 @@ function fieldType(field: FieldFact, release: Release): MergeType {
   if (type.k === "struct" && field.mapType) {
     const structType = typeOfStruct(type.name, release);
     let map: MapType | undefined;
-    // a getter, because the struct may not be complete yet when one of its fields refers to it
+    // Resolve lazily, because a recursive struct is still incomplete at this point.
     return {
       name: type.name,
       get map() {

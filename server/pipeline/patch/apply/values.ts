@@ -66,7 +66,7 @@ export function itemElement(list: ListType, item: unknown): string {
   return keyElement(fields);
 }
 
-/** Returns the type of a map's key: that of a declared field, or that of free keys. */
+/** Returns the type of the value under a key, which is a declared field or an arbitrary map key. */
 export const fieldType = (map: MapType, name: string): MergeType | undefined => map.fields.get(name)?.type ?? map.of;
 
 const NO_FIELDS: readonly StructField[] = [];

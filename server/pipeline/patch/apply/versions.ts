@@ -15,7 +15,7 @@ export interface VersionedObject {
   readonly object: ApiObject;
 }
 
-/** An object cannot be converted to another version: it does not fit, or the conversion webhook fails. */
+/** Thrown when a version conversion fails, because of a schema mismatch or a webhook error. */
 export class VersionConversionError extends Error {}
 
 /**

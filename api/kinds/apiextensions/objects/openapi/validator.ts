@@ -232,7 +232,7 @@ function validatePattern(pattern: string, text: string): string | undefined {
   }
 }
 
-/** Returns the number of characters, as Go counts them. */
+/** Counts Unicode code points, like Go's utf8.RuneCountInString. */
 function countRunes(text: string): number {
   let count = text.length;
   for (let i = 1; i < text.length; i++)

@@ -18,7 +18,7 @@ const lines = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
 const exclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "without" });
 const inclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 
-/** Limits the time that a large count takes. */
+/** Caps the repeat count of a motion, so that a huge count cannot block the process. */
 const MAX_STEPS = 100_000;
 
 function repeated(

@@ -63,7 +63,7 @@ function brackets(vi: ViSession, isAround: boolean, open: string): ViRange | und
     from.column + 1 === vi.lines[from.line].length &&
     /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) &&
     to.line > from.line + 1;
-  // brackets on their own lines stay on their own lines
+  // For a multi-line block, select only the lines between the brackets.
   if (isOnOwnLines)
     return {
       from: { line: from.line + 1, column: 0 },
