@@ -121,11 +121,10 @@ export function predictContainer(
   const isMain = role === "main" && isBatch;
   const words = [...command, ...args];
   const isInteractiveShell = (container.stdin || container.tty) && isShell(words);
-  const prediction = usesEntrypoint
-    ? predictEntrypoint(container, profile, isMain)
-    : isInteractiveShell
-      ? { run: FOREVER, ...IGNORES_SIGTERM }
-      : predictCommand(words, isMain);
+  let prediction: ContainerPrediction;
+  if (usesEntrypoint) prediction = predictEntrypoint(container, profile, isMain);
+  else if (isInteractiveShell) prediction = { run: FOREVER, ...IGNORES_SIGTERM };
+  else prediction = predictCommand(words, isMain);
   if (!profile) return prediction;
   const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
   // Keep the spread last to save memory. Properties after a spread would give every container's prediction a separate

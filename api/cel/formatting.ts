@@ -54,12 +54,10 @@ function findUnsupported(expr: Expr, kinds: readonly TypeKind[], deep: boolean, 
   const { kind } = checker.typeOf(expr);
   if (kind !== "dyn" && !kinds.includes(kind)) return expr;
   if (!deep) return undefined;
-  const parts =
-    expr.kind === "list"
-      ? expr.elements
-      : expr.kind === "map"
-        ? expr.entries.flatMap((entry) => [entry.key, entry.value])
-        : [];
+  let parts: readonly Expr[];
+  if (expr.kind === "list") parts = expr.elements;
+  else if (expr.kind === "map") parts = expr.entries.flatMap((entry) => [entry.key, entry.value]);
+  else parts = [];
   for (const part of parts) {
     const unsupported = findUnsupported(part, kinds, true, checker);
     if (unsupported) return unsupported;

@@ -51,6 +51,7 @@ export const isRawObject = (value: unknown): boolean =>
 
 /** Thrown to abort JSON.stringify when a value needs lossless serialization. */
 const INEXACT = new Error("must be written exactly");
+/** True while `jsonText` runs JSON.stringify. */
 let writing = false;
 
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

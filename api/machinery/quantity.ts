@@ -95,12 +95,10 @@ function parse(text: string): Quantity {
   const digits = BigInt(integerPart + fraction);
 
   // Go's fast path for values that surely fit an int64. Only this path keeps the original string.
-  const precision =
-    base === 10
-      ? 18 - integerPart.length - fraction.length
-      : fraction === ""
-        ? 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1
-        : -1;
+  let precision: number;
+  if (base === 10) precision = 18 - integerPart.length - fraction.length;
+  else if (fraction === "") precision = 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1;
+  else precision = -1;
   const scale = (base === 10 ? exponent : 0) - fraction.length;
   if (precision >= 0 && scale >= -9) {
     const result = base === 10 ? digits : digits << BigInt(exponent);

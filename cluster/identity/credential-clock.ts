@@ -3,7 +3,7 @@ import { isSteady } from "../../client/clock/steady-clock.js";
 import type { Clock } from "../../client/component/types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 
-const MACHINE_TIME = { now: () => systemClock.now(), at: () => systemClock.now() };
+const MACHINE_TIME = { now: () => systemClock.now(), fromClusterTime: () => systemClock.now() };
 
 /**
  * Returns the clock for credential expiry. A skipping clock would expire credentials at once, so real time is used

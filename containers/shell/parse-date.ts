@@ -55,6 +55,7 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   if (digits !== undefined) return digits - zoneOffsetMs;
   const [, first = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
   if (first) return applyRelative(now + WORDS[first.toLowerCase()], remainder);
+  // ISO 8601 with an optional time and zone, optionally followed by a relative date.
   const iso =
     /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(
       trimmed,

@@ -134,7 +134,8 @@ function planTransfers(
   const surplus = new Map(
     [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
   );
-  const [toGive, toReceive]: [PerZone, PerZone] = [new Map(), new Map()];
+  const toGive: PerZone = new Map();
+  const toReceive: PerZone = new Map();
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
   const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>

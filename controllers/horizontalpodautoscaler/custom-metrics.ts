@@ -130,12 +130,10 @@ export function proposeForExternal(
 ): MetricOutcome {
   const { name, selector } = metric;
   const { value, averageValue } = target;
-  const errorPrefix =
-    averageValue !== undefined
-      ? `failed to get ${name} external metric: `
-      : value !== undefined
-        ? `failed to get external metric ${name}: `
-        : "";
+  let errorPrefix: string;
+  if (averageValue !== undefined) errorPrefix = `failed to get ${name} external metric: `;
+  else if (value !== undefined) errorPrefix = `failed to get external metric ${name}: `;
+  else errorPrefix = "";
   return tryProposal("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
     if (errorPrefix === "")
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");

@@ -286,14 +286,11 @@ function planMetrics(
     ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],
     now,
   );
-  const reason =
-    highest.replicas > current
-      ? `${highest.name} above target`
-      : highest.replicas < current
-        ? "All metrics below target"
-        : replicas > allowed.replicas
-          ? "Current number of replicas below Spec.MinReplicas"
-          : "";
+  let reason: string;
+  if (highest.replicas > current) reason = `${highest.name} above target`;
+  else if (highest.replicas < current) reason = "All metrics below target";
+  else if (replicas > allowed.replicas) reason = "Current number of replicas below Spec.MinReplicas";
+  else reason = "";
   return {
     status: buildStatus(hpa, current, current, conditions, statuses),
     events,

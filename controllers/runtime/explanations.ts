@@ -12,11 +12,10 @@ export const MAX_NAMES_SHOWN = 3;
 export function adviceForRejectedWrite(error: unknown): Phrase {
   const message = errorMessage(error);
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
-  const advice = quota
-    ? say`quota ${quota} has room for it`
-    : / not found$/.test(message)
-      ? say`the missing object is created`
-      : say`the API accepts it`;
+  let advice: Phrase;
+  if (quota) advice = say`quota ${quota} has room for it`;
+  else if (/ not found$/.test(message)) advice = say`the missing object is created`;
+  else advice = say`the API accepts it`;
   return say`${advice}; it is retried with backoff`;
 }
 

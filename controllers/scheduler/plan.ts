@@ -111,11 +111,10 @@ export function planPod(
   const frees = plugins.has("DynamicResources")
     ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
-  const claims = frees
-    ? `${frees === state.extended?.stale ? "deletion" : "deallocation"} of ResourceClaim completed`
-    : state.devices.length || state.extended
-      ? NO_CLAIM_RELEASED
-      : NO_CLAIMS;
+  let claims: string;
+  if (frees) claims = `${frees === state.extended?.stale ? "deletion" : "deallocation"} of ResourceClaim completed`;
+  else if (state.devices.length || state.extended) claims = NO_CLAIM_RELEASED;
+  else claims = NO_CLAIMS;
   return {
     ...postFilter(info, because, claims, rejected, context),
     because,

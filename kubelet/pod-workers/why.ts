@@ -209,12 +209,10 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
     const failed = runtime?.containers.find(
       (container) => container.state.kind === "terminated" && container.state.exitCode !== 0,
     );
-    const because =
-      failed?.state.kind === "terminated"
-        ? exitPhrase(say`its container ${failed.spec.name}`, failed.state)
-        : pod.status.reason
-          ? verbatim(pod.status.reason)
-          : say`it has Failed`;
+    let because: Phrase;
+    if (failed?.state.kind === "terminated") because = exitPhrase(say`its container ${failed.spec.name}`, failed.state);
+    else if (pod.status.reason) because = verbatim(pod.status.reason);
+    else because = say`it has Failed`;
     const unblocks = pod.metadata.ownerReferences?.length
       ? say`its controller creates another`
       : say`it is deleted and created again`;

@@ -25,12 +25,9 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   const isPermanent = (container: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
     reason !== RESTARTING_ALL && !container.forceRestart && !shouldRestartContainer(container, policy, exitCode);
   for (const container of runtime.containers) {
-    const ended =
-      container.state.kind === "terminated"
-        ? container.state
-        : container.state.kind === "waiting"
-          ? container.last
-          : undefined;
+    let ended: ContainerExit | undefined;
+    if (container.state.kind === "terminated") ended = container.state;
+    else if (container.state.kind === "waiting") ended = container.last;
     if (container.role === "init") {
       if (!ended) pendingInit++;
       else if (ended.exitCode !== 0 && isPermanent(container, ended)) return "Failed";

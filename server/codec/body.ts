@@ -74,12 +74,9 @@ function interpretTypeMeta(text: {
     throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
   let firstError: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
-    const field =
-      key.length === 4 && key.toLowerCase() === "kind"
-        ? "kind"
-        : key.length === 10 && key.toLowerCase() === "apiversion"
-          ? "apiVersion"
-          : undefined;
+    let field: string | undefined;
+    if (key.length === 4 && key.toLowerCase() === "kind") field = "kind";
+    else if (key.length === 10 && key.toLowerCase() === "apiversion") field = "apiVersion";
     if (!field || value === null || value === undefined) continue;
     if (typeof value === "string") typeMeta[field] = value;
     else
@@ -135,11 +132,10 @@ export async function decodeBody(
   const { release = DEFAULT_RELEASE } = options;
   let gvk: GroupVersionKind | undefined;
   try {
-    const source = options.protobuf
-      ? await protobufSource(body)
-      : options.yaml
-        ? await yamlSource(body)
-        : jsonSource(body);
+    let source: BodySource;
+    if (options.protobuf) source = await protobufSource(body);
+    else if (options.yaml) source = await yamlSource(body);
+    else source = jsonSource(body);
     const missing = (field: string): DecodeError =>
       new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
     let decoded: ReturnType<BodySource["decode"]>;

@@ -17,13 +17,11 @@ export function parseYamlInteger(text: string): bigint | undefined {
     /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
   if (!match) return undefined;
   const [, sign, hex, octal, binary, decimal] = match;
-  const size = hex
-    ? BigInt(`0x${hex}`)
-    : octal
-      ? BigInt(`0o${octal}`)
-      : binary
-        ? BigInt(`0b${binary}`)
-        : BigInt(decimal);
+  let size: bigint;
+  if (hex) size = BigInt(`0x${hex}`);
+  else if (octal) size = BigInt(`0o${octal}`);
+  else if (binary) size = BigInt(`0b${binary}`);
+  else size = BigInt(decimal);
   const value = sign === "-" ? -size : size;
   return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
 }

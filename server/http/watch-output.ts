@@ -115,11 +115,9 @@ export async function webSocketOutput(
 ): Promise<WatchOutput | undefined> {
   const request = response.req;
   const { origin, "sec-websocket-protocol": protocols = "" } = request.headers;
-  const errorStatus = !ADDRESS.test(origin ?? "")
-    ? "403 Forbidden"
-    : protocols.includes(",")
-      ? "400 Bad Request"
-      : undefined;
+  let errorStatus: string | undefined;
+  if (!ADDRESS.test(origin ?? "")) errorStatus = "403 Forbidden";
+  else if (protocols.includes(",")) errorStatus = "400 Bad Request";
   if (errorStatus) {
     socket.end(`HTTP/1.1 ${errorStatus}\r\n\r\n`);
     return undefined;

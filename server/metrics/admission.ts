@@ -123,11 +123,9 @@ export class AdmissionMetrics {
     const type = mutating ? "admit" : "validating";
     const called = "verdict" in outcome;
     const rejected = called ? !outcome.verdict.allowed : !isOptional;
-    const code = called
-      ? outcome.verdict.allowed
-        ? 200
-        : rejectionCode(outcome.verdict.result?.code)
-      : CALL_FAILED_CODE;
+    let code: number;
+    if (called) code = outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code);
+    else code = CALL_FAILED_CODE;
     const labels = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
     this.webhooks.get(`${key} ${rejected}`, () => ({ ...labels, rejected: String(rejected) })).value.observe(ms / 1000);

@@ -199,11 +199,10 @@ function beforeUpdate(
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   // the cluster's own components ignore warnings
-  const warnings = ctx.trusted
-    ? undefined
-    : view
-      ? view.warningsOnUpdate?.(object, current)
-      : kind.warnings?.(object, current, release);
+  let warnings: string[] | undefined;
+  if (ctx.trusted) warnings = undefined;
+  else if (view) warnings = view.warningsOnUpdate?.(object, current);
+  else warnings = kind.warnings?.(object, current, release);
   for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
   const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;

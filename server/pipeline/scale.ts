@@ -94,11 +94,10 @@ export async function writeScale(
       const { uid } = updated.metadata;
       ensureNamespace(updated, kind, target.namespace);
       checkNameOnly(updated, target);
-      const scale = change.applied
-        ? updated
-        : isTracked(kind, before)
-          ? trackScale(attempt, ctx, before, updated)
-          : withoutManagers(updated);
+      let scale: Scale;
+      if (change.applied) scale = updated;
+      else if (isTracked(kind, before)) scale = trackScale(attempt, ctx, before, updated);
+      else scale = withoutManagers(updated);
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
         operation: "UPDATE",

@@ -20,12 +20,10 @@ const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 /** Source: net/url String. */
 function formatUrl(url: GoURL, input: string): string {
   const [head = "", ...fragment] = input.split("#");
-  const authority =
-    url.host || url.user !== undefined
-      ? `//${url.user === undefined ? "" : `${url.user}@`}${url.host}`
-      : url.scheme
-        ? "//"
-        : "";
+  let authority: string;
+  if (url.host || url.user !== undefined) authority = `//${url.user === undefined ? "" : `${url.user}@`}${url.host}`;
+  else if (url.scheme) authority = "//";
+  else authority = "";
   const urlPath = escapedPath(url);
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";

@@ -118,11 +118,10 @@ const FAILURES: Readonly<Record<string, string>> = {
 function wrongAuthorityHint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
   const candidate = bundle.find(({ subject }) => subject === certificate.issuer);
   if (!candidate) return "";
-  const reason = !candidate.ca
-    ? "x509: invalid signature: parent certificate cannot sign this kind of certificate"
-    : certificate.verify(candidate.publicKey)
-      ? (validateValidityPeriod(candidate, now) ?? "")
-      : (FAILURES[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error");
+  let reason: string;
+  if (!candidate.ca) reason = "x509: invalid signature: parent certificate cannot sign this kind of certificate";
+  else if (certificate.verify(candidate.publicKey)) reason = validateValidityPeriod(candidate, now) ?? "";
+  else reason = FAILURES[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error";
   if (reason === "") return "";
   const name = /^(?:CN|O)=(.*)$/m.exec(candidate.subject)?.[1] ?? "";
   return ` (possibly because of ${quote(reason)} while trying to verify candidate authority certificate ${quote(name)})`;

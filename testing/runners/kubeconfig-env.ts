@@ -54,11 +54,9 @@ function updateEnvironment(): void {
   // count.
   if (current && current !== lastApplied && !appliedValues.has(current)) return;
   const last = active.at(-1);
-  const file = last
-    ? active.every(({ test }) => test === last.test)
-      ? last.kubeconfig
-      : concurrentTestsKubeconfig()
-    : idleKubeconfig;
+  let file: string | undefined;
+  if (last) file = active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig();
+  else file = idleKubeconfig;
   for (const { env, outside } of environments) {
     for (const [name, value] of outside) {
       if (value === undefined) delete env[name];

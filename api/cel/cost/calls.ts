@@ -38,18 +38,14 @@ const replace: Estimate = (args) => {
   const { size } = args[0];
   const from = args[1].size;
   const to = args[2].size;
-  const upper =
-    from.min === 0
-      ? [Math.min(size.max + 1, MAX_COST), size.max]
-      : to.max <= from.min
-        ? [0, size.max]
-        : [Math.ceil(size.max / from.min), 0];
-  const lower =
-    from.max === 0
-      ? [Math.min(size.min + 1, MAX_COST), size.min]
-      : from.max <= to.min
-        ? [0, size.min]
-        : [Math.ceil(size.min / from.max), 0];
+  let upper: number[];
+  if (from.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
+  else if (to.max <= from.min) upper = [0, size.max];
+  else upper = [Math.ceil(size.max / from.min), 0];
+  let lower: number[];
+  if (from.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
+  else if (from.max <= to.min) lower = [0, size.min];
+  else lower = [Math.ceil(size.min / from.max), 0];
   const [count, kept] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [CostRange, CostRange];
   return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, to), kept) };
 };

@@ -22,6 +22,7 @@ import {
 } from "./step.js";
 import { CelError, type CelValue, isLibraryValue, type LibraryFunction, typeName } from "./values.js";
 
+/** Charges a call's cost to the evaluation, and passes its result through. */
 function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
   charge(frame, typeof cost === "number" ? cost : cost(a, b, result));
   return result;

@@ -1,6 +1,7 @@
 /** Times in DER, with Go's errors. Sources: encoding/asn1 parseUTCTime, parseGeneralizedTime; time Parse. */
 import { DerError } from "./der.js";
 
+/** Each field's Go layout element, name, minimum and maximum. */
 const FIELDS = [
   ["01", "month", 1, 12],
   ["02", "day", 1, 31],
@@ -50,6 +51,7 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   if (Number(zone.slice(3)) > 60) throw timeError("time zone offset minute out of range");
   if (rest !== zone) throw timeError(`extra text: ${quote(rest.slice(zone.length))}`);
   if (day < 1 || day > new Date(Date.UTC(year, month, 0)).getUTCDate()) throw timeError("day out of range");
+  // Go formats the parsed time again, and requires the result to equal the input.
   const kept = fraction
     ? decimals
         .replace(",", ".")

@@ -88,7 +88,7 @@ export interface FieldFact {
 export interface StructFact {
   /** The Go name in decoding errors: `Pod`. */
   readonly go: string;
-  /** In Go's declaration order, which is also the order in Go's JSON. */
+  /** The fields in Go's declaration order, which is also their order in JSON. */
   readonly fields: readonly FieldFact[];
   /** `x-kubernetes-map-type` on the definition itself, e.g. atomic for LabelSelector, SecretKeySelector. */
   readonly mapType?: "atomic" | "granular";

@@ -52,7 +52,8 @@ interface ConversionReview {
 /** Builds the response, with fields in Go's order and an empty request. */
 function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebResponse {
   if (!request) return CLOSE_CONNECTION;
-  let [objects, result]: [string, object] = ["null", { metadata: {}, status: "Success" }];
+  let objects = "null";
+  let result: object = { metadata: {}, status: "Success" };
   try {
     const converted = (request.objects ?? []).map((object) => convertObject(object, request.desiredAPIVersion));
     if (converted.length > 0) objects = `[${converted.map(marshalJson).join(",")}]`;

@@ -70,7 +70,8 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
     return httpError(`tries parameter is invalid. strconv.Atoi: parsing ${quote(tries)}: invalid syntax`, 400);
   if (path === "") return httpError("request parameter not specified. <nil>", 400);
   if (!["", "http", "udp"].includes(protocol.toLowerCase())) return httpError(`unsupported protocol. ${protocol}`, 400);
-  const [errors, responses]: [string[], string[]] = [[], []];
+  const errors: string[] = [];
+  const responses: string[] = [];
   for (let i = 0; i < Math.min(count, 1000); i++)
     try {
       const isUdp = protocol.toLowerCase() === "udp";

@@ -41,14 +41,10 @@ export function readFlags<T extends Defaults>(
     const text = attached ?? (kind === "boolean" ? "true" : left.shift());
     if (text === undefined)
       throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${word[1]}' in ${word}`}`);
-    const value =
-      kind === "boolean"
-        ? readBoolean(text)
-        : kind === "number"
-          ? /^-?\d+$/.test(text)
-            ? Number(text)
-            : undefined
-          : text;
+    let value: string | number | boolean | undefined;
+    if (kind === "boolean") value = readBoolean(text);
+    else if (kind === "number") value = /^-?\d+$/.test(text) ? Number(text) : undefined;
+    else value = text;
     if (value === undefined) {
       const parser = kind === "boolean" ? "strconv.ParseBool" : "strconv.ParseInt";
       throw new FlagError(

@@ -26,12 +26,10 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
   const syntax = rule.syntax.replace("{", "");
   if (syntax === rule.syntax && block) return `directive "${name}" is not terminated by ";"`;
   if (syntax !== rule.syntax && !block) return `directive "${name}" has no opening "{"`;
-  const hasValidArgCount =
-    syntax === "flag"
-      ? args.length === 1
-      : syntax.endsWith("+")
-        ? args.length >= Number.parseInt(syntax, 10)
-        : syntax.includes(String(args.length));
+  let hasValidArgCount: boolean;
+  if (syntax === "flag") hasValidArgCount = args.length === 1;
+  else if (syntax.endsWith("+")) hasValidArgCount = args.length >= Number.parseInt(syntax, 10);
+  else hasValidArgCount = syntax.includes(String(args.length));
   if (!hasValidArgCount) return `invalid number of arguments in "${name}" directive`;
   return syntax !== "flag" || /^(?:on|off)$/i.test(args[0])
     ? undefined

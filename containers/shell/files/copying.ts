@@ -115,13 +115,10 @@ async function copyFolder(
   options: CopyFileOptions,
 ): Promise<number> {
   const { files } = process;
-  const problem = !options.recursive
-    ? `omitting directory '${from}'`
-    : existing && files.kind(to) !== "directory"
-      ? `target '${to}' is not a directory`
-      : isBelow(files, to, from)
-        ? `recursion detected, omitting directory '${from}'`
-        : undefined;
+  let problem: string | undefined;
+  if (!options.recursive) problem = `omitting directory '${from}'`;
+  else if (existing && files.kind(to) !== "directory") problem = `target '${to}' is not a directory`;
+  else if (isBelow(files, to, from)) problem = `recursion detected, omitting directory '${from}'`;
   if (problem) {
     await printError(process, problem);
     return 1;

@@ -11,12 +11,10 @@ const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet 
 async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
   const input = openInput(process, path);
   const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
-  const target =
-    path === "-" || options.has("c")
-      ? "-"
-      : decompress
-        ? path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar")
-        : `${path}.gz`;
+  let target: string;
+  if (path === "-" || options.has("c")) target = "-";
+  else if (decompress) target = path.replace(/\.gz$|(?<=\.t)gz$/, "").replace(/\.t$/, ".tar");
+  else target = `${path}.gz`;
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : openOutputFile(process, target);
   try {
     for await (const bytes of streamThroughZlib(process, readChunks(input), engine)) await output.write(bytes);
@@ -44,14 +42,11 @@ const createGzipCommand =
     for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
       const hasGzipSuffix = /\.t?gz$/.test(path);
       const target = decompress ? path.replace(/\.gz$/, "") : `${path}.gz`;
-      const problem =
-        path === "-" || options.has("c") || options.has("t")
-          ? undefined
-          : decompress && !hasGzipSuffix
-            ? `${path}: unknown suffix - ignored`
-            : !options.has("f") && target !== path && process.files.kind(target)
-              ? `can't open '${target}': File exists`
-              : undefined;
+      let problem: string | undefined;
+      if (path === "-" || options.has("c") || options.has("t")) problem = undefined;
+      else if (decompress && !hasGzipSuffix) problem = `${path}: unknown suffix - ignored`;
+      else if (!options.has("f") && target !== path && process.files.kind(target))
+        problem = `can't open '${target}': File exists`;
       try {
         if (problem) await printError(process, problem);
         else await convert(process, path, options, decompress);

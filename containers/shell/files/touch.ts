@@ -13,12 +13,10 @@ export const touch: Program = async (process) => {
   if (options.rest.length === 0) throw new UsageError("missing file operand");
   const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
   const text = date ?? (stamp === undefined ? undefined : yearLast(stamp));
-  const time =
-    reference !== undefined
-      ? files.stat(reference).modified
-      : text === undefined
-        ? process.now()
-        : parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
+  let time: number | undefined;
+  if (reference !== undefined) time = files.stat(reference).modified;
+  else if (text === undefined) time = process.now();
+  else time = parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
   return forEachOperand(process, options.rest, (path) => {
     if (!files.kind(path)) {

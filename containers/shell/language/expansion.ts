@@ -101,12 +101,10 @@ function* expandParts(
       else if (isQuoted) collector.add(value, true);
       else collector.split(value);
     } else {
-      const text =
-        part.kind === "output"
-          ? yield* wait(shell.substituteCommand(part.body))
-          : part.kind === "number"
-            ? String(yield* expandToNumber(shell, part.expression))
-            : shell.substituteProcess(part);
+      let text: string;
+      if (part.kind === "output") text = yield* wait(shell.substituteCommand(part.body));
+      else if (part.kind === "number") text = String(yield* expandToNumber(shell, part.expression));
+      else text = shell.substituteProcess(part);
       if (isQuoted) collector.add(text, true);
       else collector.split(text);
     }

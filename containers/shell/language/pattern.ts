@@ -162,12 +162,9 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
     return starts.find((start) => ends(text, start).has(text.length)) ?? -1;
   }
   const final = segments[segments.length - 1];
-  let start =
-    final.text !== undefined
-      ? text.endsWith(final.text)
-        ? text.length - final.text.length
-        : -1
-      : matchAtEnd(final, text);
+  let start: number;
+  if (final.text !== undefined) start = text.endsWith(final.text) ? text.length - final.text.length : -1;
+  else start = matchAtEnd(final, text);
   if (start < 0) return -1;
   for (let i = segments.length - 2; i >= 0; i--) {
     const head = text.slice(0, start);

@@ -183,14 +183,11 @@ export abstract class ShellLexer extends ShellScanner {
     const isEnd = token.kind === "sign" && token.sign === "end";
     const names: Readonly<Record<string, string>> = { end: "end of file", newline: "newline" };
     const literal = this.peekReservedWord();
-    const name =
-      token.kind === "redirection"
-        ? "redirection"
-        : token.kind === "sign"
-          ? (names[token.sign] ?? `"${token.sign}"`)
-          : literal === undefined
-            ? "word"
-            : `"${literal}"`;
+    let name: string;
+    if (token.kind === "redirection") name = "redirection";
+    else if (token.kind === "sign") name = names[token.sign] ?? `"${token.sign}"`;
+    else if (literal === undefined) name = "word";
+    else name = `"${literal}"`;
     const hint = expected === undefined ? "" : ` (expecting "${expected}")`;
     const line = token.kind === "sign" && token.sign === "newline" ? this.line - 1 : this.line;
     const sourceText = this.text.slice(token.from, this.position).trim() || "newline";

@@ -72,7 +72,8 @@ function readDig(args: readonly string[]): DigOptions {
   const names: (readonly [string, RecordType])[] = [];
   const flags = new Set<string>();
   const ignored: string[] = [];
-  let [server, type]: [string | undefined, RecordType | undefined] = [undefined, undefined];
+  let server: string | undefined;
+  let type: RecordType | undefined;
   for (let i = 1; i < args.length; i++) {
     const word = args[i];
     if (word.startsWith("@")) server = word.slice(1);
@@ -127,11 +128,10 @@ export const dig: Program = async (process) => {
       await process.stdout.write(NO_ANSWER);
       return 9;
     }
-    const text = flags.has("short")
-      ? answer.answers.map((record) => `${formatRecordData(record)}\n`).join("")
-      : flags.has("noall")
-        ? answer.answers.map(formatRecord).join("")
-        : formatDigOutput(process, [found?.name ?? name, type], answer, address);
+    let text: string;
+    if (flags.has("short")) text = answer.answers.map((record) => `${formatRecordData(record)}\n`).join("");
+    else if (flags.has("noall")) text = answer.answers.map(formatRecord).join("");
+    else text = formatDigOutput(process, [found?.name ?? name, type], answer, address);
     await process.stdout.write(text);
   }
   return 0;
@@ -187,7 +187,8 @@ export async function bindNslookup(process: Process): Promise<number> {
   const { name, server, types } = readRequest(process.args);
   const address = await serverFor(process, server);
   const reverse = reverseName(name);
-  let [text, last]: [string, LookupAnswer | undefined] = ["", undefined];
+  let text = "";
+  let last: LookupAnswer | undefined;
   try {
     for (const type of types.length > 0 ? types : reverse ? (["PTR"] as const) : (["A", "AAAA"] as const)) {
       const found = address === undefined ? undefined : await queryWithSearch(process, reverse ?? name, type, address);

@@ -24,7 +24,9 @@ function parseArguments(
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
   const shortOptions = parseOptionSpec(names);
   const left = [...words];
-  const [options, rest, errors]: [string[], string[], string[]] = [[], [], []];
+  const options: string[] = [];
+  const rest: string[] = [];
+  const errors: string[] = [];
 
   const addLong = (word: string): void => {
     const [typedName = "", value] = word.slice(2).split(/=(.*)/s, 2);

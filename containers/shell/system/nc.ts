@@ -152,16 +152,11 @@ async function connectTo(
     else await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
     return 0;
   } catch (error) {
-    const text =
-      error instanceof NameError
-        ? `bad address '${host}'`
-        : error instanceof Unreachable
-          ? `${host} (${error.address}:${port}): ${error.message}`
-          : error instanceof OperationTimeoutError
-            ? "timed out"
-            : error instanceof SystemError
-              ? error.message
-              : undefined;
+    let text: string | undefined;
+    if (error instanceof NameError) text = `bad address '${host}'`;
+    else if (error instanceof Unreachable) text = `${host} (${error.address}:${port}): ${error.message}`;
+    else if (error instanceof OperationTimeoutError) text = "timed out";
+    else if (error instanceof SystemError) text = error.message;
     if (text === undefined) throw error;
     // a port scan prints closed ports only with `-v`
     if (!options.has("z") || options.has("v")) await printError(process, text);

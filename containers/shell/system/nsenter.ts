@@ -17,7 +17,9 @@ interface NsenterOptions {
 }
 
 function read(words: readonly string[]): NsenterOptions {
-  let [target, file, entersMounts]: [string | undefined, string | undefined, boolean] = [undefined, undefined, false];
+  let target: string | undefined;
+  let file: string | undefined;
+  let entersMounts = false;
   let index = 0;
   for (; index < words.length; index++) {
     const word = words[index];

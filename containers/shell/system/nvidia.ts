@@ -86,14 +86,13 @@ export const createNvidiaSmi =
         ?.slice(option.length + 1)
         .split(",");
     const query = valuesOf("--query-gpu");
-    const lines =
-      options.length === 0
-        ? [strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(env.get("TZ"))), ...formatTable(gpus)]
-        : options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus")
-          ? gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`)
-          : query
-            ? formatGpuQuery(gpus, query, valuesOf("--format") ?? [])
-            : unsimulatedOrUnknown(`nvidia-smi ${options.join(" ")}`);
+    let lines: string | readonly string[];
+    if (options.length === 0)
+      lines = [strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(env.get("TZ"))), ...formatTable(gpus)];
+    else if (options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus"))
+      lines = gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`);
+    else if (query) lines = formatGpuQuery(gpus, query, valuesOf("--format") ?? []);
+    else lines = unsimulatedOrUnknown(`nvidia-smi ${options.join(" ")}`);
     await stdout.write(typeof lines === "string" ? `${lines}\n` : lines.map((line) => `${line}\n`).join(""));
     return typeof lines === "string" ? 2 : 0;
   };

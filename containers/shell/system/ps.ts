@@ -83,11 +83,10 @@ export const ps = printingProgram((process) => {
   const options = readOptions(process.args, "o:TaAdefuxwlp:");
   const columns = defineColumns(process);
   const isLong = options.has("l");
-  const names = options.has("o")
-    ? options.values("o").flatMap((text) => text.split(","))
-    : isLong
-      ? ["stat", "user", "pid", "ppid", "vsz", "rss", "tty", "time", "args"]
-      : ["pid", "user", "time", "args"];
+  let names: string[];
+  if (options.has("o")) names = options.values("o").flatMap((text) => text.split(","));
+  else if (isLong) names = ["stat", "user", "pid", "ppid", "vsz", "rss", "tty", "time", "args"];
+  else names = ["pid", "user", "time", "args"];
   const selected: PsColumn[] = [];
   for (const text of names) {
     const [name, title] = text.trim().split("=");

@@ -28,11 +28,10 @@ export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
   const end = options.has("z") ? "\0" : "\n";
   const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), end);
-  const max = options.has("n")
-    ? parseCount(options.value("n") as string)
-    : options.has("r")
-      ? Number.POSITIVE_INFINITY
-      : lines.length;
+  let max: number;
+  if (options.has("n")) max = parseCount(options.value("n") as string);
+  else if (options.has("r")) max = Number.POSITIVE_INFINITY;
+  else max = lines.length;
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
   for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {

@@ -21,7 +21,8 @@ export const split: Program = async (process) => {
   if (size === 0) throw new UsageError("invalid number '0'");
   const input = requireInput(process, path);
   let files = 0;
-  let [output, left]: [ReturnType<typeof openOutputFile> | undefined, number] = [undefined, 0];
+  let output: ReturnType<typeof openOutputFile> | undefined;
+  let left = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     for (let from = 0; from < bytes.length; ) {
       if (left === 0) {

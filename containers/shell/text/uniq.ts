@@ -23,7 +23,9 @@ export const uniq: Program = async (process) => {
   };
   const file = openOutputFile(process, target);
   const output = new BufferedOutput(file);
-  let [first, key, lines]: [string, string | undefined, number] = ["", undefined, 0];
+  let first = "";
+  let key: string | undefined;
+  let lines = 0;
   const print = (): Promise<void> | undefined => {
     if (lines === 0 || (lines > 1 ? options.has("u") : options.has("d"))) return undefined;
     return output.add(`${options.has("c") ? `${String(lines).padStart(7)} ` : ""}${first}${end}`);

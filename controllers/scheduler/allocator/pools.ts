@@ -80,12 +80,10 @@ function buildPool(
     if (published.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
     poolSlices = published.filter(({ spec }) => spec.pool.generation === pool.generation);
   }
-  const state =
-    poolSlices.length !== pool.resourceSliceCount
-      ? "incomplete"
-      : isInvalid(nodeSlices, poolSlices)
-        ? "invalid"
-        : "usable";
+  let state: string;
+  if (poolSlices.length !== pool.resourceSliceCount) state = "incomplete";
+  else if (isInvalid(nodeSlices, poolSlices)) state = "invalid";
+  else state = "usable";
   const devices: DeviceCandidate[] = [];
   const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: poolSlices };
   if (state !== "usable") return devicePool;

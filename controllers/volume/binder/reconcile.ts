@@ -353,11 +353,10 @@ export class Binder {
     if (!provisioner && volume.spec.csi) return;
     const plugin = provisioner ? (provisioner === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
     if (!plugin?.deletes) {
-      const message = provisioner
-        ? `no volume plugin matched name: ${provisioner}`
-        : plugin
-          ? "no deletable volume plugin matched"
-          : "no volume plugin matched";
+      let message: string;
+      if (provisioner) message = `no volume plugin matched name: ${provisioner}`;
+      else if (plugin) message = "no deletable volume plugin matched";
+      else message = "no volume plugin matched";
       return this.markFailed(
         volume,
         "VolumeFailedDelete",

@@ -71,11 +71,10 @@ export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, str
     for (const [key, value] of entries) containerEnv.set(`${prefix}${key}`, value);
   }
   for (const { name, value, valueFrom: source } of env) {
-    const text = value
-      ? expand(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other))
-      : source
-        ? valueFrom(start, source)
-        : "";
+    let text: string | undefined;
+    if (value) text = expand(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other));
+    else if (source) text = valueFrom(start, source);
+    else text = "";
     if (text !== undefined) containerEnv.set(name, text);
   }
   return new Map([...containerEnv, ...[...serviceEnv].filter(([name]) => !containerEnv.has(name))]);

@@ -87,11 +87,16 @@ const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
 
 /** Returns the CRD with its cleanup finalizer removed and its Terminating condition updated. */
 export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
-  const condition = isBuiltIn(definition)
-    ? terminating("False", "OverlappingBuiltInResource", "instances overlap with built-in resources in storage")
-    : isConditionTrue(definition, "Established")
-      ? terminating("False", "InstanceDeletionCompleted", "removed all instances")
-      : terminating("False", "NeverEstablished", "resource was never established");
+  let condition: DefinitionCondition;
+  if (isBuiltIn(definition))
+    condition = terminating(
+      "False",
+      "OverlappingBuiltInResource",
+      "instances overlap with built-in resources in storage",
+    );
+  else if (isConditionTrue(definition, "Established"))
+    condition = terminating("False", "InstanceDeletionCompleted", "removed all instances");
+  else condition = terminating("False", "NeverEstablished", "resource was never established");
   const { metadata } = definition;
   const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== CLEANUP);
   return withTerminating({ ...definition, metadata: { ...metadata, finalizers } }, condition, now);

@@ -190,7 +190,8 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
 
 export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   const spec = job.spec;
-  const [status, old]: [JobStatus, JobStatus] = [job.status ?? {}, oldJob.status ?? {}];
+  const status: JobStatus = job.status ?? {};
+  const old: JobStatus = oldJob.status ?? {};
   const changed = detectChanges(status, old);
   const errors = [
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),

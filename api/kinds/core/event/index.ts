@@ -65,11 +65,10 @@ export const EVENT_FIELDS: Kind<Event>["selectable"] = {
 export const eventPrinter = printer<Event>(COLUMNS, (event, ctx) => {
   const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
   const first = since(event.firstTimestamp || event.eventTime);
-  const last = event.series
-    ? since(event.series.lastObservedTime)
-    : event.lastTimestamp
-      ? since(event.lastTimestamp)
-      : first;
+  let last: string;
+  if (event.series) last = since(event.series.lastObservedTime);
+  else if (event.lastTimestamp) last = since(event.lastTimestamp);
+  else last = first;
   const count: number = event.series ? (event.series.count ?? 0) : event.count || 1;
   const kind = String(event.involvedObject?.kind ?? "").toLowerCase();
   const component = event.source?.component || (event.reportingComponent ?? "");

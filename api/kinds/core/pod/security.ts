@@ -329,12 +329,10 @@ export function validateOS(spec: PodSpec, path: string, features: Features): Fie
     const value = holder[key];
     // Decide what counts as set: true for hostPID and hostIPC (plain booleans upstream), non-empty for sysctls, and
     // present for other fields.
-    const set =
-      key === "hostPID" || key === "hostIPC"
-        ? value === true
-        : key === "sysctls"
-          ? Array.isArray(value) && value.length > 0
-          : value !== undefined && value !== null;
+    let set: boolean;
+    if (key === "hostPID" || key === "hostIPC") set = value === true;
+    else if (key === "sysctls") set = Array.isArray(value) && value.length > 0;
+    else set = value !== undefined && value !== null;
     if (set) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
   }
   for (const [container, containerPath] of visitContainers(spec, path))

@@ -42,12 +42,10 @@ function iscsiName(name: string, path: string): FieldError[] {
   const kind = name.slice(0, 3);
   if (!["iqn", "eui", "naa"].includes(kind))
     return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
-  const format =
-    kind === "iqn"
-      ? /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/
-      : kind === "eui"
-        ? /^eui.[a-zA-Z0-9]{16}$/
-        : /^naa.[a-zA-Z0-9]{32}$/;
+  let format: RegExp;
+  if (kind === "iqn") format = /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/;
+  else if (kind === "eui") format = /^eui.[a-zA-Z0-9]{16}$/;
+  else format = /^naa.[a-zA-Z0-9]{32}$/;
   return format.test(name) ? [] : [invalid(path, name, "must be valid format")];
 }
 

@@ -44,12 +44,10 @@ class TestEvaluator {
     const [next] = this.words.slice(this.position);
     if (next === undefined) return result;
     const { length } = this.words;
-    const bash =
-      length === 2
-        ? `${this.words[0]}: unary operator expected`
-        : length === 3
-          ? `${this.words[1]}: binary operator expected`
-          : "too many arguments";
+    let bash: string;
+    if (length === 2) bash = `${this.words[0]}: unary operator expected`;
+    else if (length === 3) bash = `${this.words[1]}: binary operator expected`;
+    else bash = "too many arguments";
     throw new TestSyntaxError([
       `${this.words[this.position - 1] ?? next}: unexpected operator`,
       `${next}: unknown operand`,

@@ -42,11 +42,10 @@ async function printVariables(
     const items = keysOf(variable).map((key) => `[${key}]="${variable.items?.get(key)}"`);
     const quoteValue = (value: string): string =>
       shell.isBash ? `"${value.replace(/["\\$`]/g, "\\$&")}"` : quoted(value);
-    const value = variable.items
-      ? `=(${items.join(" ")}${hasKeys && items.length > 0 ? " " : ""})`
-      : variable.value === undefined
-        ? ""
-        : `=${quoteValue(variable.value)}`;
+    let value: string;
+    if (variable.items) value = `=(${items.join(" ")}${hasKeys && items.length > 0 ? " " : ""})`;
+    else if (variable.value === undefined) value = "";
+    else value = `=${quoteValue(variable.value)}`;
     const letters = `${hasKeys ? "A" : variable.items ? "a" : ""}${isNumber ? "i" : ""}${isReadOnly ? "r" : ""}${isExported ? "x" : ""}`;
     text += `${shell.isBash ? `declare -${letters || "-"}` : command} ${name}${value}\n`;
   }

@@ -19,12 +19,10 @@ export function formatValues(format: string, values: readonly AwkValue[], text: 
       const size = Math.min(Math.abs(fieldWidth), MAX_WIDTH);
       if (type === "c" || type === "s") {
         const value = values[argIndex++];
-        const fullText =
-          type === "c"
-            ? typeof value === "number"
-              ? String.fromCharCode(value & 255)
-              : text(value).slice(0, 1)
-            : text(value);
+        let fullText: string;
+        if (type === "c")
+          fullText = typeof value === "number" ? String.fromCharCode(value & 255) : text(value).slice(0, 1);
+        else fullText = text(value);
         return padded(
           hasPoint && type === "s" ? fullText.slice(0, decimals) : fullText,
           size,

@@ -6,7 +6,10 @@ import { MAX_VALUE_LENGTH } from "../bytes.js";
 /** Splits the input at the boundaries of JSON values, so that each is handled as soon as it arrives. */
 export async function* splitJsonStream(process: Process, input: ProgramInput): AsyncGenerator<string> {
   const decoder = new TextDecoder("utf-8", { ignoreBOM: false });
-  let [text, at, depth, isInString]: [string, number, number, boolean] = ["", 0, 0, false];
+  let text = "";
+  let at = 0;
+  let depth = 0;
+  let isInString = false;
   const memory = new Allocation(process);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     text += decoder.decode(bytes, { stream: true });

@@ -34,7 +34,8 @@ export async function readJqOptions(process: Process): Promise<JqOptions> {
   const rest: string[] = [];
   const variables = new Map<string, JqJson>();
   const positional: JqJson[] = [];
-  let [indent, kind]: [string, "" | "args" | "jsonargs"] = ["  ", ""];
+  let indent = "  ";
+  let kind: "" | "args" | "jsonargs" = "";
   const remainingArgs = process.args.slice(1);
   const nextArgument = (name: string): string => remainingArgs.shift() ?? fail(`--${name} takes more parameters`);
   const fail = (text: string): never => {

@@ -33,7 +33,8 @@ export function parseReplacementParts(text: string): ReplacementPart[] {
 
 function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexMatch): string {
   let result = "";
-  let [lasting, once]: [CaseChange | undefined, CaseChange | undefined] = [undefined, undefined];
+  let lasting: CaseChange | undefined;
+  let once: CaseChange | undefined;
   for (const part of parts) {
     if (typeof part === "object" && "change" in part) {
       if (part.change === "u" || part.change === "l") once = part.change;

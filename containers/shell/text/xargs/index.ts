@@ -96,7 +96,10 @@ async function runBatches(
     options.has("s") ? parseCount(options.value("s") as string) : MAX_COMMAND_LENGTH,
   );
   const base = command.reduce((sum, word) => sum + word.length + 1, 0);
-  let [items, size, lines, hasRun]: [string[], number, number, boolean] = [[], base, 0, false];
+  let items: string[] = [];
+  let size = base;
+  let lines = 0;
+  let hasRun = false;
   const run = async (): Promise<void> => {
     await runner.run([...command, ...items]);
     [items, size, lines, hasRun] = [[], base, 0, true];
@@ -120,13 +123,10 @@ export const xargs: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const command = options.rest.length > 0 ? options.rest : ["echo"];
   const input = requireInput(process, options.value("a") ?? "-");
-  const end = options.has("0")
-    ? "\0"
-    : options.has("d")
-      ? decodeSedEscapes(toBinaryString(options.value("d") as string))
-      : options.has("I")
-        ? "\n"
-        : undefined;
+  let end: string | undefined;
+  if (options.has("0")) end = "\0";
+  else if (options.has("d")) end = decodeSedEscapes(toBinaryString(options.value("d") as string));
+  else if (options.has("I")) end = "\n";
   const runner = new Xargs(process, options);
   try {
     await runBatches(

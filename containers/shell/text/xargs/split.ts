@@ -10,7 +10,9 @@ export interface XargsWord {
 
 /** Splits the input into words at spaces, with quotes and backslashes. Throws UsageError. */
 export async function* splitWords(process: Process, input: ProgramInput): AsyncGenerator<XargsWord> {
-  let [text, isWord, quote]: [string, boolean, string] = ["", false, ""];
+  let text = "";
+  let isWord = false;
+  let quote = "";
   for await (const { lines } of lineBatches(process, input))
     for (const line of lines) {
       const words: string[] = [];

@@ -49,12 +49,10 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
 /** ^W and ^U stop at the start of the insertion, unless the cursor is already there. */
 function removeBack(vi: ViSession, name: string, start: TextPosition): void {
   const { line, column } = vi.cursor;
-  const to =
-    column === 0
-      ? backward(vi.buffer, vi.cursor)
-      : name === "^U"
-        ? { line, column: 0 }
-        : wordBack(vi.lines, vi.cursor, false);
+  let to: TextPosition;
+  if (column === 0) to = backward(vi.buffer, vi.cursor);
+  else if (name === "^U") to = { line, column: 0 };
+  else to = wordBack(vi.lines, vi.cursor, false);
   remove(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
 }
 
