@@ -158,7 +158,8 @@ export function createControlPlane(
   const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(() => client), ...config.tokens });
   const tokens: ServiceAccountTokens = {
     ...issuer,
-    grant: (account, bound, terms) => issuer.grant(account, bound, { ...terms, now: credentialTime.at(terms.now) }),
+    grant: (account, bound, terms) =>
+      issuer.grant(account, bound, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
   };
   const usage = createUsage(options.pace ?? "instant", () => informers);
   const heartbeats = new Heartbeats();

@@ -273,13 +273,13 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
   const { history, images, runtimes, volumes, workers } = parts;
   const configHandler = (kind: ConfigKind): InformerHandler<ConfigObject> => {
     const wake = (object: ConfigObject, before: ConfigObject | undefined): void => {
-      history?.changed(kind, object, before);
+      history?.recordChange(kind, object, before);
       workers.retry("config", object.metadata.namespace);
     };
     return {
       add: (object) => wake(object, undefined),
       update: wake,
-      delete: (object) => history?.changed(kind, object, object),
+      delete: (object) => history?.recordChange(kind, object, object),
     };
   };
   const wakeBound = ({ metadata, status }: PersistentVolumeClaim): void => {

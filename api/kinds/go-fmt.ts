@@ -13,7 +13,7 @@ const isMap = (value: unknown): value is Record<string, unknown> =>
 /** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
 export function isInt(value: unknown): boolean {
   if (!(value instanceof NumberText)) return typeof value === "bigint" || Number.isSafeInteger(value);
-  const { whole } = value;
+  const { integer: whole } = value;
   return whole !== undefined && BigInt.asIntN(64, whole) === whole;
 }
 

@@ -10,11 +10,11 @@ export class NumberText {
     return Number(this.text);
   }
   /** The integer value. Undefined for numbers beyond Go's integers: parsing a million digits would take seconds. */
-  get whole(): bigint | undefined {
+  get integer(): bigint | undefined {
     return /^-?\d{1,20}$/.test(this.text) ? BigInt(this.text) : undefined;
   }
   toJSON(): unknown {
-    if (writing) throw INEXACT;
+    if (isStringifying) throw INEXACT;
     return this.value;
   }
 }
@@ -38,7 +38,7 @@ export class RawText {
   }
   /** Aborts the fast path of `jsonText`. Other callers of JSON.stringify get the parsed value, which may be lossy. */
   toJSON(): unknown {
-    if (writing) throw INEXACT;
+    if (isStringifying) throw INEXACT;
     return JSON.parse(this.text);
   }
 }
@@ -52,7 +52,7 @@ export const isRawObject = (value: unknown): boolean =>
 /** Thrown to abort JSON.stringify when a value needs lossless serialization. */
 const INEXACT = new Error("must be written exactly");
 /** True while `jsonText` runs JSON.stringify. */
-let writing = false;
+let isStringifying = false;
 
 const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
@@ -66,18 +66,19 @@ export function stringifyLossless(value: unknown): string {
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (value instanceof RawText || value instanceof NumberText) return value.text;
   if (Array.isArray(value)) return `[${value.map(stringifyLossless).join(",")}]`;
-  const kept = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
+  const entries = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
     ([, item]) => item !== undefined,
   );
   // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
-  if (!(value instanceof ExactEntries) && kept.some(([key]) => isIndex(key))) kept.sort(([a], [b]) => byBytes(a, b));
-  return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
+  if (!(value instanceof ExactEntries) && entries.some(([key]) => isIndex(key)))
+    entries.sort(([a], [b]) => byBytes(a, b));
+  return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }
 
 /** Serializes a value, and reports whether JSON.parse would lose information. */
 export function jsonText(value: unknown): { readonly text: string; readonly lossy: boolean } {
-  const outer = writing;
-  writing = true;
+  const outer = isStringifying;
+  isStringifying = true;
   let text: string;
   try {
     text = JSON.stringify(value);
@@ -86,7 +87,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
     if (error !== INEXACT && !(error instanceof TypeError)) throw error;
     return { text: stringifyLossless(value), lossy: true };
   } finally {
-    writing = outer;
+    isStringifying = outer;
   }
   return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };
 }
@@ -98,10 +99,10 @@ export function compact(text: string): string {
 }
 
 /** Sets a key as an own property, even `__proto__`. */
-export function setOwnProperty(result: Record<string, unknown>, key: string, value: unknown): void {
+export function setOwnProperty(target: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
-    Object.defineProperty(result, key, { value, enumerable: true, configurable: true, writable: true });
-  else result[key] = value;
+    Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });
+  else target[key] = value;
 }
 
 /** Deep-copies a JSON value, several times faster than structuredClone. */

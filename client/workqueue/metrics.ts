@@ -9,9 +9,9 @@ interface QueueMetrics {
   adds: number;
   retries: number;
   depth: number;
-  /** How long keys waited in the queue, in seconds. `work` measures their processing time. */
-  readonly waits: Histogram;
-  readonly work: Histogram;
+  /** How long keys waited in the queue, in seconds. `workDuration` measures their processing time. */
+  readonly queueDuration: Histogram;
+  readonly workDuration: Histogram;
 }
 
 export class WorkQueueMetrics {
@@ -22,8 +22,8 @@ export class WorkQueueMetrics {
       adds: 0,
       retries: 0,
       depth: 0,
-      waits: new Histogram(BUCKETS),
-      work: new Histogram(BUCKETS),
+      queueDuration: new Histogram(BUCKETS),
+      workDuration: new Histogram(BUCKETS),
     };
     this.queues.set(name, metrics);
     return metrics;
@@ -34,12 +34,12 @@ export class WorkQueueMetrics {
       name: string,
       type: MetricFamily["type"],
       help: string,
-      forQueue: (count: QueueMetrics) => number | Histogram,
+      forQueue: (metrics: QueueMetrics) => number | Histogram,
     ): MetricFamily => ({
       name: `workqueue_${name}`,
       type,
       help: `[ALPHA] ${help}`,
-      samples: [...this.queues].map(([queue, count]) => ({ labels: { name: queue }, value: forQueue(count) })),
+      samples: [...this.queues].map(([queue, metrics]) => ({ labels: { name: queue }, value: forQueue(metrics) })),
     });
     return formatMetrics([
       family("adds_total", "counter", "Total number of adds handled by workqueue", ({ adds }) => adds),
@@ -49,13 +49,13 @@ export class WorkQueueMetrics {
         "queue_duration_seconds",
         "histogram",
         "How long in seconds an item stays in workqueue before being requested.",
-        ({ waits }) => waits,
+        ({ queueDuration }) => queueDuration,
       ),
       family(
         "work_duration_seconds",
         "histogram",
         "How long in seconds processing an item from workqueue takes.",
-        ({ work }) => work,
+        ({ workDuration }) => workDuration,
       ),
     ]);
   }

@@ -102,7 +102,7 @@ export function createWorkQueue(
 
   const processKey = async (key: string): Promise<void> => {
     const startTime = performance.now();
-    metrics.waits.observe((startTime - (dirty.get(key) ?? startTime)) / 1000);
+    metrics.queueDuration.observe((startTime - (dirty.get(key) ?? startTime)) / 1000);
     metrics.depth--;
     dirty.delete(key);
     urgent.delete(key);
@@ -123,7 +123,7 @@ export function createWorkQueue(
       }
     }
     running.delete(key);
-    metrics.work.observe((performance.now() - startTime) / 1000);
+    metrics.workDuration.observe((performance.now() - startTime) / 1000);
     if (dirty.has(key) && !stopped) enqueue(key);
     schedule();
     ctx.activity.end();

@@ -80,7 +80,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
   const components = createControllers({
     kinds: server.services.kinds,
     caCert: ca.cert,
-    sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.at(terms.now) }),
+    sign: (request, terms) => signRequest(ca, request, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
     token: tokens.forSecret,
     volumesDir,
     environment,

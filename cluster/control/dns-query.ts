@@ -117,7 +117,7 @@ export async function dnsQuery(
   // If no candidate name resolves, report the answer for the first candidate.
   const reported =
     last.answer.answers.length > 0 ? last : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
-  const { rule, place } = explain(reported.name, type, reported.answer, dns.zone, domain);
+  const { rule, target: place } = explain(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,
     tried,

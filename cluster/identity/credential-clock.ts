@@ -7,10 +7,10 @@ const MACHINE_TIME = { now: () => systemClock.now(), fromClusterTime: () => syst
 
 /**
  * Returns the clock for credential expiry. A skipping clock would expire credentials at once, so real time is used
- * instead. `at` converts from cluster time.
+ * instead. `fromClusterTime` converts from cluster time.
  */
-export const credentialClock = (clock: Clock): { now(): number; at(moment: number): number } =>
-  isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };
+export const credentialClock = (clock: Clock): { now(): number; fromClusterTime(moment: number): number } =>
+  isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), fromClusterTime: (moment) => moment };
 
 /**
  * Returns the clock for certificate validity. A steady clock is replaced by the system clock, which TLS peers use,

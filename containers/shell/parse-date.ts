@@ -1,7 +1,7 @@
 /** The dates that `date -d` and `touch -d` accept. */
 import { type DateZone, MONTHS } from "./dates.js";
 
-const UNITS: Readonly<Record<string, number>> = {
+const UNIT_SECONDS: Readonly<Record<string, number>> = {
   sec: 1,
   second: 1,
   min: 60,
@@ -15,25 +15,30 @@ const UNITS: Readonly<Record<string, number>> = {
 /** Applies a relative date such as `2 days ago` or `+1 hour`. Returns undefined for any other text. */
 function applyRelative(from: number, text: string): number | undefined {
   let ms = from;
-  const left = text.replace(
+  const unparsed = text.replace(
     /([-+]?\s*\d*)\s*([a-z]+?)s?\b(\s+ago\b)?/gi,
     (match, count: string, unit: string, ago: string | undefined) => {
       const digits = count.replace(/\s/g, "");
-      const times = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
-      if (Object.hasOwn(UNITS, unit.toLowerCase())) ms += times * UNITS[unit.toLowerCase()] * 1000;
+      const amount = (digits === "" || digits === "+" ? 1 : digits === "-" ? -1 : Number(digits)) * (ago ? -1 : 1);
+      if (Object.hasOwn(UNIT_SECONDS, unit.toLowerCase())) ms += amount * UNIT_SECONDS[unit.toLowerCase()] * 1000;
       else if (/^(month|year)$/i.test(unit)) {
         const date = new Date(ms);
-        if (/^month$/i.test(unit)) date.setUTCMonth(date.getUTCMonth() + times);
-        else date.setUTCFullYear(date.getUTCFullYear() + times);
+        if (/^month$/i.test(unit)) date.setUTCMonth(date.getUTCMonth() + amount);
+        else date.setUTCFullYear(date.getUTCFullYear() + amount);
         ms = date.getTime();
       } else return match;
       return "";
     },
   );
-  return left.trim() === "" ? ms : undefined;
+  return unparsed.trim() === "" ? ms : undefined;
 }
 
-const WORDS: Readonly<Record<string, number>> = { now: 0, today: 0, yesterday: -86_400_000, tomorrow: 86_400_000 };
+const DAY_WORD_OFFSETS_MS: Readonly<Record<string, number>> = {
+  now: 0,
+  today: 0,
+  yesterday: -86_400_000,
+  tomorrow: 86_400_000,
+};
 
 /** Parses `MMDDhhmm[[CC]YY][.ss]`, the numeric format of `date`. */
 function parseNumericDate(text: string, year: number): number | undefined {
@@ -51,10 +56,10 @@ export function parseDate(text: string, now: number, zone: DateZone): number | u
   const seconds = /^@(-?\d+)(?:\.\d+)?$/.exec(trimmed);
   if (seconds) return Number(seconds[1]) * 1000;
   const midnight = Math.floor((now + zoneOffsetMs) / 86_400_000) * 86_400_000 - zoneOffsetMs;
-  const digits = parseNumericDate(trimmed, new Date(now + zoneOffsetMs).getUTCFullYear());
-  if (digits !== undefined) return digits - zoneOffsetMs;
-  const [, first = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
-  if (first) return applyRelative(now + WORDS[first.toLowerCase()], remainder);
+  const numericDate = parseNumericDate(trimmed, new Date(now + zoneOffsetMs).getUTCFullYear());
+  if (numericDate !== undefined) return numericDate - zoneOffsetMs;
+  const [, dayWord = "", remainder = ""] = /^(now|today|yesterday|tomorrow)\b(.*)$/i.exec(trimmed) ?? [];
+  if (dayWord) return applyRelative(now + DAY_WORD_OFFSETS_MS[dayWord.toLowerCase()], remainder);
   // ISO 8601 with an optional time and zone, optionally followed by a relative date.
   const iso =
     /^(\d{4})[-.](\d{1,2})[-.](\d{1,2})(?:[T -]+(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)?)?\s*(Z|UTC|GMT|[-+]\d\d:?(?:\d\d)?)?(\s.*)?$/i.exec(

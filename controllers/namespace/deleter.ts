@@ -36,7 +36,10 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     const finalized = (current: Namespace): Namespace | undefined => {
       const finalizers: string[] = current.spec?.finalizers ?? [];
       if (!finalizers.includes(FINALIZER)) return undefined;
-      return { ...current, spec: { ...current.spec, finalizers: finalizers.filter((f) => f !== FINALIZER).sort() } };
+      return {
+        ...current,
+        spec: { ...current.spec, finalizers: finalizers.filter((finalizer) => finalizer !== FINALIZER).sort() },
+      };
     };
     await modifyIfSameUid(client.resource(NAMESPACES), namespace, finalized, "finalize");
   };
@@ -78,19 +81,20 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     const errors: string[] = [];
     const remaining = new Map<string, number>();
     const finalizers = new Map<string, number>();
-    const named: NamedObject[] = [];
+    const examples: NamedObject[] = [];
     await Promise.all(
       list.map(async (resource) => {
         const { left, errors: failed } = await deleteAllOf(resource, namespace);
         errors.push(...failed);
         if (left.length > 0) remaining.set(`${resource.resource}.${resource.group}`, left.length);
         for (const object of left.slice(0, MAX_NAMES_SHOWN))
-          named.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });
+          examples.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });
         for (const object of left)
-          for (const f of object.metadata.finalizers ?? []) finalizers.set(f, (finalizers.get(f) ?? 0) + 1);
+          for (const finalizer of object.metadata.finalizers ?? [])
+            finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
       }),
     );
-    notes.record(namespace, explainTerminatingNamespace(namespace, named, errors));
+    notes.record(namespace, explainTerminatingNamespace(namespace, examples, errors));
     return { errors, remaining, finalizers };
   };
 

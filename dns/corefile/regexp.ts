@@ -16,18 +16,20 @@ const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
 
 /** Converts a Go regular expression (RE2) to JavaScript. Syntax without an equivalent is an error with its line. */
 export function compileGoRegexp(text: string, line: number): RegExp {
-  const fail = (why: string): CorefileError => new CorefileError(line, `error parsing regexp: ${why}: \`${text}\``);
+  const parseError = (reason: string): CorefileError =>
+    new CorefileError(line, `error parsing regexp: ${reason}: \`${text}\``);
   const [, flags = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
     string,
     string | undefined,
     string,
   ];
-  for (const [pattern, why] of UNSUPPORTED_SYNTAX) if (pattern.test(rest.replace(/\\\\/g, ""))) throw fail(why);
-  if (/\(\?[imsU-]+\)/.test(rest)) throw fail("flags that do not stand first are not supported");
+  for (const [pattern, reason] of UNSUPPORTED_SYNTAX)
+    if (pattern.test(rest.replace(/\\\\/g, ""))) throw parseError(reason);
+  if (/\(\?[imsU-]+\)/.test(rest)) throw parseError("flags that do not stand first are not supported");
   const source = rest
     .replace(/\(\?P</g, "(?<")
     .replace(/\[:(\^?)(\w+):\]/g, (match, not: string, name: string) => {
-      if (not || !Object.hasOwn(POSIX, name)) throw fail(`invalid character class range ${match}`);
+      if (not || !Object.hasOwn(POSIX, name)) throw parseError(`invalid character class range ${match}`);
       return formatCharClass(POSIX[name]);
     })
     .replace(/\\A/g, "^")
@@ -35,6 +37,6 @@ export function compileGoRegexp(text: string, line: number): RegExp {
   try {
     return new RegExp(source, `${flags.replace("m", "")}${flags.includes("m") ? "m" : ""}`);
   } catch (error) {
-    throw fail((error as Error).message.replace(/^Invalid regular expression: /, ""));
+    throw parseError((error as Error).message.replace(/^Invalid regular expression: /, ""));
   }
 }

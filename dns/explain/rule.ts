@@ -14,10 +14,10 @@ interface DnsExplanation {
   /** The reason for the answer, in words. */
   readonly rule: string;
   /** The service in the name, even if it does not exist. */
-  readonly place: ServiceTarget | undefined;
+  readonly target: ServiceTarget | undefined;
 }
 
-const withoutTarget = (rule: string): DnsExplanation => ({ rule, place: undefined });
+const withoutTarget = (rule: string): DnsExplanation => ({ rule, target: undefined });
 
 /** The labels before the cluster's domain; undefined for names outside of it. */
 function relativeLabels(name: string, domain: string): readonly string[] | undefined {
@@ -26,53 +26,53 @@ function relativeLabels(name: string, domain: string): readonly string[] | undef
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 
-function explainServiceName(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
-  const [service, namespace] = base.slice(-3, -1);
-  const prefixLabels = base.slice(0, -3);
+function explainServiceName(labels: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
+  const [service, namespace] = labels.slice(-3, -1);
+  const prefixLabels = labels.slice(0, -3);
   const zoneService = zone.service(namespace, service);
-  const place = { namespace, service };
-  if (!zoneService) return { rule: `there is no service ${namespace}/${service}`, place };
+  const target = { namespace, service };
+  if (!zoneService) return { rule: `there is no service ${namespace}/${service}`, target };
   if (zoneService.kind === "ExternalName")
-    return { rule: `an ExternalName service is an alias for another name: ${zoneService.externalName}`, place };
+    return { rule: `an ExternalName service is an alias for another name: ${zoneService.externalName}`, target };
   const ready = zone.endpoints(namespace, service).length;
   const description = zoneService.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
   if (prefixLabels.length === 1) {
     const exists = zone.endpoints(namespace, service, prefixLabels[0]).length > 0;
-    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${prefixLabels[0]}`, place };
+    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${prefixLabels[0]}`, target };
     const rule = "one endpoint by its hostname, or by its address with dashes";
     return {
       rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
-      place: { ...place, endpoint: prefixLabels[0] },
+      target: { ...target, endpoint: prefixLabels[0] },
     };
   }
   if (answer.rcode === RCODE.NXDOMAIN) {
     if (zoneService.kind === "Headless" && ready === 0)
-      return { rule: "a headless service without published endpoints: its name does not exist", place };
-    return { rule: `${description}, which has no such port`, place };
+      return { rule: "a headless service without published endpoints: its name does not exist", target };
+    return { rule: `${description}, which has no such port`, target };
   }
   if (answer.answers.length === 0)
-    return { rule: `${description}: the name exists, but has no record of this type`, place };
+    return { rule: `${description}: the name exists, but has no record of this type`, target };
   return {
     rule:
       zoneService.kind === "Headless" ? "a headless service: one record per endpoint" : `${description}: that address`,
-    place,
+    target,
   };
 }
 
-function explainClusterName(base: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
-  const kind = base.at(-1);
+function explainClusterName(labels: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
+  const kind = labels.at(-1);
   if (kind === undefined) return withoutTarget("the cluster's domain itself");
-  if (base[0] === "dns-version" && base.length === 1) return withoutTarget("the version of the DNS specification");
+  if (labels[0] === "dns-version" && labels.length === 1) return withoutTarget("the version of the DNS specification");
   if (kind !== "svc" && kind !== "pod") return withoutTarget(`below the domain there are svc and pod, and no ${kind}`);
-  if (base.length === 1)
+  if (labels.length === 1)
     return withoutTarget("an intermediate level: it has names below it, but no records of its own");
-  const namespace = base.length === 2 ? base[0] : base[base.length - 2];
+  const namespace = labels.length === 2 ? labels[0] : labels[labels.length - 2];
   if (!zone.hasNamespace(namespace)) return withoutTarget(`there is no namespace ${namespace}`);
-  if (base.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
+  if (labels.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")
-    return base.length > 5
+    return labels.length > 5
       ? withoutTarget("no service name has that many labels")
-      : explainServiceName(base, answer, zone);
+      : explainServiceName(labels, answer, zone);
   return withoutTarget(
     answer.answers.length > 0
       ? "a pod's name encodes its address"
@@ -90,14 +90,14 @@ export function explain(name: string, type: number, answer: DnsAnswer, zone: Zon
     );
   if (answer.by !== "kubernetes")
     return withoutTarget(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
-  const base = relativeLabels(name, domain);
-  if (base) return explainClusterName(base, answer, zone);
+  const labels = relativeLabels(name, domain);
+  if (labels) return explainClusterName(labels, answer, zone);
   if (type !== TYPE.PTR) return withoutTarget("a reverse zone");
-  const target = answer.answers[0]?.data;
-  if (target?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
-  const named = relativeLabels(target.target, domain) ?? [];
-  const [service, namespace] = named.slice(-3, -1);
-  return named.length > 3
-    ? { rule: "the address of an endpoint", place: { namespace, service, endpoint: named[0] } }
-    : { rule: "the address of a service", place: { namespace, service } };
+  const record = answer.answers[0]?.data;
+  if (record?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
+  const targetLabels = relativeLabels(record.target, domain) ?? [];
+  const [service, namespace] = targetLabels.slice(-3, -1);
+  return targetLabels.length > 3
+    ? { rule: "the address of an endpoint", target: { namespace, service, endpoint: targetLabels[0] } }
+    : { rule: "the address of a service", target: { namespace, service } };
 }

@@ -23,7 +23,11 @@ export class ConfigHistory {
 
   constructor(private readonly now: () => number) {}
 
-  changed(kind: ConfigKind, { metadata: { namespace, name } }: ConfigObject, before: ConfigObject | undefined): void {
+  recordChange(
+    kind: ConfigKind,
+    { metadata: { namespace, name } }: ConfigObject,
+    before: ConfigObject | undefined,
+  ): void {
     const at = this.now();
     for (const [key, list] of this.changes) {
       if ((list.at(-1)?.at ?? 0) >= at - MAX_SYNC_MS) break;
@@ -56,10 +60,10 @@ const latest = (times: readonly (string | undefined)[]): number =>
 export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodRuntime, now: number): number {
   const startedAt = Date.parse(startTime ?? "") || now;
   const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (MAX_SYNC_MS - SYNC_MS));
-  const regular = startedAt + Math.floor((now - startedAt) / interval) * interval;
+  const lastPeriodicSync = startedAt + Math.floor((now - startedAt) / interval) * interval;
   const started = latest(containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)));
   const changed = latest(
     (metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)),
   );
-  return Math.max(regular, Math.min(now, Math.max(started, changed)));
+  return Math.max(lastPeriodicSync, Math.min(now, Math.max(started, changed)));
 }

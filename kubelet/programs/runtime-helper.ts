@@ -166,7 +166,7 @@ export function createRuntimeHelper(
     deviceClaim = (name: string): ResourceClaim | undefined => deviceClaims.get(this.identity.namespace, name);
 
     token(audience: string | undefined, seconds: number): string | undefined {
-      return (environment.renewsTokens ? environment.token : tokens.of)?.(this.pod(), audience, seconds);
+      return (environment.renewsTokens ? environment.token : tokens.getToken)?.(this.pod(), audience, seconds);
     }
   }
 
@@ -175,8 +175,8 @@ export function createRuntimeHelper(
   return {
     validateStart: (pod, container) => validateContainerStart(pod, container.spec, podEnv(pod)),
     validateMounts: (pod, container, containers) => validateMountpoints(pod, container.spec, podEnv(pod), containers),
-    mountPointErrorMessage: (pod, container, place, why) =>
-      mountPointErrorMessage(pod, container.spec, podEnv(pod), place, why),
+    mountPointErrorMessage: (pod, container, mountPath, cause) =>
+      mountPointErrorMessage(pod, container.spec, podEnv(pod), mountPath, cause),
     takeSnapshot(pod, container) {
       const snapshot = takeStartSnapshot(pod, container.spec, podEnv(pod));
       if (snapshot.objects || snapshot.fileValues || snapshot.metadata || snapshot.pems) return snapshot;

@@ -9,7 +9,7 @@ export type IssueToken = (pod: Pod, audience: string | undefined, seconds: numbe
 
 interface PodTokens {
   /** Returns the same token until it must be renewed. */
-  of: IssueToken;
+  getToken: IssueToken;
   /** Drops the tokens of a deleted pod. */
   forget(uid: string): void;
 }
@@ -21,7 +21,7 @@ const MAX_AGE_MS = 24 * 3600_000;
 export function createPodTokens(issue: IssueToken, now: () => number): PodTokens {
   const pods = new Map<string, Map<string, { readonly token: string; readonly since: number }>>();
   return {
-    of(pod, audience = "", seconds) {
+    getToken(pod, audience = "", seconds) {
       const { uid = "" } = pod.metadata;
       const key = `${seconds}/${audience}`;
       const cached = pods.get(uid)?.get(key);

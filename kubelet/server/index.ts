@@ -53,13 +53,13 @@ type KubeletHandler = (
 ) => KubeletResponse | Promise<KubeletResponse>;
 
 const ROUTES: Readonly<Record<string, KubeletHandler>> = {
-  healthz: (_, [check, ...more], query) =>
-    more.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
+  healthz: (_, [check, ...extraParts], query) =>
+    extraParts.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(encodePods(pods))),
   runningpods: ({ pods }) => json(encodeRunningPods(pods)),
   // go-restful formats JSON with one space
-  stats: (host, [what]) =>
-    what === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
+  stats: (host, [endpoint]) =>
+    endpoint === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
   configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [endpoint]) {

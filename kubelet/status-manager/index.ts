@@ -55,7 +55,7 @@ export function createStatusManager({
       if (!runtime.dirty) return;
       // Clear the flag before writing, so that a change during the write triggers another write.
       runtime.dirty = false;
-      let written: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
+      let statusChange: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
       try {
         await write(pod, runtime, (current) => {
           const status = podStatus(
@@ -66,10 +66,10 @@ export function createStatusManager({
           );
           const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
           const after = withClaimedDevices(resizing.complete(status, current, runtime), current, claimOf);
-          written = [current.status, after];
+          statusChange = [current.status, after];
           return after;
         });
-        if (written) terminations?.recordStatusChange(runtime.node, ...written);
+        if (statusChange) terminations?.recordStatusChange(runtime.node, ...statusChange);
       } catch (error) {
         runtime.dirty = true;
         throw error;

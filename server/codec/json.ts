@@ -356,7 +356,7 @@ function tooDeep(text: string): boolean {
 const INT64 = 2n ** 63n;
 
 /** Converts a number as Go does for `interface{}`: to an exact int64 if possible, otherwise to a float. */
-function toGoNumber({ value, whole }: NumberText): number | bigint {
+function toGoNumber({ value, integer: whole }: NumberText): number | bigint {
   return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
 }
 

@@ -228,7 +228,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
         if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
         if (value === null) return undefined;
         // integers beyond 2^53 are bigints
-        const exact = value instanceof NumberText ? value.whole : value;
+        const exact = value instanceof NumberText ? value.integer : value;
         if (typeof exact === "bigint") {
           if (exact >= low && exact <= high) return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
         }

@@ -46,7 +46,7 @@ function goKindName(value: unknown): string {
 }
 
 /** Converts a number to a bigint if it is an int64, otherwise to a float. */
-const toInt64OrFloat = ({ whole: exact, value }: NumberText): bigint | number =>
+const toInt64OrFloat = ({ integer: exact, value }: NumberText): bigint | number =>
   exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
 /** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */

@@ -1,9 +1,9 @@
 /** The type of a plain scalar in YAML 1.1. Source: go.yaml.in/yaml/v2 resolve.go. */
 
 const WORDS = new Map<string, boolean | null>();
-for (const w of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]) WORDS.set(w, true);
-for (const w of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]) WORDS.set(w, false);
-for (const w of ["", "~", "null", "Null", "NULL"]) WORDS.set(w, null);
+for (const word of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]) WORDS.set(word, true);
+for (const word of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]) WORDS.set(word, false);
+for (const word of ["", "~", "null", "Null", "NULL"]) WORDS.set(word, null);
 
 /** Parses a YAML boolean or null keyword. Returns undefined for other strings. */
 export const parseKeyword = (text: string): boolean | null | undefined => WORDS.get(text);
@@ -17,12 +17,12 @@ export function parseYamlInteger(text: string): bigint | undefined {
     /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
   if (!match) return undefined;
   const [, sign, hex, octal, binary, decimal] = match;
-  let size: bigint;
-  if (hex) size = BigInt(`0x${hex}`);
-  else if (octal) size = BigInt(`0o${octal}`);
-  else if (binary) size = BigInt(`0b${binary}`);
-  else size = BigInt(decimal);
-  const value = sign === "-" ? -size : size;
+  let magnitude: bigint;
+  if (hex) magnitude = BigInt(`0x${hex}`);
+  else if (octal) magnitude = BigInt(`0o${octal}`);
+  else if (binary) magnitude = BigInt(`0b${binary}`);
+  else magnitude = BigInt(decimal);
+  const value = sign === "-" ? -magnitude : magnitude;
   return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
 }
 
@@ -36,11 +36,25 @@ const DATE =
 export function isTimestamp(text: string): boolean {
   const match = DATE.exec(text);
   if (!match) return false;
-  const [year, month, day, h1, m1, s1, zh, zm, h2, m2, s2] = match
-    .slice(1)
-    .map((part) => (part === undefined ? undefined : Number(part))) as number[];
-  const [hour = 0, minute = 0, second = 0] = [h1 ?? h2, m1 ?? m2, s1 ?? s2];
-  if (hour > 23 || minute > 59 || second > 59 || (zh ?? 0) > 24 || (zm ?? 0) > 60) return false;
+  const [
+    year,
+    month,
+    day,
+    zonedHour,
+    zonedMinute,
+    zonedSecond,
+    zoneHours,
+    zoneMinutes,
+    localHour,
+    localMinute,
+    localSecond,
+  ] = match.slice(1).map((part) => (part === undefined ? undefined : Number(part))) as number[];
+  const [hour = 0, minute = 0, second = 0] = [
+    zonedHour ?? localHour,
+    zonedMinute ?? localMinute,
+    zonedSecond ?? localSecond,
+  ];
+  if (hour > 23 || minute > 59 || second > 59 || (zoneHours ?? 0) > 24 || (zoneMinutes ?? 0) > 60) return false;
   return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 }
 

@@ -42,7 +42,7 @@ function jsonInYaml(text: string): YamlJson | undefined {
  * (it becomes a string), or one that only fits a uint64.
  */
 function needsYaml(value: ExactJson): boolean {
-  if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.whole ?? 0n) >= 2n ** 63n;
+  if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.integer ?? 0n) >= 2n ** 63n;
   if (value === null || typeof value !== "object" || value instanceof RawText) return false;
   if (Array.isArray(value)) return value.some(needsYaml);
   const entries = value instanceof JsonEntries ? value.list : Object.entries(value);

@@ -43,12 +43,12 @@ function matchPlural(word: string): ResourceMatcher {
 /** Matches a resource name as kubectl resolves it. A name without a group matches in every group. */
 function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatcher {
   const qualifier = splitGroup(word)[1]?.toLowerCase();
-  let seen: readonly Kind[] | undefined;
+  let resolvedAgainst: readonly Kind[] | undefined;
   let kind: Kind | undefined;
   return ({ group, version, resource }) => {
-    if (seen !== servedKinds.all) {
-      seen = servedKinds.all;
-      kind = kindNamed(seen, word);
+    if (resolvedAgainst !== servedKinds.all) {
+      resolvedAgainst = servedKinds.all;
+      kind = kindNamed(resolvedAgainst, word);
     }
     if (kind?.resource !== resource) return false;
     return (
@@ -84,15 +84,15 @@ function suggestBuiltIn(kinds: readonly Kind[], word: string): string | undefine
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
   const group = qualifier.replace(/^v\d\w*\.?/, "");
-  const withGroup = (found: string, of: string): string => (of ? `${found}.${of}` : found);
+  const withGroup = (found: string, groupName: string): string => (groupName ? `${found}.${groupName}` : found);
   const inGroup = builtInKinds.filter((kind) => kind.group === group);
   // the group of a CustomResourceDefinition must have a dot, so a group without one is built in
   const found = group.includes(".") ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
-  const named = builtInKinds.filter(({ resource, singular }) => [resource, singular].includes(name));
+  const sameName = builtInKinds.filter(({ resource, singular }) => [resource, singular].includes(name));
   const similar =
-    named.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
-    (group.includes(".") ? undefined : named[0]);
+    sameName.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
+    (group.includes(".") ? undefined : sameName[0]);
   return similar && withGroup(name, similar.group);
 }
 
@@ -123,9 +123,9 @@ export function checkResource(text: string, { all }: ServedKinds): void {
   // a resource with the same name in another group may have other subresources, such as the pods of metrics.k8s.io
   const subresources = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
   if (subresourceName === "" || subresources.some(compilePattern(subresourceName))) return;
-  const has = subresources.length > 0 ? `, only ${oneOf([...new Set(subresources)])}.` : ".";
+  const available = subresources.length > 0 ? `, only ${oneOf([...new Set(subresources)])}.` : ".";
   throw invalidFault(
-    `${kind.resource} have no subresource ${JSON.stringify(subresourceName)}${has}${didYouMean(subresourceName, subresources)}`,
+    `${kind.resource} have no subresource ${JSON.stringify(subresourceName)}${available}${didYouMean(subresourceName, subresources)}`,
   );
 }
 

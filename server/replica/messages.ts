@@ -59,7 +59,7 @@ export interface ReplicaChange {
   readonly key: string;
   readonly text: string;
   /** The offset and length of the placeholder resourceVersion. */
-  readonly place: readonly [at: number, length: number];
+  readonly placeholder: readonly [at: number, length: number];
   readonly seldomRead?: boolean;
 }
 
@@ -159,7 +159,7 @@ export interface ReplicaResponse {
 /** An error serialized for transfer between threads. */
 interface ReplicaError {
   /** The index of its class in `ERROR_CLASSES`. */
-  readonly known: number;
+  readonly classIndex: number;
   readonly message: string;
   readonly stack?: string;
   readonly fields: object;
@@ -179,10 +179,10 @@ const ERROR_CLASSES = [
 ];
 
 export function serializeError(error: unknown): ReplicaError {
-  if (!(error instanceof Error)) return { known: ERROR_CLASSES.length - 1, message: String(error), fields: {} };
+  if (!(error instanceof Error)) return { classIndex: ERROR_CLASSES.length - 1, message: String(error), fields: {} };
   const { message, stack, cause: _, ...fields } = error;
-  return { known: ERROR_CLASSES.findIndex((errorClass) => error instanceof errorClass), message, stack, fields };
+  return { classIndex: ERROR_CLASSES.findIndex((errorClass) => error instanceof errorClass), message, stack, fields };
 }
 
-export const deserializeError = ({ known, message, stack, fields }: ReplicaError): Error =>
-  Object.assign(Object.create((ERROR_CLASSES[known] as typeof Error).prototype), { message, stack, ...fields });
+export const deserializeError = ({ classIndex, message, stack, fields }: ReplicaError): Error =>
+  Object.assign(Object.create((ERROR_CLASSES[classIndex] as typeof Error).prototype), { message, stack, ...fields });

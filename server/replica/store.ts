@@ -174,11 +174,11 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
     type,
     key,
     text,
-    place: [offset + before.length, String(revision).length],
+    placeholder: [offset + before.length, String(revision).length],
     seldomRead: (entry as StoredEntry).seldomRead,
   };
 }
 
 /** Returns a change's JSON with the real revision in place of the placeholder. */
-export const textAt = ({ text, place: [offset, length] }: ReplicaChange, revision: number): string =>
+export const textAt = ({ text, placeholder: [offset, length] }: ReplicaChange, revision: number): string =>
   text.slice(0, offset) + revision + text.slice(offset + length);

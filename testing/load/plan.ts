@@ -57,7 +57,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
   );
   const batches = Math.ceil(size / batchSize);
   // the objects carried over to the next round, indexed by batch and template
-  const kept: Slot[][][] = [];
+  const slotsByBatch: Slot[][][] = [];
   const lastIndex = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
     let isEmpty = true;
@@ -67,8 +67,8 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
         from: Math.ceil((count * batch) / batches),
         to: Math.ceil((count * (batch + 1)) / batches),
       }));
-      const slots = kept[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
-      if (description.rounds > 1) kept[batch] = slots;
+      const slots = slotsByBatch[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
+      if (description.rounds > 1) slotsByBatch[batch] = slots;
       const operations = slots
         .flatMap((templateSlots, i) => planRound(templateSlots, ranges[i], description.objects[i], random))
         .sort((a, b) => a.order - b.order);
@@ -103,9 +103,9 @@ function planRound(
   { scale, update, delete: remove }: LoadObjects,
   random: Random,
 ): PlannedOperation[] {
-  const times = [scale, update, remove].map((share) => distributeSelections(share, range, random));
+  const countsByVerb = [scale, update, remove].map((share) => distributeSelections(share, range, random));
   return slots.flatMap((slot, i) => {
-    const [scaled, updated, deleted] = times.map((all) => all[i]);
+    const [scaled, updated, deleted] = countsByVerb.map((counts) => counts[i]);
     const createdAt = slot.exists ? 0 : i / slots.length;
     const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
     const scheduleAfterCreate = (verb: LoadVerb, count: number): PlannedOperation[] =>
@@ -125,12 +125,12 @@ function planRound(
  */
 export function distributeSelections(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;
-  const all = Math.floor(share);
-  let remaining = Math.round((share - all) * to) - Math.round((share - all) * from);
+  const baseCount = Math.floor(share);
+  let remaining = Math.round((share - baseCount) * to) - Math.round((share - baseCount) * from);
   return Array.from({ length: count }, (_, i) => {
     const isChosen = random() * (count - i) < remaining;
     if (isChosen) remaining--;
-    return all + (isChosen ? 1 : 0);
+    return baseCount + (isChosen ? 1 : 0);
   });
 }
 

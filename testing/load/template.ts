@@ -31,16 +31,16 @@ function compilePlaceholder(expression: string): ((index: number, random: Random
   return undefined;
 }
 
-function textFiller(text: string): Filler {
+function compileString(text: string): Filler {
   const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, expression]) => ({
     whole,
     fill: compilePlaceholder(expression),
   }));
   if (fillers.every(({ fill }) => !fill)) return () => text;
-  const [{ whole, fill: only }] = fillers;
+  const [{ whole, fill: fillOnly }] = fillers;
   if (whole === text)
     return (index, random) => {
-      const value = only?.(index, random);
+      const value = fillOnly?.(index, random);
       // fields such as replicas must be numbers
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };
@@ -54,7 +54,7 @@ function textFiller(text: string): Filler {
 
 /** Compiles a template. Values without placeholders are shared between the generated objects. */
 export function compileTemplate(value: unknown): Filler {
-  if (typeof value === "string") return textFiller(value);
+  if (typeof value === "string") return compileString(value);
   if (typeof value !== "object" || value === null || !JSON.stringify(value).includes("{{")) return () => value;
   if (Array.isArray(value)) {
     const items = value.map(compileTemplate);

@@ -18,7 +18,7 @@ interface CelCall {
 type Arguments = Parameters<Estimate>[0];
 
 const traversalCost = (size: CostRange): CostRange => scale(size, STRING_FACTOR);
-const pattern = (text: CostRange, regex: CostRange): CostRange =>
+const regexCost = (text: CostRange, regex: CostRange): CostRange =>
   multiply(traversalCost(add(text, ONE)), scale(regex, PATTERN_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
@@ -97,7 +97,7 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ["split", split],
   ["join", join],
   ...entriesFor("find findAll", (args) => ({
-    cost: pattern(args[0].size, args[1].size),
+    cost: regexCost(args[0].size, args[1].size),
     size: { min: 0, max: args[0].size.max },
   })),
   ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversalCost(args[0].size) })],
@@ -156,7 +156,7 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "@in":
       return { cost: overload?.args[1]?.kind === "list" ? args[1].size : ONE };
     case "matches":
-      return { cost: member ? pattern(args[0].size, args[1].size) : ONE };
+      return { cost: member ? regexCost(args[0].size, args[1].size) : ONE };
     case "contains":
       return { cost: multiply(traversalCost(args[0].size), traversalCost(args[1].size)) };
     case "_+_": {

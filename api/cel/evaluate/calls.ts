@@ -23,23 +23,29 @@ import {
 import { CelError, type CelValue, isLibraryValue, type LibraryFunction, typeName } from "./values.js";
 
 /** Charges a call's cost to the evaluation, and passes its result through. */
-function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
+function chargeCall(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
   charge(frame, typeof cost === "number" ? cost : cost(a, b, result));
   return result;
 }
 
 /** Compiles a binary operator. Both operands are always evaluated and the call is charged, even if an operand fails. */
 function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
-  const general = BINARY[name];
-  const slow = (frame: EvaluationFrame, x: CelResult, y: CelResult): CelResult =>
-    spend(frame, cost, x, y, isFailed(x) ? x : isFailed(y) ? y : invoke(general, x, y));
-  const fast = FAST_OPERATORS[name];
-  if (!fast) return (frame) => slow(frame, a(frame), b(frame));
+  const operator = BINARY[name];
+  const slowPath = (frame: EvaluationFrame, left: CelResult, right: CelResult): CelResult =>
+    chargeCall(
+      frame,
+      cost,
+      left,
+      right,
+      isFailed(left) ? left : isFailed(right) ? right : invoke(operator, left, right),
+    );
+  const fastPath = FAST_OPERATORS[name];
+  if (!fastPath) return (frame) => slowPath(frame, a(frame), b(frame));
   return (frame) => {
-    const x = a(frame);
-    const y = b(frame);
-    const result = typeof x === "number" && typeof y === "number" ? fast(x, y) : undefined;
-    if (result === undefined) return slow(frame, x, y);
+    const left = a(frame);
+    const right = b(frame);
+    const result = typeof left === "number" && typeof right === "number" ? fastPath(left, right) : undefined;
+    if (result === undefined) return slowPath(frame, left, right);
     frame.cost++;
     return result;
   };
@@ -47,17 +53,17 @@ function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
 
 function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost): CelStep {
   return (frame) => {
-    const x = a(frame);
-    const y = b(frame);
-    if (isFailed(x) || isFailed(y)) return spend(frame, cost, x, y, isFailed(x) ? x : y);
+    const left = a(frame);
+    const right = b(frame);
+    if (isFailed(left) || isFailed(right)) return chargeCall(frame, cost, left, right, isFailed(left) ? left : right);
     // Comparing a library value with another type fails for `==`, and is true for `!=`.
-    if (typeof x === "object" && isLibraryValue(x) && y !== null && typeName(y) !== x.type)
-      return spend(frame, cost, x, y, expectEqual ? NO_SUCH_OVERLOAD : true);
+    if (typeof left === "object" && isLibraryValue(left) && right !== null && typeName(right) !== left.type)
+      return chargeCall(frame, cost, left, right, expectEqual ? NO_SUCH_OVERLOAD : true);
     comparisonCounter.parts = 0;
-    const result = equals(x, y) === expectEqual;
-    if (typeof x === "object" || typeof x === "string") {
+    const result = equals(left, right) === expectEqual;
+    if (typeof left === "object" || typeof left === "string") {
       frame.cost += surcharge(comparisonCounter.parts);
-      return spend(frame, cost, x, y, result);
+      return chargeCall(frame, cost, left, right, result);
     }
     frame.cost++;
     return result;
@@ -112,17 +118,17 @@ export function callStep(
   };
   const call = (...values: CelValue[]): CelResult =>
     (isChecked ? undefined : overloadError(values)) ?? invoke(fn, ...values);
-  if (args.length === 0) return (frame) => spend(frame, cost, null, null, call());
+  if (args.length === 0) return (frame) => chargeCall(frame, cost, null, null, call());
   if (args.length === 1)
     return (frame) => {
-      const x = a(frame);
-      return spend(frame, cost, x, null, isFailed(x) ? x : call(x));
+      const left = a(frame);
+      return chargeCall(frame, cost, left, null, isFailed(left) ? left : call(left));
     };
   if (args.length === 2 && !isPattern && callee.overloads.length === 1)
     return (frame) => {
-      const x = a(frame);
-      const y = b(frame);
-      return spend(frame, cost, x, y, isFailed(x) ? x : isFailed(y) ? y : call(x, y));
+      const left = a(frame);
+      const right = b(frame);
+      return chargeCall(frame, cost, left, right, isFailed(left) ? left : isFailed(right) ? right : call(left, right));
     };
   return (frame) => {
     const values: CelValue[] = [];
@@ -131,9 +137,9 @@ export function callStep(
       // Calls with more than two arguments or several candidates stop at the first failed argument. The call is charged
       // only if that argument was the last.
       if (isFailed(value))
-        return values.length === args.length - 1 ? spend(frame, cost, values[0], values[1], value) : value;
+        return values.length === args.length - 1 ? chargeCall(frame, cost, values[0], values[1], value) : value;
       values.push(value);
     }
-    return spend(frame, cost, values[0], values[1], call(...values));
+    return chargeCall(frame, cost, values[0], values[1], call(...values));
   };
 }

@@ -27,18 +27,18 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? ".999999999" : ""}${ZONE}`;
   const parseError = (rest: string, field: string) =>
     new DerError(`parsing time ${quote(text)} as ${quote(layout)}: cannot parse ${quote(rest)} as ${quote(field)}`);
-  const timeError = (what: string) => new DerError(`parsing time ${quote(text)}: ${what}`);
+  const timeError = (detail: string) => new DerError(`parsing time ${quote(text)}: ${detail}`);
   let rest = text;
-  const digits = (count: number, field: string): number => {
+  const readDigits = (count: number, field: string): number => {
     const found = rest.slice(0, count);
     if (!/^\d+$/.test(found) || found.length < count) throw parseError(rest, field);
     rest = rest.slice(count);
     return Number(found);
   };
-  const yearDigits = digits(yearLayout.length, yearLayout);
+  const yearDigits = readDigits(yearLayout.length, yearLayout);
   const year = yearLayout === "2006" ? yearDigits : yearDigits + (yearDigits >= 69 ? 1900 : 2000);
   const values = fields.map(([field, name, min, max]) => {
-    const value = digits(2, field);
+    const value = readDigits(2, field);
     if (name !== "day" && (value < min || value > max)) throw timeError(`${name} out of range`);
     return value;
   });
@@ -52,13 +52,13 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   if (rest !== zone) throw timeError(`extra text: ${quote(rest.slice(zone.length))}`);
   if (day < 1 || day > new Date(Date.UTC(year, month, 0)).getUTCDate()) throw timeError("day out of range");
   // Go formats the parsed time again, and requires the result to equal the input.
-  const kept = fraction
+  const canonicalFraction = fraction
     ? decimals
         .replace(",", ".")
         .slice(0, 10)
         .replace(/\.?0*$/, "")
     : "";
-  const serialized = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${kept}${/^.0000$/.test(zone) ? "Z" : zone}`;
+  const serialized = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${canonicalFraction}${/^.0000$/.test(zone) ? "Z" : zone}`;
   if (serialized !== text)
     throw new DerError(
       `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(serialized)}`,

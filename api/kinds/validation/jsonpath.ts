@@ -3,7 +3,7 @@
 class JsonPathError extends Error {}
 
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
-const escaped = (char: string): string =>
+const describeChar = (char: string): string =>
   `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
 
 /** Reads `text`, which begins inside an action, up to the closing brace; returns the rest. */
@@ -13,7 +13,7 @@ function parseAction(text: string): string {
   const consume = (length: number): void => {
     rest = rest.slice(length);
   };
-  const field = (start: number): void => {
+  const skipField = (start: number): void => {
     let i = start;
     while (i < rest.length && !TERMINATOR.test(rest[i])) i += rest[i] === "\\" ? 2 : 1;
     consume(i);
@@ -24,37 +24,37 @@ function parseAction(text: string): string {
     if (char === "}") return rest.slice(1);
     const wasRecursive: boolean = recursive;
     recursive = false;
-    if (rest.startsWith("[?(")) rest = filter(rest.slice(3));
+    if (rest.startsWith("[?(")) rest = skipFilter(rest.slice(3));
     else if (rest.startsWith("..")) {
       if (wasRecursive) throw new JsonPathError("invalid multiple recursive descent");
       consume(2);
-      if (/^[\p{L}\p{Nd}_]/u.test(rest)) field(0);
+      if (/^[\p{L}\p{Nd}_]/u.test(rest)) skipField(0);
       else recursive = true;
     } else if (char === " " || char === "@" || char === "$") {
       consume(1);
       recursive = wasRecursive;
-    } else if (char === "[") rest = array(rest);
-    else if (char === '"' || char === "'") rest = quoted(rest, char);
-    else if (char === ".") field(1);
+    } else if (char === "[") rest = skipSubscript(rest);
+    else if (char === '"' || char === "'") rest = skipQuoted(rest, char);
+    else if (char === ".") skipField(1);
     else if (/[+\-\d]/.test(char)) {
       const number = /^[+-]?[\d.]*/.exec(rest)?.[0] ?? "";
       if (!/^[+-]?(?:\d+\.?\d*|\.\d+)$/.test(number)) throw new JsonPathError(`cannot parse number ${number}`);
       consume(number.length);
-    } else if (/^[\p{L}_]/u.test(rest)) field(0);
+    } else if (/^[\p{L}_]/u.test(rest)) skipField(0);
     else
       throw new JsonPathError(
-        `unrecognized character in action: ${escaped(String.fromCodePoint(rest.codePointAt(0) ?? 0))}`,
+        `unrecognized character in action: ${describeChar(String.fromCodePoint(rest.codePointAt(0) ?? 0))}`,
       );
   }
 }
 
-function quoted(text: string, quote: string): string {
+function skipQuoted(text: string, quote: string): string {
   for (let i = 1; i < text.length && text[i] !== "\n"; i++)
     if (text[i] === quote && text[i - 1] !== "\\") return text.slice(i + 1);
   throw new JsonPathError("unterminated quoted string");
 }
 
-function array(text: string): string {
+function skipSubscript(text: string): string {
   const end = text.search(/[\]\n]/);
   if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");
   const index = text.slice(1, end);
@@ -66,7 +66,7 @@ function array(text: string): string {
   return text.slice(end + 1);
 }
 
-function filter(text: string): string {
+function skipFilter(text: string): string {
   let quote = "";
   let closed = false;
   for (let i = 0; i < text.length && text[i] !== "\n"; i++) {
@@ -88,8 +88,8 @@ function filter(text: string): string {
 /** Returns an error message if a JSONPath template is malformed. */
 export function jsonPathError(template: string): string | undefined {
   try {
-    for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{"))
-      rest = parseAction(rest.slice(at + 1));
+    for (let brace = template.indexOf("{"), rest = template; brace >= 0; brace = rest.indexOf("{"))
+      rest = parseAction(rest.slice(brace + 1));
     return undefined;
   } catch (error) {
     if (error instanceof RangeError) return "filters are nested too deeply";

@@ -20,11 +20,11 @@ export function readFlags<T extends Defaults>(
 ): { flags: GoFlags<T>; rest: string[] } {
   const flags: Record<string, string | number | boolean> = { ...defaults };
   const rest: string[] = [];
-  const left = [...words];
-  while (left.length > 0) {
-    const word = left.shift() as string;
+  const remaining = [...words];
+  while (remaining.length > 0) {
+    const word = remaining.shift() as string;
     if (word === "--") {
-      rest.push(...left.splice(0));
+      rest.push(...remaining.splice(0));
       continue;
     }
     if (!word.startsWith("-") || word === "-") {
@@ -38,7 +38,7 @@ export function readFlags<T extends Defaults>(
     if (!Object.hasOwn(defaults, name))
       throw new FlagError(unsimulatedOrUnknown(`flag ${isLong ? `--${name}` : word.slice(0, 2)}`));
     const kind = typeof defaults[name];
-    const text = attached ?? (kind === "boolean" ? "true" : left.shift());
+    const text = attached ?? (kind === "boolean" ? "true" : remaining.shift());
     if (text === undefined)
       throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${word[1]}' in ${word}`}`);
     let value: string | number | boolean | undefined;

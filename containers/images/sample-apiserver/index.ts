@@ -37,8 +37,8 @@ const success = (details: object): object => ({
   details,
 });
 
-const versionsOf = Object.keys(VERSIONS).map((version) => ({ groupVersion: `${GROUP}/${version}`, version }));
-const group = { name: GROUP, versions: versionsOf, preferredVersion: versionsOf[0] };
+const groupVersions = Object.keys(VERSIONS).map((version) => ({ groupVersion: `${GROUP}/${version}`, version }));
+const group = { name: GROUP, versions: groupVersions, preferredVersion: groupVersions[0] };
 
 function discovery(path: string): WebResponse | undefined {
   if (path === "/apis") return json({ kind: "APIGroupList", apiVersion: "v1", groups: [group] });
@@ -64,7 +64,7 @@ const COLUMNS = [
 ];
 
 /** Source: apiserver pkg/registry/rest defaultTableConvertor. */
-const tableOf = (metadata: object, objects: readonly ApiObject[]): object => ({
+const toTable = (metadata: object, objects: readonly ApiObject[]): object => ({
   kind: "Table",
   apiVersion: "meta.k8s.io/v1",
   metadata,
@@ -97,13 +97,13 @@ function handleResourceRequest(
       );
     return json(
       isTable
-        ? tableOf({ resourceVersion }, items)
+        ? toTable({ resourceVersion }, items)
         : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items },
     );
   }
   if (method === "GET") {
     const found = objects.get(apiPath);
-    return json(isTable ? tableOf({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
+    return json(isTable ? toTable({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
   }
   if (method === "PUT") return json(objects.replace(apiPath, parseBody()));
   if (method === "DELETE")
@@ -117,7 +117,7 @@ function handleResourceRequest(
   return json(objects.patch(apiPath, parseBody()));
 }
 
-function answer(objects: SampleObjectStore, request: WebRequest): WebResponse {
+function handleRequest(objects: SampleObjectStore, request: WebRequest): WebResponse {
   const { path } = request;
   if (["/readyz", "/livez", "/healthz"].includes(path)) return createTextResponse("ok");
   const apiPath = parsePath(path);
@@ -153,7 +153,7 @@ const sampleApiServer: Program = async (process) => {
   const identity = await loadTlsIdentity(process, flags, "run.go:72");
   if (!identity) return FATAL;
   const objects = new SampleObjectStore(() => process.now());
-  const respond: WebHandler = (request) => answer(objects, request);
+  const respond: WebHandler = (request) => handleRequest(objects, request);
   await log(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
   return serve(process, [[flags["secure-port"], respond, identity]]);
 };

@@ -147,13 +147,13 @@ function describeContents(bytes: Uint8Array): string {
 export const file: Program = async (process) => {
   const options = readOptions(process.args, "b,brief L,dereference");
   const { files } = process;
-  const kindOf = (path: string): string => {
+  const describeFile = (path: string): string => {
     const found = options.has("L") ? files.stat(path) : files.lstat(path);
     if (found.kind === "link") return `symbolic link to ${files.readLink(path)}`;
     return found.kind === "directory" ? "directory" : describeContents(files.read(path, 4096));
   };
-  const printStat = (path: string): Promise<void> =>
-    process.stdout.write(`${options.has("b") ? "" : `${path}: `}${kindOf(path)}\n`);
-  await forEachOperand(process, options.rest, printStat, (path, text) => `cannot open '${path}' (${text})`);
+  const printType = (path: string): Promise<void> =>
+    process.stdout.write(`${options.has("b") ? "" : `${path}: `}${describeFile(path)}\n`);
+  await forEachOperand(process, options.rest, printType, (path, text) => `cannot open '${path}' (${text})`);
   return 0;
 };

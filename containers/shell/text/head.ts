@@ -4,13 +4,13 @@ import { readOptions } from "../options.js";
 import { countLines, eachFile } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
-const END = 10;
+const NEWLINE = 10;
 
 /** The offset at the end of the first `lines` lines, or undefined if there are fewer. */
-function endOf(bytes: Uint8Array, lines: number): number | undefined {
+function findEndOfLines(bytes: Uint8Array, lines: number): number | undefined {
   let index = 0;
   for (let left = lines; left > 0; left--) {
-    index = bytes.indexOf(END, index) + 1;
+    index = bytes.indexOf(NEWLINE, index) + 1;
     if (index === 0) return undefined;
   }
   return index;
@@ -22,7 +22,7 @@ async function printFirst(process: Process, input: ProgramInput, amount: number,
   while (left > 0) {
     const bytes = await input.read();
     if (!bytes) return;
-    const end = inBytes ? (bytes.length >= left ? left : undefined) : endOf(bytes, left);
+    const end = inBytes ? (bytes.length >= left ? left : undefined) : findEndOfLines(bytes, left);
     if (end !== undefined) {
       input.unread(bytes.subarray(end));
       return process.stdout.write(bytes.subarray(0, end));
@@ -38,12 +38,12 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
   const kept: Uint8Array[] = [];
   const memory = new Allocation(process);
   let total = 0;
-  let isCut = false;
+  let lacksFinalNewline = false;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     memory.grow(bytes.length);
     kept.push(Uint8Array.from(bytes));
     total += size(bytes);
-    isCut = bytes[bytes.length - 1] !== END;
+    lacksFinalNewline = bytes[bytes.length - 1] !== NEWLINE;
     while (kept.length > 1 && total - size(kept[0]) > amount) {
       const oldest = kept.shift() as Uint8Array;
       total -= size(oldest);
@@ -54,22 +54,22 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
   memory.free();
   const rest = Buffer.concat(kept);
   // a last line without a newline counts too
-  const keep = inBytes ? rest.length - amount : total + (isCut ? 1 : 0) - amount;
-  if (keep > 0) await process.stdout.write(rest.subarray(0, inBytes ? keep : endOf(rest, keep)));
+  const keep = inBytes ? rest.length - amount : total + (lacksFinalNewline ? 1 : 0) - amount;
+  if (keep > 0) await process.stdout.write(rest.subarray(0, inBytes ? keep : findEndOfLines(rest, keep)));
 }
 
 export const head: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args), "n,lines: c,bytes: q,quiet,silent v,verbose");
   const inBytes = options.has("c");
   const text = options.value(inBytes ? "c" : "n") ?? "10";
-  const isRest = text.startsWith("-");
-  const amount = parseCount(isRest ? text.slice(1) : text);
+  const isAllButLast = text.startsWith("-");
+  const amount = parseCount(isAllButLast ? text.slice(1) : text);
   const hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
   let isFirst = true;
   return eachFile(process, options.rest, async (input, path) => {
     if (hasTitles)
       await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
     isFirst = false;
-    await (isRest ? printAllButLast : printFirst)(process, input, amount, inBytes);
+    await (isAllButLast ? printAllButLast : printFirst)(process, input, amount, inBytes);
   });
 };

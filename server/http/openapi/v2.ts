@@ -1,6 +1,6 @@
 import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
 import type { Schemas } from "./schemas.js";
-import { infoOf } from "./v3.js";
+import { buildInfo } from "./v3.js";
 
 /** The order of keys matters, because the names of shared parameters contain a hash of them. */
 function buildParameter(param: Param): OpenApiDocument {
@@ -114,7 +114,7 @@ export function documentV2(routes: readonly OpenApiOperation[], schemas: Schemas
   );
   return {
     swagger: "2.0",
-    info: infoOf(schemas),
+    info: buildInfo(schemas),
     paths,
     definitions: schemas.toDocument(),
     parameters: shared.toDocument(),

@@ -1,7 +1,7 @@
 import { buildPaths, type OpenApiDocument, type OpenApiOperation, operationId, type Param } from "./model.js";
 import type { Schemas } from "./schemas.js";
 
-export const infoOf = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
+export const buildInfo = ({ release }: Schemas): OpenApiDocument => ({ title: "Kubernetes", version: release.version });
 const CUSTOM_INFO: OpenApiDocument = { title: "Kubernetes CRD Swagger", version: "v0.1.0" };
 const SECURITY: OpenApiDocument = {
   BearerToken: { type: "apiKey", description: "Bearer Token authentication", name: "authorization", in: "header" },
@@ -10,7 +10,7 @@ const SECURITY: OpenApiDocument = {
 const content = (types: readonly string[], schema: OpenApiDocument): OpenApiDocument =>
   Object.fromEntries([...types].sort().map((type) => [type, { schema }]));
 
-function parameter(param: Param): OpenApiDocument {
+function buildParameter(param: Param): OpenApiDocument {
   return {
     name: param.name,
     in: param.in,
@@ -20,7 +20,7 @@ function parameter(param: Param): OpenApiDocument {
   };
 }
 
-function operation(route: OpenApiOperation, ownParams: readonly Param[], schemas: Schemas): OpenApiDocument {
+function buildOperation(route: OpenApiOperation, ownParams: readonly Param[], schemas: Schemas): OpenApiDocument {
   const { id, tag } = operationId(route);
   const responses: OpenApiDocument = {};
   for (const { code, description, payload } of route.responses)
@@ -30,7 +30,7 @@ function operation(route: OpenApiOperation, ownParams: readonly Param[], schemas
     tags: [tag],
     description: route.description,
     operationId: id,
-    ...(ownParams.length ? { parameters: ownParams.map(parameter) } : {}),
+    ...(ownParams.length ? { parameters: ownParams.map(buildParameter) } : {}),
     ...(route.body
       ? {
           requestBody: {
@@ -58,11 +58,11 @@ function operation(route: OpenApiOperation, ownParams: readonly Param[], schemas
  * section. Source: kube-openapi pkg/builder3.
  */
 export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
-  const paths = buildPaths(routes, (route, own) => operation(route, own, schemas), parameter);
+  const paths = buildPaths(routes, (route, ownParams) => buildOperation(route, ownParams, schemas), buildParameter);
   const definitions = schemas.toDocument();
   return {
     openapi: "3.0.0",
-    info: custom ? CUSTOM_INFO : infoOf(schemas),
+    info: custom ? CUSTOM_INFO : buildInfo(schemas),
     paths,
     components: {
       ...(Object.keys(definitions).length ? { schemas: definitions } : {}),

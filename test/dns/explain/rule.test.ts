@@ -24,7 +24,7 @@ const zone = put(
 function why(text: string, more: Partial<DnsAnswer> = {}): string {
   const asked = question(text);
   const found = { ...answer(asked, zone), by: "kubernetes", ...more };
-  const { rule, place } = explain(asked.labels.join("."), asked.type, found, zone, "cluster.local");
+  const { rule, target: place } = explain(asked.labels.join("."), asked.type, found, zone, "cluster.local");
   return `${rule}${place ? ` [${place.namespace}/${place.service}${place.endpoint ? ` ${place.endpoint}` : ""}]` : ""}`;
 }
 

@@ -88,7 +88,7 @@ it("is dropped from the history after the longest sync period", () => {
   const history = new ConfigHistory(() => now);
   const asOf = (name: string, time: number) => history.asOf("Secret", "default", name, time, undefined);
   const change = (name: string, color: string): void =>
-    history.changed("Secret", { metadata: { namespace: "default", name } }, map(color));
+    history.recordChange("Secret", { metadata: { namespace: "default", name } }, map(color));
   change("a", "red");
   now = 1000;
   change("b", "blue");

@@ -20,7 +20,7 @@ export interface CompletionRule {
 
 const quoted = (word: string): string => (/^[\w./:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-async function list(shell: Shell, names: readonly string[]): Promise<number> {
+async function printRules(shell: Shell, names: readonly string[]): Promise<number> {
   let status = 0;
   for (const name of names.length > 0 ? names : shell.completions.keys()) {
     const rule = shell.completions.get(name);
@@ -37,7 +37,7 @@ async function list(shell: Shell, names: readonly string[]): Promise<number> {
 export const complete: ShellBuiltin = (shell, args) => {
   const options = readOptions(args, "abcdefgjksuvprDEIo:A:G:W:F:C:X:P:S:");
   const names = options.rest;
-  if (options.has("p") || args.length === 1) return list(shell, names);
+  if (options.has("p") || args.length === 1) return printRules(shell, names);
   if (options.has("r")) {
     if (names.length === 0) shell.completions.clear();
     for (const name of names) shell.completions.delete(name);
@@ -46,17 +46,17 @@ export const complete: ShellBuiltin = (shell, args) => {
   const [, cobra] = /^__start_(.+)$/.exec(options.value("F") ?? "") ?? [];
   const program = options.value("C");
   const words = options.value("W")?.split(/\s+/);
-  const more = [...options.values("o"), ...options.values("A")];
+  const optionWords = [...options.values("o"), ...options.values("A")];
   const rule: CompletionRule = {
     ...(cobra === undefined ? {} : { cobra }),
     ...(program === undefined ? {} : { program }),
     ...(words ? { words } : {}),
     hasFiles:
       options.has("f") ||
-      more.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
+      optionWords.some((word) => /^(?:default|bashdefault|file)$/.test(word)) ||
       (options.has("F") && cobra === undefined),
-    hasFolders: options.has("d") || more.some((word) => /^(?:dirnames|directory)$/.test(word)),
-    isOpen: more.includes("nospace"),
+    hasFolders: options.has("d") || optionWords.some((word) => /^(?:dirnames|directory)$/.test(word)),
+    isOpen: optionWords.includes("nospace"),
     text: args
       .slice(1, args.length - names.length)
       .map((word) => `${quoted(word)} `)

@@ -74,36 +74,42 @@ export function formatPrintf(
       appendLiteral(format.slice(from, match.index));
       from = match.index + match[0].length;
       if (isStopped) break;
-      const [all, date, dateFormat = "", flags = "", width, precision, letter] = match;
-      if (all === "%%") text += "%";
+      const [directive, date, dateFormat = "", flags = "", width, precision, letter] = match;
+      if (directive === "%%") text += "%";
       else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, remainingArgs.shift(), process);
       else if (letter === undefined || (letter === "q" && dialect !== "bash")) {
         const rest = format.slice(match.index);
-        const char = rest[all.length - (letter ? 1 : 0)];
+        const char = rest[directive.length - (letter ? 1 : 0)];
         errors.push(
           char === undefined
             ? ["missing format character", "%: invalid format", "`%': missing format character"]
             : [
-                `${all}${letter ? "" : char}: invalid directive`,
-                `%${rest.slice(all.length - (letter ? 1 : 0))}: invalid format`,
+                `${directive}${letter ? "" : char}: invalid directive`,
+                `%${rest.slice(directive.length - (letter ? 1 : 0))}: invalid format`,
                 `\`${char}': invalid format character`,
               ],
         );
         status = dialect === "dash" ? 2 : 1;
         isStopped = true;
       } else {
-        const size = (field: string | undefined): number | undefined =>
+        const resolveSize = (field: string | undefined): number | undefined =>
           field === undefined
             ? undefined
             : Math.min(MAX_WIDTH, field === "*" ? Number(remainingArgs.shift()) || 0 : Number(field) || 0);
-        const wide = size(width);
-        const exact = size(precision);
+        const fieldWidth = resolveSize(width);
+        const fieldPrecision = resolveSize(precision);
         const value = remainingArgs.shift();
         if (letter === "b") {
           const result = expandEscapes(value ?? "", "echo", dialect);
-          text += padded(result.text, flags, wide);
+          text += padded(result.text, flags, fieldWidth);
           isStopped ||= result.isStopped;
-        } else text += formatDirective({ letter, flags, width: wide, precision: exact }, value, errors, dialect);
+        } else
+          text += formatDirective(
+            { letter, flags, width: fieldWidth, precision: fieldPrecision },
+            value,
+            errors,
+            dialect,
+          );
       }
       if (isStopped) break;
     }
@@ -145,8 +151,11 @@ function formatDirective(
   if (letter === "c") return padded((value ?? "").slice(0, 1), flags, width);
   if (letter === "q") return padded(shellQuote(value ?? ""), flags, width);
   const number = "diouxX".includes(letter) ? parseIntegerArg(value, errors, dialect) : parseFloatArg(value, errors);
-  const exact = precision === undefined || precision < 0 ? "" : `.${precision}`;
-  return formatNumber(`%${flags}${(width ?? 0) < 0 ? "-" : ""}${Math.abs(width ?? 0) || ""}${exact}${letter}`, number);
+  const precisionSpec = precision === undefined || precision < 0 ? "" : `.${precision}`;
+  return formatNumber(
+    `%${flags}${(width ?? 0) < 0 ? "-" : ""}${Math.abs(width ?? 0) || ""}${precisionSpec}${letter}`,
+    number,
+  );
 }
 
 function parseFloatArg(text: string | undefined, errors: PerDialect<string>[]): number {

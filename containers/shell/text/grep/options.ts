@@ -60,9 +60,9 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
   const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));
   const options = readOptions(args, `${OPTIONS} ${isGnu(process.files) ? "P,perl-regexp" : ""}`);
   const { lines: sources, words: paths } = await readProgram(process, options, "no pattern");
-  const isPlain = options.has("F") || name === "fgrep";
+  const isFixedString = options.has("F") || name === "fgrep";
   const syntax = {
-    extended: isPlain || options.has("P") || options.has("E") || name === "egrep",
+    extended: isFixedString || options.has("P") || options.has("E") || name === "egrep",
     ignoreCase: options.has("i") || options.has("y"),
     whole: options.has("x") ? ("text" as const) : options.has("w") ? ("word" as const) : undefined,
   };
@@ -72,7 +72,9 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
     options.values(name).map(glob),
   );
   return {
-    patterns: lines.map((line) => new Regex(isPlain ? line.replace(/[\\.[\](){}*+?^$|]/g, "\\$&") : line, syntax)),
+    patterns: lines.map(
+      (line) => new Regex(isFixedString ? line.replace(/[\\.[\](){}*+?^$|]/g, "\\$&") : line, syntax),
+    ),
     paths,
     has: options.has,
     before: context("B"),
@@ -83,7 +85,8 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
     ),
     max: options.has("m") ? parseCount(options.value("m") as string) : Number.POSITIVE_INFINITY,
     includesFile: (file) =>
-      (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
-    entersFolder: (folder) => !excludedDirs.some((fits) => fits(folder)),
+      (included.length === 0 || included.some((matches) => matches(file))) &&
+      !excluded.some((matches) => matches(file)),
+    entersFolder: (folder) => !excludedDirs.some((matches) => matches(folder)),
   };
 }

@@ -16,7 +16,7 @@ export function describeValue(value: JqJson): string {
   return `${typeOf(value)} (${text.length > 11 ? `${text.slice(0, 10)}...` : text})`;
 }
 
-const REFUSED: Readonly<Record<string, string>> = {
+const OPERATION_VERBS: Readonly<Record<string, string>> = {
   "+": "added",
   "-": "subtracted",
   "*": "multiplied",
@@ -24,16 +24,16 @@ const REFUSED: Readonly<Record<string, string>> = {
   "%": "divided",
 };
 
-function merged(left: JsonObject, right: JsonObject): JsonObject {
+function deepMerge(left: JsonObject, right: JsonObject): JsonObject {
   const result = new Map(left);
   for (const [key, value] of right) {
     const before = result.get(key);
-    result.set(key, before !== undefined && isObject(before) && isObject(value) ? merged(before, value) : value);
+    result.set(key, before !== undefined && isObject(before) && isObject(value) ? deepMerge(before, value) : value);
   }
   return result;
 }
 
-function repeated(text: string, times: number): JqJson {
+function repeatString(text: string, times: number): JqJson {
   if (times <= 0) return null;
   const count = times < 1 ? 1 : Math.floor(times);
   if (text.length * count > MAX_VALUE_LENGTH) throw new JqError("Repeat string result too long");
@@ -61,15 +61,15 @@ export function calculate(operator: string, left: JqJson, right: JqJson): JqJson
     if (isObject(left) && isObject(right)) return new Map([...left, ...right]);
   }
   if (operator === "-" && isArray(left) && isArray(right))
-    return left.filter((item) => !right.some((gone) => compare(item, gone) === 0));
+    return left.filter((item) => !right.some((removed) => compare(item, removed) === 0));
   if (operator === "*") {
-    if (isObject(left) && isObject(right)) return merged(left, right);
-    if (typeof left === "string" && typeof right === "number") return repeated(left, right);
-    if (typeof left === "number" && typeof right === "string") return repeated(right, left);
+    if (isObject(left) && isObject(right)) return deepMerge(left, right);
+    if (typeof left === "string" && typeof right === "number") return repeatString(left, right);
+    if (typeof left === "number" && typeof right === "string") return repeatString(right, left);
   }
   if (operator === "/" && typeof left === "string" && typeof right === "string")
     return left === "" ? [] : left.split(right);
-  throw new JqError(`${describeValue(left)} and ${describeValue(right)} cannot be ${REFUSED[operator]}`);
+  throw new JqError(`${describeValue(left)} and ${describeValue(right)} cannot be ${OPERATION_VERBS[operator]}`);
 }
 
 export const isTrue = (value: JqJson): boolean => value !== null && value !== false;

@@ -11,19 +11,24 @@ import { createSortValueGetter, extractKey, readKey, type SortValue } from "./co
 type LineComparison = (left: number, right: number) => number;
 
 /** How many lines are sorted before yielding to the event loop. */
-const RUN = 8192;
+const RUN_LENGTH = 8192;
 
 /** A merge sort that yields to the event loop between runs. */
 async function mergeSort(process: Process, count: number, compare: LineComparison): Promise<Uint32Array> {
   let from = Uint32Array.from({ length: count }, (_, i) => i);
-  for (let index = 0; index < count; index += RUN) {
-    from.subarray(index, index + RUN).sort(compare);
+  for (let index = 0; index < count; index += RUN_LENGTH) {
+    from.subarray(index, index + RUN_LENGTH).sort(compare);
     await process.turn();
   }
   let to = new Uint32Array(count);
-  for (let run = RUN; run < count; run *= 2) {
-    for (let at = 0; at < count; at += 2 * run)
-      await merge(process, [from, to], [at, Math.min(at + run, count), Math.min(at + 2 * run, count)], compare);
+  for (let run = RUN_LENGTH; run < count; run *= 2) {
+    for (let start = 0; start < count; start += 2 * run)
+      await merge(
+        process,
+        [from, to],
+        [start, Math.min(start + run, count), Math.min(start + 2 * run, count)],
+        compare,
+      );
     [from, to] = [to, from];
   }
   return from;
@@ -40,7 +45,7 @@ async function merge(
   let j = middle;
   for (let index = start; index < end; index++) {
     to[index] = j >= end || (i < middle && compare(from[i], from[j]) <= 0) ? from[i++] : from[j++];
-    if (index % RUN === 0) await process.turn();
+    if (index % RUN_LENGTH === 0) await process.turn();
   }
 }
 
@@ -56,11 +61,11 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const separator = options.has("t") ? toBinaryString(options.value("t") as string).replace("\\0", "\0") : undefined;
   if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
   const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
-  const valuesBy = keyFlags.map(createSortValueGetter);
+  const valueGetters = keyFlags.map(createSortValueGetter);
   const lines: string[] = [];
   /** Precompute each line's sort value for every key. A plain whole-line key uses the lines directly. */
-  const values: SortValue[][] = keyFlags.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
-  const signs = keyFlags.map((way) => (way.includes("r") ? -1 : 1));
+  const values: SortValue[][] = keyFlags.map((letters, i) => (keys[i] || /[^r]/.test(letters) ? [] : lines));
+  const signs = keyFlags.map((letters) => (letters.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {
     for (let i = 0; i < signs.length; i++) {
       const a = values[i][left];
@@ -78,12 +83,12 @@ export const sort: Program = withErrorExitCode(2, async (process) => {
   const end = options.has("z") ? "\0" : "\n";
   const code = await eachFile(process, options.rest, async (input) => {
     const added = await allLines(process, input, end);
-    process.allocate(added.length * values.filter((all) => all !== lines).length * STRING_OVERHEAD);
+    process.allocate(added.length * values.filter((keyValues) => keyValues !== lines).length * STRING_OVERHEAD);
     for (const line of added) {
       lines.push(line);
-      for (const [i, all] of values.entries())
-        if (all !== lines) all.push(valuesBy[i](keys[i] ? extractKey(line, keys[i], separator) : line));
-      if (lines.length % RUN === 0) await process.turn();
+      for (const [i, keyValues] of values.entries())
+        if (keyValues !== lines) keyValues.push(valueGetters[i](keys[i] ? extractKey(line, keys[i], separator) : line));
+      if (lines.length % RUN_LENGTH === 0) await process.turn();
     }
   });
   if (code !== 0) return 2;

@@ -37,9 +37,9 @@ const isHostname: FormatCheck = (text) =>
 /** An RFC 5322 atom character: anything but spaces, control characters and specials. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
 const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\\x1f\\x7f])+"';
-const SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
+const ADDR_SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
 const COMMENT = "[ \\t]*(?:\\([^()\\\\]*\\)[ \\t]*)*";
-const ADDRESS = new RegExp(`^(?:${SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${SPEC}>${COMMENT})$`);
+const ADDRESS = new RegExp(`^(?:${ADDR_SPEC}${COMMENT}|(?:[ \\t.]|${ATOM}|${QUOTED})*<${ADDR_SPEC}>${COMMENT})$`);
 
 /** Source: net/mail ParseAddress, without groups. */
 function isEmail(text: string): boolean {
@@ -49,7 +49,7 @@ function isEmail(text: string): boolean {
 }
 
 /** Units as Scala writes them; names that end in `.*` may have any ending. */
-const UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
+const DURATION_UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
 
 function isDuration(text: string): boolean {
   try {
@@ -62,7 +62,7 @@ function isDuration(text: string): boolean {
   for (const [, count, unit] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]*)/g)) {
     if (!unit) continue;
     if (Number(count) >= 2 ** 63) return false;
-    found ||= UNIT.test(unit.toLowerCase());
+    found ||= DURATION_UNIT.test(unit.toLowerCase());
   }
   return found;
 }
@@ -85,14 +85,15 @@ const digitsOf = (text: string): number[] => [...text].map(Number);
 function isISBN10(text: string): boolean {
   const digits = text.replace(/[\t\n\f\r -]+/g, "");
   if (!/^\d{9}[\dX]$/.test(digits)) return false;
-  const sum = [...digits].reduce((all, char, i) => all + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
+  const sum = [...digits].reduce((total, char, i) => total + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
   return sum % 11 === 0;
 }
 
 function isISBN13(text: string): boolean {
   const digits = text.replace(/[\t\n\f\r -]+/g, "");
   return (
-    /^\d{13}$/.test(digits) && digitsOf(digits).reduce((all, digit, i) => all + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
+    /^\d{13}$/.test(digits) &&
+    digitsOf(digits).reduce((total, digit, i) => total + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
   );
 }
 

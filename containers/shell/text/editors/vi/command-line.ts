@@ -3,7 +3,7 @@ import { notSimulatedMessage } from "../../../../kernel/unsimulated.js";
 import { regexSearch } from "../find.js";
 import { readAddresses, type ViAddresses } from "./address.js";
 import { insertFile, openFile, writeFile } from "./disk.js";
-import { cut, joinLines, linesOf, put, shift, yank } from "./operators.js";
+import { cut, joinLines, linewiseRange, put, shift, yank } from "./operators.js";
 import { readLine, viRegex } from "./search.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 import { setOption } from "./settings.js";
@@ -44,7 +44,7 @@ function edit(vi: ViSession, { text, isForced }: ExCommand): void {
 function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean): void {
   const { first: to = vi.cursor.line } = text === "0" ? { first: -1 } : readAddresses(vi, text);
   if (isMoved && to >= first && to < last) throw new ViError("E134: Cannot move a range of lines into itself");
-  const range = linesOf(vi, first, last);
+  const range = linewiseRange(vi, first, last);
   const kept = vi.buffer.text(range.from, range.to);
   const position = to < 0 ? { line: 0, column: 0 } : { line: to, column: vi.lines[to].length };
   const count = last - first + 1;
@@ -53,7 +53,7 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
   insert();
   if (isMoved) {
     const moved = to < first ? count : 0;
-    cut(vi, linesOf(vi, first + moved, last + moved), undefined);
+    cut(vi, linewiseRange(vi, first + moved, last + moved), undefined);
     if (old) vi.registers.set('"', old);
   }
   vi.cursor = vi.firstNonBlank(isMoved && to >= last ? to : to + count);
@@ -75,7 +75,7 @@ function* runGlobal(
   const name = command.trim();
   const rest = command.trim().slice(1);
   if (/^d(?:elete)?$/.test(name)) {
-    const range = linesOf(vi, from, to);
+    const range = linewiseRange(vi, from, to);
     const deletedLines = new Set(found);
     const kept = vi.lines.slice(from, to + 1).filter((_, i) => !deletedLines.has(from + i));
     if (kept.length === 0) cut(vi, range, undefined);
@@ -88,7 +88,7 @@ function* runGlobal(
 }
 
 function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExCommand): void {
-  const range = hasLines ? linesOf(vi, first, last) : linesOf(vi, 0, vi.lines.length - 1);
+  const range = hasLines ? linewiseRange(vi, first, last) : linewiseRange(vi, 0, vi.lines.length - 1);
   const sorted = vi.lines.slice(range.from.line, range.to.line + 1).sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
   const kept = text.includes("u") ? [...new Set(sorted)] : sorted;
   vi.buffer.replace(range.from, range.to, (isForced ? kept.reverse() : kept).join("\n"));
@@ -138,8 +138,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   ],
   [/^g(?:lobal)?$/, (vi, command) => runGlobal(vi, command, false)],
   [/^v(?:global)?$/, (vi, command) => runGlobal(vi, command, true)],
-  [/^(?:d|delete)$/, (vi, { first, last }) => cut(vi, linesOf(vi, first, last), undefined)],
-  [/^(?:y|yank)$/, (vi, { first, last }) => yank(vi, linesOf(vi, first, last), undefined)],
+  [/^(?:d|delete)$/, (vi, { first, last }) => cut(vi, linewiseRange(vi, first, last), undefined)],
+  [/^(?:y|yank)$/, (vi, { first, last }) => yank(vi, linewiseRange(vi, first, last), undefined)],
   [/^(?:pu|put)$/, (vi, { isForced }) => void put(vi, 1, isForced, undefined)],
   [
     /^(?:j|join)$/,
@@ -151,8 +151,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^(?:m|move)$/, (vi, command) => copy(vi, command, true)],
   [/^(?:t|co|copy)$/, (vi, command) => copy(vi, command, false)],
   [/^sor(?:t)?$/, sortLines],
-  [/^>+$/, (vi, { first, last }) => shift(vi, linesOf(vi, first, last), 1)],
-  [/^<+$/, (vi, { first, last }) => shift(vi, linesOf(vi, first, last), -1)],
+  [/^>+$/, (vi, { first, last }) => shift(vi, linewiseRange(vi, first, last), 1)],
+  [/^<+$/, (vi, { first, last }) => shift(vi, linewiseRange(vi, first, last), -1)],
   [/^u(?:ndo)?$/, (vi) => void vi.buffer.undo()],
   [/^red(?:o)?$/, (vi) => void vi.buffer.redo()],
   [/^(?:f|file)$/, (vi) => setMessage(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],

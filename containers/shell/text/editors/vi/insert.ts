@@ -3,7 +3,7 @@ import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buf
 import { nextCharIndex, previousCharIndex, toScreenColumn } from "../characters.js";
 import { backward, forward } from "../moves.js";
 import { wordBack } from "./boundaries.js";
-import { linesOf, shift } from "./operators.js";
+import { linewiseRange, shift } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 import { tabOf } from "./settings.js";
 
@@ -70,7 +70,7 @@ const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
 function indent(vi: ViSession, direction: number): void {
   const { line, column } = vi.cursor;
   const charsAfterCursor = vi.line.length - column;
-  shift(vi, linesOf(vi, line, line), direction);
+  shift(vi, linewiseRange(vi, line, line), direction);
   vi.cursor = { line, column: vi.lines[line].length - charsAfterCursor };
 }
 

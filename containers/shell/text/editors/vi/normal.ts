@@ -7,7 +7,7 @@ import { indentOf, insertText, overwrite } from "./insert.js";
 import { readMotion } from "./motions.js";
 import { objectAt } from "./objects.js";
 import { operate } from "./operate.js";
-import { joinLines, linesOf, put, rangeOf, recase, type ViRange } from "./operators.js";
+import { joinLines, linewiseRange, motionRange, put, recase, type ViRange } from "./operators.js";
 import { scrollBy, scrollTo } from "./scroll.js";
 import type { ViSession, ViSteps } from "./session.js";
 import { selectText } from "./visual.js";
@@ -37,7 +37,7 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
     const isLast = from.line + 1 === vi.lines.length;
     return isLast && (totalCount ?? 1) > 1
       ? undefined
-      : { range: linesOf(vi, from.line, from.line + (totalCount ?? 1) - 1), start: from };
+      : { range: linewiseRange(vi, from.line, from.line + (totalCount ?? 1) - 1), start: from };
   }
   if (next.key === "i" || next.key === "a") {
     const range = objectAt(vi, next.key === "a", (yield).name);
@@ -47,7 +47,7 @@ function* readOperand(vi: ViSession, key: string, count: number | undefined): Vi
   // `cw` changes only the word, without the space behind it
   const stopsAtWordEnd = key === "c" && isWord && /\S/.test(vi.line[from.column] ?? "");
   const motion = yield* readMotion(vi, stopsAtWordEnd ? endKey(vi, next.key, totalCount) : next.key, totalCount);
-  return motion && { range: rangeOf(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
+  return motion && { range: motionRange(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
 }
 
 /** On a word's last character, `cw` changes only that character, whereas `e` would move to the next word. */
@@ -73,13 +73,13 @@ const shorthand = (key: string, motion: string): CommandRun =>
   function* (vi, { count, register }) {
     const { cursor } = vi;
     if (motion === key)
-      return yield* operate(vi, key, linesOf(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
+      return yield* operate(vi, key, linewiseRange(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
     const movement = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
     if (!movement && (key !== "c" || vi.line !== "")) return false;
     return yield* operate(
       vi,
       key,
-      movement ? rangeOf(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false },
+      movement ? motionRange(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false },
       register,
     );
   };

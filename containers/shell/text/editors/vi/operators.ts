@@ -12,15 +12,15 @@ export interface ViRange {
   readonly isLinewise: boolean;
 }
 
-export const linesOf = ({ lines }: ViSession, first: number, last: number): ViRange => {
+export const linewiseRange = ({ lines }: ViSession, first: number, last: number): ViRange => {
   const end = Math.min(last, lines.length - 1);
   return { from: { line: first, column: 0 }, to: { line: end, column: lines[end].length }, isLinewise: true };
 };
 
 /** The range that a motion covers. `isWord` is set for `w`, which excludes the line break. */
-export function rangeOf(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
+export function motionRange(vi: ViSession, position: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(position, to);
-  if (kind === "lines") return linesOf(vi, from.line, end.line);
+  if (kind === "lines") return linewiseRange(vi, from.line, end.line);
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
   const before = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
@@ -29,7 +29,7 @@ export function rangeOf(vi: ViSession, position: TextPosition, { to, kind }: ViM
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
   // Source: vim's help, "exclusive-linewise"
   return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column))
-    ? linesOf(vi, from.line, before.line)
+    ? linewiseRange(vi, from.line, before.line)
     : { from, to: before, isLinewise: false };
 }
 
@@ -94,17 +94,17 @@ export function joinLines(vi: ViSession, first: number, count: number, hasSpaces
   const last = Math.min(first + count, vi.lines.length) - 1;
   const parts = [vi.lines[first]];
   let length = parts[0].length;
-  let place = 0;
+  let joinColumn = 0;
   for (let line = first + 1; line <= last; line++) {
     const rest = hasSpaces ? vi.lines[line].trimStart() : vi.lines[line];
     const before = parts[parts.length - 1];
     const space = !hasSpaces || rest === "" || rest.startsWith(")") || /[ \t]$/.test(before) || length === 0 ? "" : " ";
-    place = length;
+    joinColumn = length;
     parts.push(space + rest);
     length += space.length + rest.length;
   }
   vi.buffer.replace({ line: first, column: 0 }, { line: last, column: vi.lines[last].length }, parts.join(""));
-  vi.cursor = vi.clampToCharacter({ line: first, column: place });
+  vi.cursor = vi.clampToCharacter({ line: first, column: joinColumn });
   return true;
 }
 

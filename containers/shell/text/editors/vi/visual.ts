@@ -7,7 +7,7 @@ import { readCount } from "./count.js";
 import { readMotion } from "./motions.js";
 import { objectAt } from "./objects.js";
 import { operate } from "./operate.js";
-import { cut, joinLines, linesOf, type ViRange, yank } from "./operators.js";
+import { cut, joinLines, linewiseRange, type ViRange, yank } from "./operators.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
 /** The operator for each key in visual mode. Capital letters work linewise. */
@@ -38,7 +38,7 @@ export function selected(vi: ViSession): ViRange | undefined {
   const { anchor, cursor, lines, mode } = vi;
   if (!anchor) return undefined;
   const [from, end] = inOrder(anchor, cursor);
-  if (mode === "VISUAL LINE") return linesOf(vi, from.line, end.line);
+  if (mode === "VISUAL LINE") return linewiseRange(vi, from.line, end.line);
   const text = lines[end.line];
   const isPast = end.column >= text.length && end.line + 1 < lines.length;
   return {
@@ -98,7 +98,13 @@ function* applyToSelection(
   if (Object.hasOwn(OPERATORS, key)) {
     const isWhole = /^[DXYCSR<>]$/.test(key);
     leave();
-    return yield* operate(vi, OPERATORS[key], isWhole ? linesOf(vi, range.from.line, last) : range, register, count);
+    return yield* operate(
+      vi,
+      OPERATORS[key],
+      isWhole ? linewiseRange(vi, range.from.line, last) : range,
+      register,
+      count,
+    );
   }
   if (key === "J") {
     leave();
