@@ -74,7 +74,7 @@ function interpretTypeMeta(text: {
     throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
   let firstError: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
-    let field: string | undefined;
+    let field: "apiVersion" | "kind" | undefined;
     if (key.length === 4 && key.toLowerCase() === "kind") field = "kind";
     else if (key.length === 10 && key.toLowerCase() === "apiversion") field = "apiVersion";
     if (!field || value === null || value === undefined) continue;

@@ -80,7 +80,7 @@ function buildPool(
     if (published.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
     poolSlices = published.filter(({ spec }) => spec.pool.generation === pool.generation);
   }
-  let state: string;
+  let state: DevicePool["state"];
   if (poolSlices.length !== pool.resourceSliceCount) state = "incomplete";
   else if (isInvalid(nodeSlices, poolSlices)) state = "invalid";
   else state = "usable";
