@@ -1,7 +1,7 @@
 import type { Blocks, DnsRoute } from "./blocks.js";
 import type { ExchangeSeries, Metrics } from "./metrics.js";
 import { type DnsRequest, isBareError } from "./plugin.js";
-import { shuffled } from "./plugins/loadbalance/serve.js";
+import { shuffleSection } from "./plugins/loadbalance/serve.js";
 import { encodeResponse, parseQuery, type QueryMessage, type Transport } from "./wire/message.js";
 import { prepare, type ReusableAnswer, reuseAnswer } from "./wire/prepared.js";
 import { wantsSignatures } from "./wire/read.js";
@@ -152,7 +152,7 @@ function isCacheableQuery(query: Buffer): boolean {
 
 const shuffleAnswer = (answer: DnsAnswer, random: () => number): DnsAnswer => ({
   ...answer,
-  answers: shuffled(answer.answers, random),
-  authorities: shuffled(answer.authorities, random),
-  additionals: shuffled(answer.additionals, random),
+  answers: shuffleSection(answer.answers, random),
+  authorities: shuffleSection(answer.authorities, random),
+  additionals: shuffleSection(answer.additionals, random),
 });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import dns2 from "dns2";
 import type { DnsExchange } from "./exchange.js";
-import { framed, readFrames } from "./wire/frames.js";
+import { addLengthPrefix, readFrames } from "./wire/frames.js";
 
 export interface Listening {
   readonly port: number;
@@ -102,7 +102,7 @@ class TcpServer extends dns2.TCPServer {
 function write(socket: Socket, reply: Buffer | undefined): void {
   if (!reply || !socket.writable) return;
   // Apply backpressure: stop reading queries until the client has read its responses.
-  if (socket.write(framed(reply)) || socket.isPaused()) return;
+  if (socket.write(addLengthPrefix(reply)) || socket.isPaused()) return;
   socket.pause();
   socket.once("drain", () => socket.resume());
 }

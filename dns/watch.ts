@@ -22,7 +22,7 @@ interface ZoneFeed {
  */
 export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed {
   const cleanups: (() => void)[] = [];
-  const feed = <T extends ApiObject>(
+  const mirrorIntoZone = <T extends ApiObject>(
     resource: TypedResource<T>,
     put: (object: T) => void,
     remove: (object: T) => void,
@@ -35,15 +35,15 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
   return {
     begin() {
       if (zone.synced || isStopped) return;
-      feed(NAMESPACES, zone.putNamespace, zone.removeNamespace);
-      feed(SERVICES, zone.putService, zone.removeService);
-      feed(ENDPOINT_SLICES, zone.putEndpointSlice, zone.removeEndpointSlice);
+      mirrorIntoZone(NAMESPACES, zone.putNamespace, zone.removeNamespace);
+      mirrorIntoZone(SERVICES, zone.putService, zone.removeService);
+      mirrorIntoZone(ENDPOINT_SLICES, zone.putEndpointSlice, zone.removeEndpointSlice);
       zone.synced = true;
     },
     pods() {
       if (pods) return;
       pods = true;
-      feed(PODS, zone.putPod, zone.removePod);
+      mirrorIntoZone(PODS, zone.putPod, zone.removePod);
     },
     stop() {
       isStopped = true;

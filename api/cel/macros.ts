@@ -159,7 +159,7 @@ function twoQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansi
   };
 }
 
-function map({ offset, target, args }: MacroCall): MacroExpansion {
+function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
   const name = variable(args[0], "argument is not an identifier");
   if (isError(name)) return name;
   const builder = new Builder(offset);
@@ -248,13 +248,13 @@ function sortBy({ offset, target, args }: MacroCall): MacroExpansion {
     };
   const builder = new Builder(offset);
   const input = "@__sortBy_input__";
-  const keys = map({ offset, name: "map", target: builder.ident(input), args });
+  const keys = expandMap({ offset, name: "map", target: builder.ident(input), args });
   return keys === undefined || "error" in keys
     ? keys
     : builder.bind(input, expr, builder.method("@sortByAssociatedKeys", builder.ident(input), keys));
 }
 
-function bind({ offset, target, args }: MacroCall): MacroExpansion {
+function expandBind({ offset, target, args }: MacroCall): MacroExpansion {
   if (target?.kind !== "ident" || target.name !== "cel") return undefined;
   const [name, value, result] = args as [Expr, Expr, Expr];
   if (name.kind !== "ident")
@@ -268,8 +268,8 @@ export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpans
   ["all/2/true", oneQuantifier("all")],
   ["exists/2/true", oneQuantifier("exists")],
   ["exists_one/2/true", oneQuantifier("exists_one")],
-  ["map/2/true", map],
-  ["map/3/true", map],
+  ["map/2/true", expandMap],
+  ["map/3/true", expandMap],
   ["filter/2/true", filter],
   ["optMap/2/true", optionalMap(false)],
   ["optFlatMap/2/true", optionalMap(true)],
@@ -287,7 +287,7 @@ export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpans
 ]);
 
 /** `cel.bind`, which only some environments have. */
-export const BIND_MACRO: MacroSet = new Map([["bind/3/true", bind]]);
+export const BIND_MACRO: MacroSet = new Map([["bind/3/true", expandBind]]);
 
 /** Expands a call, or returns undefined if it matches no macro. */
 export const expandMacro = (macros: MacroSet, call: MacroCall): MacroExpansion =>

@@ -163,7 +163,7 @@ export abstract class PrimaryParser extends Recovery {
     this.sync(150, tokenSet(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
-    const element = (state: number): void => {
+    const parseElement = (state: number): void => {
       const [expr, isOptional] = this.optExpr(state, MORE);
       if (isOptional) optional.add(elements.length);
       elements.push(expr);
@@ -174,11 +174,11 @@ export abstract class PrimaryParser extends Recovery {
         149,
         tokenSet(",", "]"),
         () => {
-          element(194);
+          parseElement(194);
           this.sync(199, MORE);
           while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
             this.match(195, ",", OPT_EXPR);
-            element(196);
+            parseElement(196);
             this.sync(201, MORE);
           }
         },
@@ -216,7 +216,7 @@ export abstract class PrimaryParser extends Recovery {
     begin({ kind: "map", offset: open.offset, entries: [] });
     this.sync(158, tokenSet(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
-    const entry = (state: number): void => {
+    const parseEntry = (state: number): void => {
       const [key, optional] = this.optExpr(state, tokenSet(":"));
       this.match(state + 1, ":", EXPR);
       entries.push({ key, value: this.expr(state + 2, MORE), optional });
@@ -227,11 +227,11 @@ export abstract class PrimaryParser extends Recovery {
         157,
         tokenSet(",", "}"),
         () => {
-          entry(220);
+          parseEntry(220);
           this.sync(230, MORE);
           while (this.peek() === "," && OPT_EXPR.has(this.peek(2))) {
             this.match(223, ",", OPT_EXPR);
-            entry(224);
+            parseEntry(224);
             this.sync(232, MORE);
           }
         },
@@ -257,7 +257,7 @@ export abstract class PrimaryParser extends Recovery {
     this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
     const fields: FieldEntry[] = [];
     const start = this.token().offset;
-    const field = (state: number): void => {
+    const parseField = (state: number): void => {
       let optional = false;
       const key = this.rule<string | undefined>(
         "optField",
@@ -281,11 +281,11 @@ export abstract class PrimaryParser extends Recovery {
         176,
         tokenSet(",", "}"),
         () => {
-          field(202);
+          parseField(202);
           this.sync(212, MORE);
           while (this.peek() === "," && OPT_FIELD.has(this.peek(2))) {
             this.match(205, ",", OPT_FIELD);
-            field(206);
+            parseField(206);
             this.sync(214, MORE);
           }
         },

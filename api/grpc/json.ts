@@ -35,7 +35,7 @@ type GrpcErrorStatus = Pick<StatusObject, "code" | "details">;
 const isStream = (response: GrpcJson | AsyncIterable<GrpcJson>): response is AsyncIterable<GrpcJson> =>
   typeof response === "object" && response !== null && Symbol.asyncIterator in response;
 
-function callerOf(
+function describeCaller(
   call: Pick<ServerUnaryCall<Message, Message>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">,
 ): GrpcCaller {
   const controller = new AbortController();
@@ -58,17 +58,17 @@ export function jsonService(
   const handlers = descriptor.methods.map(
     ({ name, localName, input, output, methodKind }): [string, UntypedHandleCall] => {
       const run = methods[name];
-      const invoke = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) =>
-        run(toJson(input, call.request) as GrpcFields, callerOf(call));
+      const invoke = (call: Parameters<typeof describeCaller>[0] & { readonly request: Message }) =>
+        run(toJson(input, call.request) as GrpcFields, describeCaller(call));
       const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
-      const unary: handleUnaryCall<Message, Message> = (call, callback) =>
+      const handleUnary: handleUnaryCall<Message, Message> = (call, callback) =>
         void invoke(call)
           .then((response) => message(response as GrpcJson))
           .then(
             (response) => callback(null, response),
             (error: unknown) => callback(toStatus(error)),
           );
-      const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
+      const handleStreaming: handleServerStreamingCall<Message, Message> = async (call) => {
         try {
           const responses = await invoke(call);
           // Send the headers now, so that the client knows the stream has started.
@@ -81,7 +81,7 @@ export function jsonService(
           if (!call.cancelled) call.emit("error", toStatus(error));
         }
       };
-      return [localName, methodKind === "server_streaming" ? streaming : unary];
+      return [localName, methodKind === "server_streaming" ? handleStreaming : handleUnary];
     },
   );
   return { descriptor, handlers: Object.fromEntries(handlers) };

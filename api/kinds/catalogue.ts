@@ -4,7 +4,7 @@ import type { ApiObject } from "./object.js";
 import { DEFAULT_RELEASE, type Release } from "./releases/index.js";
 import { getBuiltInKinds } from "./releases/kinds.js";
 import type { TypedResource } from "./resources.js";
-import { compiled } from "./schema/schema.js";
+import { memoizePerSchema } from "./schema/schema.js";
 
 /** The kinds added and removed by one change. A modified kind appears in both lists, as different objects. */
 export interface KindChange {
@@ -21,10 +21,12 @@ const kindKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.ki
  */
 export class KindCatalogue {
   /** The initial catalogue of each release. It never changes, so that clusters can share its derived lists. */
-  static readonly #initial = compiled((release: Release) => new KindCatalogue(getBuiltInKinds(release), release));
+  static readonly #initial = memoizePerSchema(
+    (release: Release) => new KindCatalogue(getBuiltInKinds(release), release),
+  );
   /** Like `#initial`, with the built-in kinds that a cluster adds at startup. */
-  static readonly #extended = compiled((release: Release) =>
-    compiled((added: readonly Kind[]) => new KindCatalogue([...getBuiltInKinds(release), ...added], release)),
+  static readonly #extended = memoizePerSchema((release: Release) =>
+    memoizePerSchema((added: readonly Kind[]) => new KindCatalogue([...getBuiltInKinds(release), ...added], release)),
   );
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;

@@ -68,7 +68,7 @@ function parseTerm(selector: string, term: string): FieldTerm {
   throw new FieldSelectorError(`invalid selector: '${selector}'; can't understand '${term}'`);
 }
 
-function fieldSelectorOf(terms: readonly FieldTerm[]): FieldSelector {
+function createFieldSelector(terms: readonly FieldTerm[]): FieldSelector {
   return {
     terms,
     empty: terms.length === 0,
@@ -83,7 +83,7 @@ function fieldSelectorOf(terms: readonly FieldTerm[]): FieldSelector {
  * FieldSelectorError.
  */
 export const parseFieldSelector = (text: string): FieldSelector =>
-  fieldSelectorOf(
+  createFieldSelector(
     splitTerms(text)
       .sort()
       .filter((term) => term !== "")

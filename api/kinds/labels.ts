@@ -76,7 +76,7 @@ function requirementText(requirement: LabelRequirement): string {
   return `${requirement.key}${requirement.operator === "gt" ? ">" : requirement.operator === "lt" ? "<" : requirement.operator}${values}`;
 }
 
-function selectorOf(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
+function createSelector(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
   const sorted = [...requirements].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
   return {
     requirements: sorted,
@@ -87,8 +87,8 @@ function selectorOf(requirements: readonly LabelRequirement[], matchesNothing = 
   };
 }
 
-const EVERYTHING = selectorOf([]);
-const NOTHING = selectorOf([], true);
+const EVERYTHING = createSelector([]);
+const NOTHING = createSelector([], true);
 
 const keyError = (path: string, key: string): FieldError | undefined => {
   const errs = isQualifiedName(key);
@@ -301,14 +301,14 @@ class SelectorParser {
 
 /** Parses the `labelSelector` parameter. "" selects everything. Throws SelectorError with upstream's text. */
 export const parseLabelSelector = (text: string): Selector =>
-  text === "" ? EVERYTHING : selectorOf(new SelectorParser(text).parse());
+  text === "" ? EVERYTHING : createSelector(new SelectorParser(text).parse());
 
 /**
  * Returns a selector for exact matches, without validation: the `spec.selector` of a Service or a
  * ReplicationController. A missing or empty set selects everything.
  */
 export const selectorFromSet = (set: OptionalLabels): Selector =>
-  selectorOf(Object.entries(set ?? {}).map(([key, value]) => ({ key, operator: "=", values: [value] })));
+  createSelector(Object.entries(set ?? {}).map(([key, value]) => ({ key, operator: "=", values: [value] })));
 
 const OBJECT_OPERATORS: Readonly<Record<string, SelectorOperator>> = {
   In: "in",
@@ -331,7 +331,7 @@ export function labelSelectorAsSelector(selector: LabelSelector | null | undefin
     if (!operator) throw new SelectorError(`${quote(requirement.operator)} is not a valid label selector operator`);
     requirements.push(newRequirement(requirement.key, operator, requirement.values ?? []));
   }
-  return requirements.length === 0 ? EVERYTHING : selectorOf(requirements);
+  return requirements.length === 0 ? EVERYTHING : createSelector(requirements);
 }
 
 /** Whether labels match a LabelSelector; a malformed one matches nothing. */

@@ -20,7 +20,7 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
       edit(converted, toStored(old), ctx);
       overwriteObject(object, fromStored(converted));
     };
-  const view = (subresource: ViewSubresource): ViewSubresource => ({
+  const adaptSubresource = (subresource: ViewSubresource): ViewSubresource => ({
     name: subresource.name,
     verbs: subresource.verbs,
     prepareForUpdate: viaStoredVersion((object, old, ctx) => subresource.prepareForUpdate(object, old, ctx)),
@@ -60,8 +60,8 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
     warnings: warnings && ((object, old, release) => warnings(toStored(object), old && toStored(old), release)),
     generation:
       typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,
-    status: typeof status === "object" ? view(status) : status,
-    views: stored.views?.map(view),
+    status: typeof status === "object" ? adaptSubresource(status) : status,
+    views: stored.views?.map(adaptSubresource),
     selectable:
       selectable &&
       Object.fromEntries(

@@ -18,11 +18,11 @@ export const escaped = (text: string): string =>
 /** Serializes a value like Go's json.Marshal, or like MarshalIndent if `indent` is set. */
 export function goJson(value: unknown, indent?: string): string {
   const text = escaped(jsonText(value).text);
-  return indent === undefined ? text : indented(text, indent);
+  return indent === undefined ? text : indentJson(text, indent);
 }
 
 /** Source: encoding/json Indent. */
-export function indented(json: string, unit = "  "): string {
+export function indentJson(json: string, unit = "  "): string {
   const result: string[] = [];
   let depth = 0;
   let from = 0;

@@ -58,7 +58,7 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
   let leadingZeros = false;
-  const words = (half: string, last: boolean): number[] | undefined => {
+  const parseGroups = (half: string, last: boolean): number[] | undefined => {
     if (half === "") return [];
     const result: number[] = [];
     const groups = half.split(":");
@@ -79,8 +79,8 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
     }
     return result;
   };
-  const head = words(halves[0], halves.length === 1);
-  const tail = halves.length === 2 ? words(halves[1], true) : [];
+  const head = parseGroups(halves[0], halves.length === 1);
+  const tail = halves.length === 2 ? parseGroups(halves[1], true) : [];
   if (!head || !tail) return undefined;
   const missing = 8 - head.length - tail.length;
   if (halves.length === 1 ? missing !== 0 : missing < 1) return undefined;

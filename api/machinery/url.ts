@@ -63,7 +63,7 @@ function parseHost(scheme: string, host: string): string {
   return decode(host, true);
 }
 
-function scheme(text: string): [string, string] {
+function splitScheme(text: string): [string, string] {
   for (let i = 0; i < text.length; i++) {
     const char = text[i];
     if (/[A-Za-z]/.test(char)) continue;
@@ -87,7 +87,7 @@ function parse(text: string, forRequest: boolean): GoURL {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   if (/[\x00-\x1f\x7f]/.test(text)) throw new BadURL("net/url: invalid control character in URL");
   if (forRequest && text === "") throw new BadURL("empty url");
-  const [name, afterScheme] = scheme(text);
+  const [name, afterScheme] = splitScheme(text);
   const [path, query = ""] = cut(afterScheme, "?");
   let rest = path;
   const result = {

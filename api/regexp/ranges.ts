@@ -8,7 +8,7 @@ export type Ranges = readonly number[];
 export const MAX_RUNE = 0x10ffff;
 
 /** Sorts the ranges and merges overlaps. */
-export function normalized(ranges: Ranges): Ranges {
+export function normalizeRanges(ranges: Ranges): Ranges {
   if (ranges.length <= 2) return ranges;
   const pairs: [number, number][] = [];
   for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
@@ -23,7 +23,7 @@ export function normalized(ranges: Ranges): Ranges {
 }
 
 /** Returns the complement of a set. */
-export function negated(ranges: Ranges): Ranges {
+export function negateRanges(ranges: Ranges): Ranges {
   const result: number[] = [];
   let next = 0;
   for (let i = 0; i < ranges.length; i += 2) {
@@ -54,11 +54,11 @@ export const WORD = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 /** Perl character classes, such as `\d`. An uppercase letter negates the class. */
 export const PERL: Readonly<Record<string, Ranges>> = {
   d: DIGIT,
-  D: negated(DIGIT),
+  D: negateRanges(DIGIT),
   s: SPACE,
-  S: negated(SPACE),
+  S: negateRanges(SPACE),
   w: WORD,
-  W: negated(WORD),
+  W: negateRanges(WORD),
 };
 
 /** Classes with names such as `[:alpha:]`. */
@@ -112,7 +112,7 @@ const NON_ASCII_FOLDS: ReadonlyMap<number, number> = new Map([
   [0x73, 0x17f],
 ]);
 
-function foldsOf(rune: number): readonly number[] {
+function caseVariants(rune: number): readonly number[] {
   if (rune >= 0x80) {
     folds ??= readFolds();
     return folds.get(rune) ?? [];
@@ -130,9 +130,9 @@ export function withCaseVariants(ranges: Ranges): Ranges {
     const low = Math.max(ranges[i], FIRST_FOLDED);
     const high = Math.min(ranges[i + 1], LAST_FOLDED);
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
-    for (let rune = low; rune <= high; rune++) for (const other of foldsOf(rune)) result.push(other, other);
+    for (let rune = low; rune <= high; rune++) for (const other of caseVariants(rune)) result.push(other, other);
   }
-  return normalized(result);
+  return normalizeRanges(result);
 }
 
 const CATEGORIES =
@@ -175,7 +175,7 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
       result.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
     if (first === SELECTORS && !everywhere) break;
   }
-  return normalized(result);
+  return normalizeRanges(result);
 }
 
 /** Returns the characters of a category or a script, such as `L`, `Lu` or `Greek`, or undefined for an unknown name. */
@@ -183,7 +183,7 @@ export function unicodeClass(name: string): Ranges | undefined {
   const normalizedName = name.replace(/[_ -]/g, "").toLowerCase();
   if (normalizedName === "any") return [0, MAX_RUNE];
   if (normalizedName === "ascii") return [0, 0x7f];
-  if (normalizedName === "assigned") return negated(unicodeClass("Cn") as Ranges);
+  if (normalizedName === "assigned") return negateRanges(unicodeClass("Cn") as Ranges);
   if (!/^[a-z]+$/.test(normalizedName)) return undefined;
   if (!properties.has(normalizedName)) {
     const category = CATEGORY.get(normalizedName);

@@ -2,7 +2,16 @@
  * Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the
  * flags of regexp.Compile.
  */
-import { MAX_RUNE, negated, normalized, PERL, POSIX, type Ranges, unicodeClass, withCaseVariants } from "./ranges.js";
+import {
+  MAX_RUNE,
+  negateRanges,
+  normalizeRanges,
+  PERL,
+  POSIX,
+  type Ranges,
+  unicodeClass,
+  withCaseVariants,
+} from "./ranges.js";
 
 /** An assertion about a position between two characters. */
 export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word" | "notWord";
@@ -64,17 +73,17 @@ function maxRepeatCount(node: RegExpNode): number {
   return node.max === 0 ? 1 : Math.max(1, repeatCount) * maxRepeatCount(node.sub);
 }
 
-function sizeOf(node: RegExpNode): number {
+function programSize(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op === "repeat") {
-    const sub = sizeOf(node.sub);
+    const sub = programSize(node.sub);
     return node.max === Number.POSITIVE_INFINITY
       ? Math.max(1, node.min) * sub + 2
       : Math.max(1, node.max * (sub + 1) - node.min);
   }
   return Math.max(
     1,
-    node.subs.reduce((sum, sub) => sum + sizeOf(sub) + (node.op === "alternate" ? 1 : 0), 0),
+    node.subs.reduce((sum, sub) => sum + programSize(sub) + (node.op === "alternate" ? 1 : 0), 0),
   );
 }
 
@@ -152,7 +161,7 @@ class RegExpParser {
     }
     if (this.groups.length > 0) throw new RegExpError("missing closing )", text);
     const root = this.finishGroup(this.group);
-    if (sizeOf(root) > MAX_SIZE) throw new RegExpError("expression too large", text);
+    if (programSize(root) > MAX_SIZE) throw new RegExpError("expression too large", text);
     return root;
   }
 
@@ -285,7 +294,7 @@ class RegExpParser {
       const negative = letter < "a";
       const ranges = PERL[letter.toLowerCase()];
       const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-      return negative ? negated(foldedRanges) : foldedRanges;
+      return negative ? negateRanges(foldedRanges) : foldedRanges;
     }
     if (letter !== "p" && letter !== "P") return undefined;
     this.position += 2;
@@ -303,7 +312,7 @@ class RegExpParser {
     const ranges = unicodeClass(name.replace(/^\^/, ""));
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.position));
     const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-    return (letter === "P") !== name.startsWith("^") ? negated(foldedRanges) : foldedRanges;
+    return (letter === "P") !== name.startsWith("^") ? negateRanges(foldedRanges) : foldedRanges;
   }
 
   /** Reads one escaped character. */
@@ -373,8 +382,8 @@ class RegExpParser {
       for (const rune of this.flags.fold ? withCaseVariants([low, high]) : [low, high]) ranges.push(rune);
     }
     this.position++;
-    const merged = normalized(ranges);
-    return negative ? negated(merged) : merged;
+    const merged = normalizeRanges(ranges);
+    return negative ? negateRanges(merged) : merged;
   }
 
   private classRune(from: number): number {
@@ -391,7 +400,7 @@ class RegExpParser {
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.position, end + 2));
     this.position = end + 2;
     const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-    return name.startsWith("^") ? negated(foldedRanges) : foldedRanges;
+    return name.startsWith("^") ? negateRanges(foldedRanges) : foldedRanges;
   }
 }
 

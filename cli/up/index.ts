@@ -34,7 +34,7 @@ import { type Spinner, spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { readUpRequest } from "./request.js";
-import { buildStatus, downCommandLine, summary } from "./summary.js";
+import { buildStatus, downCommandLine, formatSummary } from "./summary.js";
 
 export function upCommand(): Command {
   const command = new Command("up")
@@ -205,7 +205,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
   status = buildStatus(cluster, plan, page, launcher?.log);
   if (!flags.memory || launcher) registerCluster(status);
   ready.fulfill();
-  const report = { status, summary: await summary(cluster, plan, status) };
+  const report = { status, summary: await formatSummary(cluster, plan, status) };
   if (!launcher) printReport(report, flags, progress, started);
   warn(...notices, ...anonymousAccessWarning(flags));
   warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));

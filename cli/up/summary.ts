@@ -46,7 +46,7 @@ export function buildStatus(
   };
 }
 
-export async function summary(
+export async function formatSummary(
   cluster: Cluster,
   plan: UpPlan,
   { page, log, droppedOptions }: ClusterStatus,

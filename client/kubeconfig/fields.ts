@@ -18,7 +18,7 @@ interface FieldReader<T> {
 }
 type FieldValue<R> = R extends FieldReader<infer T> ? T : never;
 
-function mismatch(value: unknown, { struct, path }: FieldLocation, goType: string): KubeconfigError {
+function typeMismatchError(value: unknown, { struct, path }: FieldLocation, goType: string): KubeconfigError {
   return new KubeconfigError(
     `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field ${struct}.${path} of type ${goType}`,
   );
@@ -28,7 +28,7 @@ const scalar = <T extends string | boolean>(goType: string, zero: T): FieldReade
   goType,
   read(value, location) {
     if (value === undefined || value === null) return zero;
-    if (typeof value !== typeof zero) throw mismatch(value, location, goType);
+    if (typeof value !== typeof zero) throw typeMismatchError(value, location, goType);
     return value as T;
   },
 });
@@ -49,7 +49,7 @@ const list = <T>(item: FieldReader<T>): FieldReader<readonly T[]> => ({
   goType: `[]${item.goType}`,
   read(value, location) {
     if (value === undefined || value === null) return [];
-    if (!Array.isArray(value)) throw mismatch(value, location, this.goType);
+    if (!Array.isArray(value)) throw typeMismatchError(value, location, this.goType);
     return value.map((element) => item.read(element, location));
   },
 });
@@ -61,7 +61,7 @@ const map = <T>(item: FieldReader<T>): FieldReader<Readonly<Record<string, T>>> 
   goType: `map[string]${item.goType}`,
   read(value, location) {
     if (value === undefined || value === null) return {};
-    if (!isMap(value)) throw mismatch(value, location, this.goType);
+    if (!isMap(value)) throw typeMismatchError(value, location, this.goType);
     return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, item.read(element, location)]));
   },
 });
@@ -72,7 +72,7 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
 ): FieldReader<{ readonly [K in keyof F]: FieldValue<F[K]> }> => ({
   goType: `v1.${name}`,
   read(value, location) {
-    if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, location, this.goType);
+    if (value !== undefined && value !== null && !isMap(value)) throw typeMismatchError(value, location, this.goType);
     const input = value ?? {};
     const fieldLocation = (field: string): FieldLocation => ({
       struct: name,

@@ -46,13 +46,13 @@ export async function connect(
     access,
     ask: (method, route, body, type = "application/json", accept = "application/json") =>
       requestJson(send, access, { method, route, body, type, accept }),
-    lines: (route) => lines(send, route),
+    lines: (route) => streamLines(send, route),
   };
 }
 
 type Send = RestTransport["request"];
 
-async function* lines(send: Send, route: string): AsyncGenerator<string> {
+async function* streamLines(send: Send, route: string): AsyncGenerator<string> {
   const { createInterface } = await import("node:readline");
   const response = await send("GET", route);
   const text = createInterface({ input: response });

@@ -47,18 +47,22 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     pause,
   };
   const informers = new Map<string, ReflectedInformer>();
-  const reflected = (ref: ResourceRef): ReflectedInformer => {
+  const getOrStartInformer = (ref: ResourceRef): ReflectedInformer => {
     const existing = informers.get(gvrKey(ref));
     if (existing) return existing;
     const selection = selections.find((candidate) => gvrKey(candidate.ref) === gvrKey(ref)) ?? { ref };
-    const informer = new ReflectedInformer(shared, selection, selection.beside && reflected(selection.beside.ref));
+    const informer = new ReflectedInformer(
+      shared,
+      selection,
+      selection.beside && getOrStartInformer(selection.beside.ref),
+    );
     informers.set(gvrKey(ref), informer);
     return informer;
   };
   return {
-    informer: <T extends ApiObject>(ref: ResourceRef) => reflected(ref).informer as unknown as Informer<T>,
+    informer: <T extends ApiObject>(ref: ResourceRef) => getOrStartInformer(ref).informer as unknown as Informer<T>,
     async ready(refs) {
-      await Promise.all(refs.map(reflected).map((informer) => informer.synced));
+      await Promise.all(refs.map(getOrStartInformer).map((informer) => informer.synced));
     },
     cached: (ref, namespace, name) => informers.get(gvrKey(ref))?.informer.get(namespace, name),
     cacheWriteResult: (ref, object) => informers.get(gvrKey(ref))?.cacheWriteResult(object),

@@ -22,7 +22,7 @@ export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user
   interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
 
 function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientInterceptor {
-  const audited = async <R>(
+  const runAudited = async <R>(
     { ref, user, agent }: ClientScope,
     { verb, namespace, name = "", subresource = "", body }: ClientCall,
     run: CallRunner<R>,
@@ -67,13 +67,13 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       return broadcaster.isEmpty;
     },
     async intercept(scope, call, run) {
-      if (!call.written) return audited(scope, call, run);
+      if (!call.written) return runAudited(scope, call, run);
       const annotations: Parameters<Annotate>[] = [];
       const done = run({ annotate: (...annotation) => annotations.push(annotation) });
       await done.catch(() => {});
       const body = call.written();
       if (body === undefined) return done;
-      return audited(scope, { ...call, body }, ({ annotate } = {}) => {
+      return runAudited(scope, { ...call, body }, ({ annotate } = {}) => {
         for (const annotation of annotations) annotate?.(...annotation);
         return done;
       });

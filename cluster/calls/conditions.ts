@@ -114,7 +114,7 @@ const checkDaemonSet = requireCurrentGeneration<DaemonSet>(({ spec, status = emp
   return firstFailure(updated, checkPodCount(status.numberAvailable, desired, "available"));
 });
 
-const replicas = (field: "readyReplicas" | "availableReplicas", state: string): WaitCheck =>
+const replicaCountCheck = (field: "readyReplicas" | "availableReplicas", state: string): WaitCheck =>
   requireCurrentGeneration<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
     checkPodCount(status?.[field], spec.replicas ?? 1, state),
   );
@@ -155,12 +155,15 @@ const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, Wa
     failed: checkPhase("Failed"),
   },
   Deployment: { ready: checkDeployment },
-  StatefulSet: { ready: checkStatefulSet, available: replicas("availableReplicas", "available") },
+  StatefulSet: { ready: checkStatefulSet, available: replicaCountCheck("availableReplicas", "available") },
   DaemonSet: { ready: checkDaemonSet, available: checkDaemonSet },
-  ReplicaSet: { ready: replicas("readyReplicas", "ready"), available: replicas("availableReplicas", "available") },
+  ReplicaSet: {
+    ready: replicaCountCheck("readyReplicas", "ready"),
+    available: replicaCountCheck("availableReplicas", "available"),
+  },
   ReplicationController: {
-    ready: replicas("readyReplicas", "ready"),
-    available: replicas("availableReplicas", "available"),
+    ready: replicaCountCheck("readyReplicas", "ready"),
+    available: replicaCountCheck("availableReplicas", "available"),
   },
   Job: { ready: checkJobComplete, complete: checkJobComplete, failed: jobFailed },
   PersistentVolumeClaim: { ready: checkPhase("Bound"), bound: checkPhase("Bound") },

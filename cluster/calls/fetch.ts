@@ -21,7 +21,7 @@ const BODY_HEADERS = ["content-encoding", "content-language", "content-length", 
 const ORIGIN_HEADERS = ["authorization", "cookie", "host"];
 
 /** Returns the request that follows a redirect. Source: the Fetch Standard, HTTP-redirect fetch. */
-function redirected(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
+function followRedirect(previous: OutgoingRequest, status: number, location: string): OutgoingRequest {
   const url = new URL(location, previous.url);
   const headers = new Headers(previous.headers);
   const becomesGet = status === 303 ? previous.method !== "HEAD" : status < 303 && previous.method === "POST";
@@ -54,7 +54,7 @@ async function followRedirects(
       });
     await response.body?.cancel();
     if (mode === "error") throw new Error("unexpected redirect");
-    request = redirected(request, response.status, location);
+    request = followRedirect(request, response.status, location);
   }
   throw new Error("redirect count exceeded");
 }

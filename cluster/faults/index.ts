@@ -74,7 +74,7 @@ async function setStopped(client: Client, name: string, stopped: boolean): Promi
 }
 
 function withClaimFaults(driver: VolumeDriver, faults: Faults<ClaimReference, string>): VolumeDriver {
-  const failing =
+  const withFaults =
     <Request, Result>(
       operation: ClaimOperation,
       call: (request: Request) => Promise<Result>,
@@ -89,9 +89,9 @@ function withClaimFaults(driver: VolumeDriver, faults: Faults<ClaimReference, st
   const { provision, attach, expand } = driver;
   return {
     ...driver,
-    provision: failing("provision", provision, ({ claim }) => claim.metadata),
-    ...(attach && { attach: failing("attach", attach, ({ volume }) => volume.spec.claimRef) }),
-    ...(expand && { expand: failing("resize", expand, ({ volume }) => volume.spec.claimRef) }),
+    provision: withFaults("provision", provision, ({ claim }) => claim.metadata),
+    ...(attach && { attach: withFaults("attach", attach, ({ volume }) => volume.spec.claimRef) }),
+    ...(expand && { expand: withFaults("resize", expand, ({ volume }) => volume.spec.claimRef) }),
   };
 }
 

@@ -88,26 +88,26 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
  */
 export async function publishClientCas(client: Client, pem: string, frontProxyCa: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);
-  const combined = (before = ""): string => {
+  const combineBundles = (before = ""): string => {
     const blocks = [before, pem].flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
     return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
   };
   const requestHeaderData = frontProxyCa === "" ? {} : requestHeaders(frontProxyCa);
-  const change = (map: ConfigMap): ConfigMap | undefined => {
+  const withClientCa = (map: ConfigMap): ConfigMap | undefined => {
     const desired: Readonly<Record<string, string>> = {
-      "client-ca-file": combined(map.data?.["client-ca-file"]),
+      "client-ca-file": combineBundles(map.data?.["client-ca-file"]),
       ...requestHeaderData,
     };
     const isSame = Object.entries(desired).every(([name, text]) => map.data?.[name] === text);
     return isSame ? undefined : { ...map, data: { ...map.data, ...desired } };
   };
   try {
-    await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, change);
+    await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, withClientCa);
   } catch (error) {
     if (!isNotFound(error)) throw error;
     await maps.create("kube-system", {
       metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" },
-      data: { "client-ca-file": combined(), ...requestHeaderData },
+      data: { "client-ca-file": combineBundles(), ...requestHeaderData },
     });
   }
 }

@@ -85,18 +85,18 @@ const ALIASES: Readonly<Record<string, string>> = { amazoncorretto: "openjdk", "
 /** The images whose default command is bash, rather than the language's interpreter. */
 const SHELLS = new Set(["golang", "openjdk", "rust"]);
 
-const runner =
+const createRunner =
   ({ flag, versionText }: LanguageImage, version: string, name: string): Program =>
   (process) => {
     const text = flag.test(process.args[1] ?? "") ? `${versionText(version, name)}\n` : evaluateOneLiner(process.args);
     return text === undefined ? simulated(process) : writeAndReturn(process.stdout, text);
   };
 
-function imageOf(name: string, tag: string): Image {
+function buildImage(name: string, tag: string): Image {
   const language = LANGUAGES[name];
   const version = resolveVersion(tag, language.releases);
   const programs = Object.fromEntries(
-    language.programs.map((program) => [program, runner(language, version, program)]),
+    language.programs.map((program) => [program, createRunner(language, version, program)]),
   );
   return {
     command: SHELLS.has(name) ? ["bash"] : [language.programs[0]],
@@ -115,6 +115,6 @@ function imageOf(name: string, tag: string): Image {
 export const LANGUAGE: ImageCatalogue = Object.fromEntries(
   [...Object.keys(LANGUAGES).map((name) => [name, name]), ...Object.entries(ALIASES)].map(([name, language]) => [
     `library/${name}`,
-    (tag: string) => imageOf(language, tag),
+    (tag: string) => buildImage(language, tag),
   ]),
 );

@@ -58,12 +58,12 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
               periodic: "periodic",
             } as const)
           : undefined;
-        const change = (current: APIService): APIService | undefined => {
+        const withAvailability = (current: APIService): APIService | undefined => {
           const status = planAvailability(current, backend, ctx.clock.now(), discoveryError);
           return status && { ...current, status: { ...current.status, ...status } };
         };
-        if (!change(apiService)) return next;
-        await client.modify("", name, change, { subresource: "status" }).catch(ignoreErrors(isNotFound));
+        if (!withAvailability(apiService)) return next;
+        await client.modify("", name, withAvailability, { subresource: "status" }).catch(ignoreErrors(isNotFound));
         return next;
       },
     });

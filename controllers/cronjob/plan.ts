@@ -156,7 +156,7 @@ export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefin
 /** The oldest finished Jobs beyond the history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
   const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
-  const oldest = (end: "Complete" | "Failed", limit: number | undefined): Job[] => {
+  const jobsOverLimit = (end: "Complete" | "Failed", limit: number | undefined): Job[] => {
     if (limit === undefined) return [];
     const ended = jobs.filter((job) => finishedConditionType(job) === end);
     const started = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
@@ -164,5 +164,5 @@ export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[]
       started(a) - started(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
     return ended.sort(byStart).slice(0, Math.max(0, ended.length - limit));
   };
-  return [...oldest("Complete", successLimit), ...oldest("Failed", failureLimit)];
+  return [...jobsOverLimit("Complete", successLimit), ...jobsOverLimit("Failed", failureLimit)];
 }

@@ -50,7 +50,7 @@ const sum = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number | u
   sets.reduce((total, set) => total + (count(set) ?? 0), 0);
 
 /** The sum of terminating pods; undefined when the status of an observed set has no such count. */
-function terminating(sets: readonly ReplicaSet[]): number | undefined {
+function countTerminating(sets: readonly ReplicaSet[]): number | undefined {
   let total = 0;
   for (const { status } of sets) {
     if (status?.terminatingReplicas === undefined) {
@@ -87,7 +87,7 @@ export function calculateStatus(
     readyReplicas: sum(sets, (set) => set.status?.readyReplicas),
     availableReplicas: available,
     unavailableReplicas: Math.max(0, totalSize(sets) - available),
-    terminatingReplicas: terminating(sets),
+    terminatingReplicas: countTerminating(sets),
     conditions: [...conditions],
     collisionCount: deployment.status?.collisionCount,
   });

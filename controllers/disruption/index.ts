@@ -150,7 +150,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
         if (wait === undefined) return undefined;
         if (wait > 0) return { requeueAfterMs: wait };
         const { generation: observedGeneration } = pod?.metadata ?? {};
-        const change = (current: Pod): Pod | undefined =>
+        const clearStaleCondition = (current: Pod): Pod | undefined =>
           getDisruptionTimeout(current, clock.now()) !== 0
             ? undefined
             : {
@@ -170,7 +170,9 @@ export const disruptionController = (served: ServedResources): Controller => ({
                   ),
                 },
               };
-        await podClient.modify(namespace, name, change, { subresource: "status" }).catch(ignoreErrors(isNotFound));
+        await podClient
+          .modify(namespace, name, clearStaleCondition, { subresource: "status" })
+          .catch(ignoreErrors(isNotFound));
         return undefined;
       },
     });

@@ -15,7 +15,7 @@ export const needsControllerScale = ({ minAvailable, maxUnavailable }: PodDisrup
   maxUnavailable !== undefined || typeof minAvailable === "string";
 
 /** A number, or a percentage of `total` rounded up. Source: intstr.GetScaledValueFromIntOrPercent. */
-function scaled(value: number | string, total: number): number {
+function resolveIntOrPercent(value: number | string, total: number): number {
   if (typeof value === "number") return value;
   if (!/^[+-]?\d+%$/.test(value))
     throw new Error("invalid value for IntOrString: invalid type: string is not a percentage");
@@ -34,9 +34,9 @@ export function expectedCounts(
   scale: number,
 ): Expectation {
   if (maxUnavailable !== undefined)
-    return { expected: scale, desired: Math.max(0, scale - scaled(maxUnavailable, scale)) };
+    return { expected: scale, desired: Math.max(0, scale - resolveIntOrPercent(maxUnavailable, scale)) };
   if (typeof minAvailable === "number") return { expected: pods, desired: minAvailable };
-  if (minAvailable !== undefined) return { expected: scale, desired: scaled(minAvailable, scale) };
+  if (minAvailable !== undefined) return { expected: scale, desired: resolveIntOrPercent(minAvailable, scale) };
   return { expected: 0, desired: 0 };
 }
 

@@ -115,12 +115,12 @@ function labelsAreCorrect(
 
 /** Serializes subsets for comparison, ignoring each target's resourceVersion. */
 const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
-  const address = (address: EndpointAddress): unknown => {
-    const reference = address.targetRef;
+  const addressKey = (addressKey: EndpointAddress): unknown => {
+    const reference = addressKey.targetRef;
     return [
-      address.ip,
-      address.hostname ?? "",
-      address.nodeName ?? null,
+      addressKey.ip,
+      addressKey.hostname ?? "",
+      addressKey.nodeName ?? null,
       reference
         ? [
             reference.kind ?? "",
@@ -141,8 +141,8 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
   ];
   return JSON.stringify(
     subsets.map((subset) => [
-      (subset.addresses ?? []).map(address),
-      (subset.notReadyAddresses ?? []).map(address),
+      (subset.addresses ?? []).map(addressKey),
+      (subset.notReadyAddresses ?? []).map(addressKey),
       (subset.ports ?? []).map(port),
     ]),
   );

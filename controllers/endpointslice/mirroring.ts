@@ -14,7 +14,7 @@ const INDEX = "endpointslicemirroring/service";
 const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
 
 /** Endpoints are mirrored unless they have the skip-mirror label or are a legacy leader election record. */
-const mirrored = (endpoints: Endpoints): boolean =>
+const shouldMirror = (endpoints: Endpoints): boolean =>
   endpoints.metadata.labels?.["endpointslice.kubernetes.io/skip-mirror"] !== "true" &&
   endpoints.metadata.annotations?.["control-plane.alpha.kubernetes.io/leader"] === undefined;
 
@@ -41,7 +41,7 @@ export const endpointSliceMirroringController: Controller = {
         const source = endpoints.get(namespace, name);
         const service = services.get(namespace, name);
         const existing = slices.byIndex(INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
-        const wanted = source && mirrored(source) && service && !service.spec?.selector;
+        const wanted = source && shouldMirror(source) && service && !service.spec?.selector;
         const plan = planMirror(wanted ? source : undefined, existing);
         const involvedObject = {
           apiVersion: "v1",

@@ -191,20 +191,20 @@ function placeGroup(
     else unchanged.push(slice);
   }
   const waiting = [...left.values()];
-  const fill = (slice: EndpointSlice): EndpointSlice => {
+  const fillSlice = (slice: EndpointSlice): EndpointSlice => {
     const capacity = max - endpointsOf(slice).length;
     return capacity <= 0 || waiting.length === 0
       ? slice
       : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, capacity)] };
   };
   // First fill the slices that need an update anyway, starting with the fullest.
-  changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fill));
+  changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fillSlice));
   while (waiting.length > 0) {
     const target = waiting.length < max ? bestFit(unchanged, waiting.length, max) : undefined;
     if (target) {
       unchanged = unchanged.filter((slice) => slice !== target);
-      changes.update.push(fill(target));
-    } else changes.create.push(fill(newSlice(service, group.ports, type, CONTROLLER_NAME)));
+      changes.update.push(fillSlice(target));
+    } else changes.create.push(fillSlice(newSlice(service, group.ports, type, CONTROLLER_NAME)));
   }
 }
 

@@ -47,7 +47,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         .map(({ metadata }) => metadata.name)
         .join();
 
-    const ensure = async (
+    const ensureLoadBalancer = async (
       service: Service,
       recordEvent: (reason: string, message: string, type?: "Warning") => void,
     ): Promise<void> => {
@@ -109,7 +109,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         const recordEvent = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
           recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
         try {
-          await (step === "ensure" ? ensure : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
+          await (step === "ensure" ? ensureLoadBalancer : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
         } catch (error) {
           notes.record(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
           recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");

@@ -73,7 +73,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     };
   };
 
-  const manage = async (
+  const managePods = async (
     job: Job,
     survey: Survey,
     { delete: podsToDelete, create, indexes }: JobPlan,
@@ -107,5 +107,5 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     });
   };
 
-  return { list, remove, manage };
+  return { list, remove, manage: managePods };
 }

@@ -10,7 +10,7 @@ import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
 import { condition, deadline, earlyFinishCondition, isComplete, plan } from "./plan.js";
-import { survey } from "./survey.js";
+import { surveyPods } from "./survey.js";
 import { planTracking, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
 
@@ -54,7 +54,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       return;
     }
     if (isManagedElsewhere(job)) return;
-    const observed = survey(job, await jobPods.list(job), records.get(key) ?? NO_FAILURES);
+    const observed = surveyPods(job, await jobPods.list(job), records.get(key) ?? NO_FAILURES);
     const now = deps.clock.now();
     let status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
     if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);

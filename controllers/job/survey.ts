@@ -90,7 +90,7 @@ function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], set
   return result;
 }
 
-export function survey(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {
+export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {
   const status = job.status ?? {};
   const { succeeded: countedSucceeded, failed: countedFailed } = status.uncountedTerminatedPods ?? {};
   const active = pods.filter(isPodActive);

@@ -64,7 +64,7 @@ const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPress
 export function unknownConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];
-  const unknown = (condition: NodeCondition): NodeCondition =>
+  const markUnknown = (condition: NodeCondition): NodeCondition =>
     KUBELET_CONDITIONS.includes(condition.type) && condition.status !== "Unknown"
       ? {
           ...condition,
@@ -83,7 +83,7 @@ export function unknownConditions(node: Node, now: string): NodeCondition[] | un
     message: "Kubelet never posted node status.",
   });
   return [
-    ...conditions.map(unknown),
+    ...conditions.map(markUnknown),
     ...KUBELET_CONDITIONS.filter((type) => !conditions.some((condition) => condition.type === type)).map(neverUpdated),
   ];
 }

@@ -42,16 +42,16 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
 
   /** Source: MarkPodsNotReady. */
   const markPodsNotReady = async (name: string): Promise<void> => {
-    const mark = async (pod: Pod): Promise<void> => {
-      const unready = (current: Pod): Pod | undefined => {
+    const markNotReady = async (pod: Pod): Promise<void> => {
+      const withNotReady = (current: Pod): Pod | undefined => {
         const ready = podCondition(current, "Ready");
         const conditions =
           ready && withPodCondition(current, { ...ready, status: "False" }, timestamp(ctx.clock.now()));
         return conditions && { ...current, status: { ...current.status, conditions } };
       };
-      if (!unready(pod)) return;
+      if (!withNotReady(pod)) return;
       try {
-        await modifyIfSameUid(client.resource(PODS), pod, unready, "status");
+        await modifyIfSameUid(client.resource(PODS), pod, withNotReady, "status");
       } catch (error) {
         if (isNotFound(error)) return;
         throw error;
@@ -65,7 +65,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       );
     };
     unmarked.add(name);
-    await Promise.all(podsOn(name).map(mark));
+    await Promise.all(podsOn(name).map(markNotReady));
     unmarked.delete(name);
   };
 

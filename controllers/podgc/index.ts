@@ -66,7 +66,7 @@ export const podGCController: Controller = {
         reason: "DeletionByPodGC",
         message: "PodGC: node no longer exists",
       };
-      const failed = (current: Pod): Pod => {
+      const markFailed = (current: Pod): Pod => {
         const conditions = orphan
           ? withPodCondition(current, disruptionCondition, timestamp(ctx.clock.now()))
           : undefined;
@@ -81,7 +81,7 @@ export const podGCController: Controller = {
         };
       };
       try {
-        if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, failed, "status");
+        if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, markFailed, "status");
         await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
       } catch (error) {
         // The pod may have been deleted, or replaced by a pod with the same name.

@@ -6,7 +6,7 @@
 import { fieldsAbsentFromStructs } from "../../api/kinds/releases/index.js";
 import type { FieldNames, Release } from "../../api/kinds/releases/types.js";
 import { bareName, goType, mustStruct } from "../../api/kinds/schema/index.js";
-import { compiled } from "../../api/kinds/schema/schema.js";
+import { memoizePerSchema } from "../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
 import { parseQuantity, type Quantity } from "../../api/machinery/quantity.js";
 
@@ -37,7 +37,9 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
 }
 
 /** Caches each field's `Name:(type)` prefix, and its full text when unset. */
-const getLabelCache = compiled((_absent: FieldNames) => new Map<FieldFact, readonly [label: string, unset: string]>());
+const getLabelCache = memoizePerSchema(
+  (_absent: FieldNames) => new Map<FieldFact, readonly [label: string, unset: string]>(),
+);
 
 function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): string {
   const labels = getLabelCache(absent);

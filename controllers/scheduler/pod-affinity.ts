@@ -48,7 +48,7 @@ export interface AffinityState {
   readonly selfMatch: boolean;
 }
 
-const bump = (counts: Map<string, number>, node: NodeInfo, key: string): void => {
+const incrementDomain = (counts: Map<string, number>, node: NodeInfo, key: string): void => {
   const value = node.labels[key];
   if (value !== undefined) counts.set(pairOf(key, value), (counts.get(pairOf(key, value)) ?? 0) + 1);
 };
@@ -63,7 +63,7 @@ export function affinityState(
   for (const { node, info: other } of cluster.withAntiAffinity.values())
     for (const raw of other.antiAffinity) {
       const term = affinityTerm(raw, other.pod, namespaceLabels);
-      if (term.matches(info.pod)) bump(existing, node, term.topologyKey);
+      if (term.matches(info.pod)) incrementDomain(existing, node, term.topologyKey);
     }
   if (existing.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0) return undefined;
   const affinity = info.affinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
@@ -74,8 +74,9 @@ export function affinityState(
     for (const node of cluster.nodes)
       for (const { pod } of node.pods.values()) {
         if (affinity.length && affinity.every((term) => term.matches(pod)))
-          for (const term of affinity) bump(affinityCounts, node, term.topologyKey);
-        for (const term of antiAffinity) if (term.matches(pod)) bump(antiAffinityCounts, node, term.topologyKey);
+          for (const term of affinity) incrementDomain(affinityCounts, node, term.topologyKey);
+        for (const term of antiAffinity)
+          if (term.matches(pod)) incrementDomain(antiAffinityCounts, node, term.topologyKey);
       }
   return {
     affinity,

@@ -326,12 +326,14 @@ export class Scheduler implements RunningController {
   /** Clears a pod's nominated node, because a higher-priority pod needs the capacity. */
   private async displace(info: PodInfo): Promise<void> {
     this.nominate(info, "");
-    const drop = (current: Pod): Pod | undefined => {
+    const clearNomination = (current: Pod): Pod | undefined => {
       if (!current.status?.nominatedNodeName) return undefined;
       const { nominatedNodeName: _, ...status } = current.status;
       return { ...current, status };
     };
-    await modifyIfSameUid(this.client.resource(PODS), info.pod, drop, "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(this.client.resource(PODS), info.pod, clearNomination, "status").catch(
+      ignoreErrors(isNotFound),
+    );
   }
 
   private runInBackground(work: Promise<void>): void {

@@ -82,11 +82,11 @@ export class DeviceReservations {
       resourceClaimName: claim.metadata.name ?? "",
     };
     const { namespace = "", name = "", uid } = pod.metadata;
-    const change = (latest: Pod): Pod | undefined =>
+    const withClaimStatus = (latest: Pod): Pod | undefined =>
       latest.metadata.uid === uid
         ? { ...latest, status: { ...latest.status, extendedResourceClaimStatus } }
         : undefined;
-    await this.client.resource(PODS).modify(namespace, name, change, { subresource: "status" });
+    await this.client.resource(PODS).modify(namespace, name, withClaimStatus, { subresource: "status" });
   }
 
   /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */

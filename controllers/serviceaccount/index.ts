@@ -83,7 +83,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
               .catch(ignorePermanentErrors);
             return;
           }
-          const corrected = (latest: ConfigMap): ConfigMap | undefined => {
+          const withRootCa = (latest: ConfigMap): ConfigMap | undefined => {
             if (rootCAIsCorrect(latest, options.caCert)) return undefined;
             return {
               ...latest,
@@ -94,7 +94,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
               },
             };
           };
-          await client.modify(namespace, ROOT_CA_NAME, corrected).catch(ignorePermanentErrors);
+          await client.modify(namespace, ROOT_CA_NAME, withRootCa).catch(ignorePermanentErrors);
         },
       });
       const enqueue = (namespace: Namespace): void => {

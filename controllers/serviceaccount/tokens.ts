@@ -35,7 +35,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
     );
 
-    async function fill(secret: Secret): Promise<void> {
+    async function populateSecret(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
       const account = accountInformer.get(namespace, accountOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
@@ -61,7 +61,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         try {
           if (account !== undefined)
             await (!secret && accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
-          else if (secret && isTokenSecret(secret)) await fill(secret);
+          else if (secret && isTokenSecret(secret)) await populateSecret(secret);
         } catch (error) {
           if (!isNotFound(error) && !isConflict(error)) throw error;
         }

@@ -128,11 +128,11 @@ function explainPartialUpdate(
     about: setRef(set),
     state: say`is only partly updated`,
     because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
-    ...(rule === "OnDelete" ? onDelete(say`they are deleted by hand`) : partition(set)),
+    ...(rule === "OnDelete" ? onDelete(say`they are deleted by hand`) : partitionRule(set)),
   };
 }
 const onDelete = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks"> => ({ rule: "OnDelete", unblocks });
-const partition = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks"> => ({
+const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
   unblocks: say`the partition is lowered`,
 });
@@ -269,7 +269,7 @@ export function explainPod(
   if (set.spec.updateStrategy?.type === "OnDelete")
     return [{ ...kept, because: say`it is at an old revision`, ...onDelete(say`you delete it`) }];
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
-    return [{ ...kept, because: say`it is at an old revision`, ...partition(set) }];
+    return [{ ...kept, because: say`it is at an old revision`, ...partitionRule(set) }];
   const first = statements.find(({ state, about }) => state === kept.state && about.kind === "Pod");
   return first
     ? [

@@ -18,7 +18,7 @@ export const ttlController: Controller = {
     const client = controllerClient(ctx.client, NAME).resource(NODES);
     let nodeCount = 0;
     /** The node with an updated annotation, or undefined if it is up to date. */
-    const annotated = (node: Node): Node | undefined => {
+    const withTtlAnnotation = (node: Node): Node | undefined => {
       const { annotations } = node.metadata;
       const ttl = nodeTtl(nodeCount, annotations?.[TTL_ANNOTATION]);
       if (ttl === annotations?.[TTL_ANNOTATION]) return undefined;
@@ -29,11 +29,12 @@ export const ttlController: Controller = {
       workers: 64,
       reconcile: async (name) => {
         const node = nodes.get("", name);
-        if (node && annotated(node)) await client.modify("", name, annotated).catch(ignoreErrors(isNotFound));
+        if (node && withTtlAnnotation(node))
+          await client.modify("", name, withTtlAnnotation).catch(ignoreErrors(isNotFound));
       },
     });
     const check = (node: Node): void => {
-      if (annotated(node)) queue.add(node.metadata.name ?? "");
+      if (withTtlAnnotation(node)) queue.add(node.metadata.name ?? "");
     };
     const stop = nodes.handle({
       add: (node) => {

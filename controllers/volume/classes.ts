@@ -28,18 +28,18 @@ interface ClassPreset {
  * The last-applied annotation as client-side apply writes it: sorted keys, a newline at the end, and without itself.
  */
 function lastApplied(storageClass: Partial<StorageClass>): string {
-  const sorted = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(sorted);
+  const sortKeysDeep = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(sortKeysDeep);
     if (value && typeof value === "object")
       return Object.fromEntries(
         Object.entries(value)
           .sort(([a], [b]) => (a < b ? -1 : 1))
-          .map(([k, value]) => [k, sorted(value)]),
+          .map(([k, value]) => [k, sortKeysDeep(value)]),
       );
     return value;
   };
   const metadata = { annotations: {}, ...storageClass.metadata };
-  return `${JSON.stringify(sorted({ ...storageClass, metadata }))}\n`;
+  return `${JSON.stringify(sortKeysDeep({ ...storageClass, metadata }))}\n`;
 }
 
 function build(preset: ClassPreset): StorageClass {

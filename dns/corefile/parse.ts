@@ -147,18 +147,18 @@ class CorefileParser {
   /** Groups the words of a directive into lines and braces. */
   #parseDirective(words: readonly CorefileToken[]): CorefileDirective {
     let index = 0;
-    const line = (): CorefileDirective => {
+    const parseDirective = (): CorefileDirective => {
       const first = words[index++];
       const args: string[] = [];
       const lineContinues = (): boolean => index < words.length && sameLine(words[index - 1], words[index]);
       while (lineContinues() && words[index].text !== "{") args.push(words[index++].text);
       if (!lineContinues()) return { name: first.text, args, line: first.line, block: undefined };
       const block: CorefileDirective[] = [];
-      for (index++; index < words.length && words[index].text !== "}"; ) block.push(line());
+      for (index++; index < words.length && words[index].text !== "}"; ) block.push(parseDirective());
       index++;
       return { name: first.text, args, line: first.line, block };
     };
-    const directive = line();
+    const directive = parseDirective();
     if (index < words.length)
       this.#fail(`Unexpected token '${words[index].text}' after '${words[index - 1].text}'`, words[index]);
     return directive;

@@ -41,7 +41,7 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
   const size = LABEL_BITS[address.family];
   const digits = [...address.bytes].flatMap((b) => (size === 8 ? [b] : [b >> 4, b & 15]));
   const fullLabels = Math.floor(bits / size);
-  const zone = (labels: readonly number[]): string =>
+  const reverseZoneName = (labels: readonly number[]): string =>
     [
       ...labels.toReversed().map((d) => d.toString(size === 8 ? 10 : 16)),
       size === 8 ? "in-addr" : "ip6",
@@ -49,10 +49,10 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
       "",
     ].join(".");
   const remainingBits = bits % size;
-  if (remainingBits === 0) return [zone(digits.slice(0, fullLabels))];
+  if (remainingBits === 0) return [reverseZoneName(digits.slice(0, fullLabels))];
   const count = 2 ** (size - remainingBits);
   const first = digits[fullLabels] - (digits[fullLabels] % count);
-  return Array.from({ length: count }, (_, i) => zone([...digits.slice(0, fullLabels), first + i]));
+  return Array.from({ length: count }, (_, i) => reverseZoneName([...digits.slice(0, fullLabels), first + i]));
 }
 
 /**

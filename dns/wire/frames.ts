@@ -1,6 +1,6 @@
 /** Messages over TCP, where the length precedes each one. Source: RFC 1035, section 4.2.2. */
 
-export function framed(message: Buffer): Buffer {
+export function addLengthPrefix(message: Buffer): Buffer {
   const bytes = Buffer.allocUnsafe(2 + message.length);
   bytes.writeUInt16BE(message.length);
   message.copy(bytes, 2);

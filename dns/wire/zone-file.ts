@@ -34,7 +34,7 @@ function parseTtl(word: string): number | undefined {
   return seconds <= MAX_VALUE.long ? seconds : undefined;
 }
 
-const unescaped = (text: string): string =>
+const unescapeText = (text: string): string =>
   text.replace(/\\(\d{3}|.)/gs, (_, escaped: string) =>
     escaped.length === 3 ? String.fromCharCode(Number(escaped) & 255) : escaped,
   );
@@ -60,7 +60,7 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
     return { type: number, address };
   }
   if (number === TYPE.TXT) {
-    const texts = words.map(unescaped).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
+    const texts = words.map(unescapeText).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
     if (texts.length === 0) throw new Error("TXT needs a text");
     return { type: number, texts };
   }

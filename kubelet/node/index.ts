@@ -64,11 +64,11 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   const syncAllocatable = async (node: Node): Promise<void> => {
     if (isStopped(node) || !changedAllocatable(node)) return;
     const name = node.metadata.name ?? "";
-    const change = (current: Node): Node | undefined => {
+    const withAllocatable = (current: Node): Node | undefined => {
       const allocatable = changedAllocatable(current);
       return allocatable && { ...current, status: { ...current.status, allocatable } };
     };
-    await clients.getOrCreate(name).modify("", name, change, { subresource: "status" });
+    await clients.getOrCreate(name).modify("", name, withAllocatable, { subresource: "status" });
   };
 
   /** Takes over the addresses that the node has already. */

@@ -126,14 +126,14 @@ function explainContainer(
       unblocks: say`it succeeds`,
       ...soon,
     };
-  const probe = (probeName: string, field: string): FaultRemedy => ({
+  const explainProbe = (probeName: string, field: string): FaultRemedy => ({
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
     ...soon,
   });
-  if (!container.started) return probe("startup", "startupProbe");
-  return container.ready ? undefined : probe("readiness", "readinessProbe");
+  if (!container.started) return explainProbe("startup", "startupProbe");
+  return container.ready ? undefined : explainProbe("readiness", "readinessProbe");
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {

@@ -12,7 +12,7 @@ interface ExecOutcome {
 /** Source: pkg/probe/exec maxReadLength. */
 const MAX_OUTPUT_BYTES = 10 * 1024;
 
-function collector(): { readonly stream: Writable; readonly chunks: Uint8Array[] } {
+function createOutputCollector(): { readonly stream: Writable; readonly chunks: Uint8Array[] } {
   const chunks: Uint8Array[] = [];
   let size = 0;
   const stream = new Writable({
@@ -34,8 +34,8 @@ export async function run(
   skipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
-  const result = collector();
-  const error = collector();
+  const result = createOutputCollector();
+  const error = createOutputCollector();
   const execution = container.exec(command, { stdout: result.stream, stderr: error.stream }, undefined, skipped);
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {

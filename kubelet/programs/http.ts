@@ -88,7 +88,7 @@ export async function get(
     outgoing.on("response", (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
-      const done = (): void => {
+      const finishResponse = (): void => {
         const body = Buffer.concat(chunks).subarray(0, MAX_BODY_BYTES).toString();
         resolve({ status: response.statusCode ?? 0, location: response.headers.location, body });
         connection.destroy();
@@ -96,9 +96,9 @@ export async function get(
       response.on("data", (chunk: Buffer) => {
         chunks.push(chunk);
         size += chunk.length;
-        if (size >= MAX_BODY_BYTES) done();
+        if (size >= MAX_BODY_BYTES) finishResponse();
       });
-      response.on("end", done);
+      response.on("end", finishResponse);
       response.on("error", reject);
     });
     outgoing.end();

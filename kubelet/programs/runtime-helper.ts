@@ -19,7 +19,7 @@ import { type StoredService, serviceInformer } from "../endpoints.js";
 import type { RuntimeManagerOptions } from "../runtime-manager/index.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { lastSync } from "./config-history.js";
-import { launchConfigOf } from "./launch-config/index.js";
+import { buildLaunchConfig } from "./launch-config/index.js";
 import { mountPointErrorMessage, validateMountpoints } from "./launch-config/mount-point.js";
 import { type StartSnapshot, takeStartSnapshot } from "./launch-config/start.js";
 import { validateContainerStart } from "./launch-config/validate.js";
@@ -185,7 +185,7 @@ export function createRuntimeHelper(
     },
     podOf: (runtime) => new InformerPodEnvironment(runtime).pod(),
     launchConfigOf: (runtime, container, spec, snapshot) =>
-      launchConfigOf(container, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
+      buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
       environment.folders.remove("pod", uid);
       tokens.forget(uid);

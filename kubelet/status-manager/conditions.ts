@@ -32,7 +32,7 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
 const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
 /** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
-function initialized(runtime: PodRuntime, phase: string): ConditionState {
+function initializedCondition(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   if (
     runtime.containers.some(
@@ -131,7 +131,7 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
         ]
       : []),
     buildCondition("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
-    buildCondition("Initialized", initialized(runtime, phase)),
+    buildCondition("Initialized", initializedCondition(runtime, phase)),
     buildCondition("Ready", ready(pod, runtime, phase, otherConditions)),
     buildCondition("ContainersReady", containersReady(runtime, phase)),
     buildCondition("PodScheduled", TRUE),

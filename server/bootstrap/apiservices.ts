@@ -112,10 +112,10 @@ async function ensureAPIService(
   const key = storageKey(apiService, "", name);
   const entry = services.store.get(key);
   if (entry) await updateAPIService(services, decodeEntry(entry, apiService), spec);
-  else await seed(services, key, registration(services, name, spec, managed));
+  else await seed(services, key, buildApiService(services, name, spec, managed));
 }
 
-function registration(services: Services, name: string, spec: APIServiceSpec, managed: string): APIService {
+function buildApiService(services: Services, name: string, spec: APIServiceSpec, managed: string): APIService {
   const fields = [
     `f:metadata f:labels .`,
     `f:metadata f:labels f:${AUTOMANAGED}`,

@@ -1,6 +1,6 @@
 /** Decodes values with a kind's schema, as apimachinery's JSON serializer does with sigs.k8s.io/json. */
 import type { ApiObject } from "../../api/kinds/object.js";
-import { type BuiltInSchema, compiled, type KindSchema } from "../../api/kinds/schema/schema.js";
+import { type BuiltInSchema, type KindSchema, memoizePerSchema } from "../../api/kinds/schema/schema.js";
 import { compact, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom, decodeCustomText } from "./custom.js";
 import { countJsonKeys, countKeysDeep, type ExactJson, JsonEntries, parseExactly, toPlainJson } from "./json.js";
@@ -9,7 +9,7 @@ import { type Decoded, decodeFast, decodeWithErrors } from "./run.js";
 
 export type { Decoded } from "./run.js";
 
-const decoderFor = compiled((schema: BuiltInSchema) => structDecoder(schema.name));
+const decoderFor = memoizePerSchema((schema: BuiltInSchema) => structDecoder(schema.name));
 
 const isStruct = (value: unknown): boolean => typeof value === "object" && value !== null && !Array.isArray(value);
 

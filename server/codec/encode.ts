@@ -1,8 +1,8 @@
 /** Builds the bytes of objects and lists without parsing stored objects. */
 import { jsonText } from "../../api/machinery/exact.js";
-import { escaped, indented, goJson as stringify } from "../../api/machinery/go-json.js";
+import { escaped, indentJson, goJson as stringify } from "../../api/machinery/go-json.js";
 
-export { indented, stringify };
+export { indentJson, stringify };
 
 /** A trailing space marks stored text that JSON.parse would not read exactly. Clients ignore it. */
 const INEXACT = 0x20;

@@ -243,7 +243,7 @@ export function parseExactly(text: string): ExactJson {
       addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.offset))) : null);
     else addValue(entries ? objectFromEntries(entries) : items);
   };
-  const key = (top: JsonContainer): void => {
+  const readKey = (top: JsonContainer): void => {
     scan.skipWhitespace();
     if (text[scan.offset] !== '"') throw scan.syntaxError("looking for beginning of object key string");
     top.key = scan.readString();
@@ -261,7 +261,7 @@ export function parseExactly(text: string): ExactJson {
       stack.push(top);
       scan.skipWhitespace();
       if (text[scan.offset] !== (char === "{" ? "}" : "]")) {
-        if (char === "{") key(top);
+        if (char === "{") readKey(top);
         continue;
       }
       close();
@@ -276,7 +276,7 @@ export function parseExactly(text: string): ExactJson {
       }
       if (text[scan.offset] === ",") {
         scan.offset++;
-        if (top.entries) key(top);
+        if (top.entries) readKey(top);
         break;
       }
       if (text[scan.offset] !== (top.entries ? "}" : "]"))

@@ -10,14 +10,14 @@ function memoizeByBody<T>(read: (text: string, body: Uint8Array) => T): (body: U
   return (body) => {
     let outcome = cache.get(body);
     if (!outcome) {
-      outcome = attempt(() => read(decodeUtf8(body), body));
+      outcome = captureOutcome(() => read(decodeUtf8(body), body));
       cache.set(body, outcome);
     }
     return outcome();
   };
 }
 
-function attempt<T>(read: () => T): () => T {
+function captureOutcome<T>(read: () => T): () => T {
   try {
     const value = read();
     return () => value;

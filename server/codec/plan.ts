@@ -362,7 +362,7 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
     false,
   );
   const strings = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
-  const inner = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
+  const decodeNested = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
     if (!tracker) {
       const { unknown } = fastDecodeState;
       const result = decode(value, undefined);
@@ -383,14 +383,14 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
   return (value, tracker) => {
     if (name === "JSONSchemaPropsOrBool") {
       if (typeof value === "boolean") return value;
-      if (jsonTypeName(value) === "object" && value !== null) return inner(schema, value, tracker);
+      if (jsonTypeName(value) === "object" && value !== null) return decodeNested(schema, value, tracker);
       if (!tracker) throw RETRY;
       return tracker.abort("boolean or JSON schema expected");
     }
     if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
       return undefined;
-    if (!Array.isArray(value)) return inner(schema, value, tracker);
-    return inner(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, tracker);
+    if (!Array.isArray(value)) return decodeNested(schema, value, tracker);
+    return decodeNested(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, tracker);
   };
 }
 

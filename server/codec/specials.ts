@@ -34,7 +34,7 @@ function guarded<T>(read: () => T): T | InvalidSpecialValue {
   }
 }
 
-function quantity(value: ExactJson): unknown {
+function decodeQuantity(value: ExactJson): unknown {
   // Go parses the raw text of any value.
   if (typeof value === "string") {
     const text = value.trim();
@@ -107,7 +107,7 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
     typeof value === "string" ? guarded(() => canonicalMicroTime(value) ?? undefined) : typeMismatch(value, "string"),
   Duration: (value) =>
     typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string"),
-  Quantity: quantity,
+  Quantity: decodeQuantity,
   IntOrString: intOrString,
   RawExtension: decodeRaw,
   FieldsV1: decodeFieldsV1,

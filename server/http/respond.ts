@@ -3,7 +3,7 @@ import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { quote } from "../../api/machinery/field.js";
 import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
-import { indented, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
+import { indentJson, listFrame, mapListFrame, stringify, withTypeMeta } from "../codec/encode.js";
 import { loadOnce } from "../codec/lazy.js";
 import { forEachYielding } from "../cooperative-tasks.js";
 import { ApiError, badRequest, bareError, notAcceptable, type Status } from "../errors.js";
@@ -76,7 +76,7 @@ async function send(
   return sendBytes(
     typed("application/json"),
     accepted.pretty || isPrettyPrint(reply.request)
-      ? Buffer.from(indented(json.toString("utf8")))
+      ? Buffer.from(indentJson(json.toString("utf8")))
       : Buffer.concat([json, NEWLINE]),
   );
 }
@@ -185,7 +185,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
   const version = accepted.version ?? "v1";
   if (!accepted.as) {
     const { entries } = page;
-    const json = (): ListParts => {
+    const encodeJsonList = (): ListParts => {
       const apiVersion = apiVersionOf(kind);
       const listKind = kind.listKind ?? `${kind.kind}List`;
       const item = (entry: KeyValue): Buffer => entry.bytes;
@@ -201,8 +201,11 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
       accepted.mediaType === "application/yaml" ||
       (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)))
     )
-      return send(reply, 200, accepted, { json: () => joinList(json()).subarray(0, -1), protobuf: () => undefined });
-    reply.request.audit?.logResponseObject(undefined, () => joinList(json()).toString("utf8").trimEnd());
+      return send(reply, 200, accepted, {
+        json: () => joinList(encodeJsonList()).subarray(0, -1),
+        protobuf: () => undefined,
+      });
+    reply.request.audit?.logResponseObject(undefined, () => joinList(encodeJsonList()).toString("utf8").trimEnd());
     const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
     if (protobufEncoder)
       await forEachYielding(entries, (entry) => protobufEncoder.prepareEntry(entry, kind, decodeEntry));
@@ -214,7 +217,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
             form: `protobuf ${kind.schema.name}`,
             entries,
           }
-        : json(),
+        : encodeJsonList(),
     );
   }
   const objects = page.entries.map((entry) => decodeEntry(entry, kind));
@@ -267,5 +270,5 @@ export function sendRawJson(reply: FastifyReply, value: object, code = 200): voi
   reply
     .code(code)
     .header("content-type", "application/json")
-    .send(Buffer.from(indented(stringify(value))));
+    .send(Buffer.from(indentJson(stringify(value))));
 }

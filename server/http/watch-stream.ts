@@ -117,18 +117,18 @@ export function streamWatch(
   timers[0] = clock.setTimeout(stop, timeout);
   if (query.allowWatchBookmarks) {
     const deadline = clock.now() + timeout;
-    const arm = (): void => {
+    const scheduleBookmark = (): void => {
       const wait = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
-      if (wait > 0) timers[1] = clock.setTimeout(tick, wait);
+      if (wait > 0) timers[1] = clock.setTimeout(onBookmarkDue, wait);
     };
-    const tick = (): void => {
+    const onBookmarkDue = (): void => {
       if (!isOpen) return;
       // a watch that began at a future version gets no bookmark with an earlier one
       const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
       watcher?.afterDelivery(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
-      arm();
+      scheduleBookmark();
     };
-    arm();
+    scheduleBookmark();
   }
   return stop;
 }

@@ -135,14 +135,14 @@ function planDeletion(
   const { target, options } = deletion;
   const kind = storedKind(target.kind);
   if (!current) throw notFound(resourceName(target.kind), target.name);
-  const mark = (object: ApiObject): CommitDecision => {
+  const storeIfChanged = (object: ApiObject): CommitDecision => {
     const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
   const override = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
   if (override) {
     if (override.put !== current) admit(services, ctx, deletion, override.options ?? options, current);
-    return [mark(override.put), "marked"];
+    return [storeIfChanged(override.put), "marked"];
   }
   checkPreconditions(kind, current, options);
 
@@ -162,9 +162,9 @@ function planDeletion(
   if (grace === undefined) {
     if (!hasFinalizers) return [{ action: "delete", object: current }, "gone"];
     markDeleting(services, object.metadata);
-    return [mark(object), "marked"];
+    return [storeIfChanged(object), "marked"];
   }
-  return [mark(object), hasFinalizers || grace > 0 ? "marked" : "zero-grace"];
+  return [storeIfChanged(object), hasFinalizers || grace > 0 ? "marked" : "zero-grace"];
 }
 
 /** Runs admission for a deletion. Plugins see `options` instead of the client's original options. */

@@ -88,20 +88,20 @@ export class ExpiryQueue {
 
   /** Removes some items that are no longer needed. Repeated calls reach all items. */
   cleanUp(isLive: (key: string, revision: number) => boolean): void {
-    const live = (items: readonly ExpiryItem[]): ExpiryItem[] => {
+    const keepLive = (items: readonly ExpiryItem[]): ExpiryItem[] => {
       const kept = items.filter(({ key, revision }) => isLive(key, revision));
       this.#length -= items.length - kept.length;
       return kept;
     };
     if (this.#cleanupIndex < this.#blocks.length) {
-      const kept = live(this.#blocks.splice(this.#cleanupIndex, BLOCKS_PER_CLEANUP).flatMap(({ items }) => items));
+      const kept = keepLive(this.#blocks.splice(this.#cleanupIndex, BLOCKS_PER_CLEANUP).flatMap(({ items }) => items));
       for (let i = 0; i < kept.length; i += BLOCK_SIZE)
         this.#blocks.splice(this.#cleanupIndex++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
       return;
     }
     this.#cleanupIndex = 0;
-    this.#front = live(this.#front.slice(this.#next));
+    this.#front = keepLive(this.#front.slice(this.#next));
     this.#next = 0;
-    this.#back = live(this.#back);
+    this.#back = keepLive(this.#back);
   }
 }

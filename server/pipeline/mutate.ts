@@ -1,7 +1,7 @@
 import { storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
-import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
+import { adjustErrors, adjustWarnings } from "../../api/kinds/releases/validation.js";
 import { noteIgnoredStatus } from "../audit/diagnosis.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
@@ -195,7 +195,13 @@ function beforeUpdate(
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
   const hookErrors = getResourceHook(services, kind)?.validate?.(object, current, target, ctx, services);
-  const errors = errorsIn(release, kind, validateUpdate(target, object, current, release, hookErrors), object, current);
+  const errors = adjustErrors(
+    release,
+    kind,
+    validateUpdate(target, object, current, release, hookErrors),
+    object,
+    current,
+  );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   // the cluster's own components ignore warnings
@@ -203,7 +209,7 @@ function beforeUpdate(
   if (ctx.trusted) warnings = undefined;
   else if (view) warnings = view.warningsOnUpdate?.(object, current);
   else warnings = kind.warnings?.(object, current, release);
-  for (const warning of warningsIn(release, warnings ?? [])) ctx.warn(warning);
+  for (const warning of adjustWarnings(release, warnings ?? [])) ctx.warn(warning);
   const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;
   return ignoreTimestamps(current, next);

@@ -3,7 +3,7 @@
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
-import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
+import { adjustErrors, adjustWarnings } from "../../api/kinds/releases/validation.js";
 import { noteIgnoredStatus } from "../audit/diagnosis.js";
 import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
@@ -84,7 +84,7 @@ export function prepareNewObject(
     user,
     warn: ctx.trusted ? undefined : (text) => ctx.warn(text),
   });
-  const errors = errorsIn(
+  const errors = adjustErrors(
     release,
     kind,
     validateCreate(kind, object, release, hook?.validate?.(object, undefined, target, ctx, services)),
@@ -93,7 +93,7 @@ export function prepareNewObject(
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   // the cluster's own components read no warnings
   if (!ctx.trusted)
-    for (const warning of warningsIn(release, kind.warnings?.(object, undefined, release) ?? [])) ctx.warn(warning);
+    for (const warning of adjustWarnings(release, kind.warnings?.(object, undefined, release) ?? [])) ctx.warn(warning);
 }
 
 /** Runs validating admission on the final object. `isMutated` is the result of `mutateNewObject`. */

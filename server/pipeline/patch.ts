@@ -128,19 +128,19 @@ function applyPatch(
   if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore")
     strict.push(...findDuplicateFields(body));
   // upstream quotes the patched document, or for a strategic patch the patch itself
-  const quoted = (): string => {
+  const patchForMessage = (): string => {
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
     return schema.builtIn ? patchedText(value, touchedPaths(type, parsePatch(body))) : stringify(withSortedKeys(value));
   };
   const invalidPatch = (reason: string): ApiError =>
-    invalid({ group: "", kind: "" }, "", [invalidValue("patch", quoted(), reason)]);
+    invalid({ group: "", kind: "" }, "", [invalidValue("patch", patchForMessage(), reason)]);
   const strategic = type === "application/strategic-merge-patch+json";
   let decoded: Decoded;
   try {
     // a strategic patch keeps the object's type, whatever its apiVersion and kind say
     if (strategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
     else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
-      decoded = decodeForRelease(release, () => decodeInOrder(decode, value, quoted));
+      decoded = decodeForRelease(release, () => decodeInOrder(decode, value, patchForMessage));
     else {
       // upstream decodes into a type that has none of these fields, so even the name is lost
       const unknown = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");

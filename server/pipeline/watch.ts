@@ -97,12 +97,16 @@ const eventsSize = (events: readonly StoreEvent[]): number =>
 /** Sends the existing objects as ADDED events. */
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
   ensureConverted(entries, kind);
-  const items = added(kind, selection, entries);
+  const items = initialEvents(kind, selection, entries);
   // evaluate eagerly, because converted objects may later be evicted from the cache
   sink.items(usesConversionWebhook(kind) ? [...items].values() : items);
 }
 
-function* added(kind: Kind, selection: Selection, entries: readonly KeyValue[]): Iterable<WatchItem | undefined> {
+function* initialEvents(
+  kind: Kind,
+  selection: Selection,
+  entries: readonly KeyValue[],
+): Iterable<WatchItem | undefined> {
   for (const entry of entries) {
     const isSelected = selection.everything || selection.matches(decodeEntry(entry, kind));
     yield isSelected ? { type: "ADDED", entry: toServedEntry(entry, kind), encoded: undefined } : undefined;

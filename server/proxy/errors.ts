@@ -28,7 +28,7 @@ export function dialError(location: ProxyLocation, { code = "", message }: Proxy
 }
 
 /** Source: net/http ReadResponse. */
-function malformed(line: string): string {
+function describeMalformed(line: string): string {
   const [protocol = "", rest] = line.split(/ +(.*)/s);
   if (rest === undefined) return `malformed HTTP response ${quote(line)}`;
   const code = rest.split(" ")[0] ?? "";
@@ -40,7 +40,7 @@ function malformed(line: string): string {
 /** Formats the error of a connection without a valid response. */
 export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
   if (code.startsWith("HPE_"))
-    return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
+    return `net/http: HTTP/1.x transport connection broken: ${describeMalformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;
   if (code === "EPROTO" || code.startsWith("ERR_SSL")) return "http: server gave HTTP response to HTTPS client";
   return code === "ECONNRESET" ? "EOF" : message;
 }

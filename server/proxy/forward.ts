@@ -50,20 +50,22 @@ export async function forward(
   const { raw } = request;
   const uri = path.posix.join(prefix, target);
   const { headers, addsGzip, hasBody } = outgoingHeaders(raw, uri);
-  const unreachable = (error: Error): never => {
+  const throwUnreachable = (error: Error): never => {
     throw serviceUnavailable(
       `error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`,
     );
   };
   transport.addHeaders?.(headers);
-  const connection = await transport.connect().catch(unreachable);
+  const connection = await transport.connect().catch(throwUnreachable);
   const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, addsGzip });
   reply.raw.once("close", () => exchange.request.destroy());
   send(exchange, hasBody ? raw : undefined, request.body);
   const timer =
     transport.timeoutMs &&
     setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
-  const response = (await exchange.answer.catch(unreachable).finally(() => clearTimeout(timer))) as IncomingMessage;
+  const response = (await exchange.answer
+    .catch(throwUnreachable)
+    .finally(() => clearTimeout(timer))) as IncomingMessage;
   const { statusCode = 0 } = response;
   if (transport.rejectsRedirects && statusCode >= 300 && statusCode < 400 && response.headers.location) {
     response.destroy();

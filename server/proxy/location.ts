@@ -41,7 +41,7 @@ export const serviceUnavailable = (message: string): ApiError => customError(503
 const read = <T>(services: Services, kind: Kind, namespace: string, name: string): T =>
   get(services, { kind, namespace, name, subresource: "" }).object as unknown as T;
 
-const pods: Locate = (services, namespace, { scheme, name, port }) => {
+const locatePod: Locate = (services, namespace, { scheme, name, port }) => {
   const { spec, status } = read<Pod>(services, POD, namespace, name);
   const first = spec?.containers?.find(({ ports }) => ports?.length)?.ports?.[0]?.containerPort;
   const address = status?.podIPs?.[0]?.ip ?? "";
@@ -78,7 +78,7 @@ const listSliceSubsets = ({ store }: Services, namespace: string, service: strin
       ports: ports?.flatMap(({ name, port }) => (port === undefined ? [] : [{ name, port }])),
     }));
 
-const services: Locate = (server, namespace, { scheme, name, port }, id) => {
+const locateService: Locate = (server, namespace, { scheme, name, port }, id) => {
   let portName = port;
   if (/^[+-]?\d+$/.test(port)) {
     const found = read<Service>(server, SERVICE, namespace, name).spec?.ports?.find(
@@ -104,7 +104,7 @@ const services: Locate = (server, namespace, { scheme, name, port }, id) => {
 
 const KUBELET_PORT = 10250;
 
-const nodes: Locate = (server, _, { scheme, name, port }) => {
+const locateNode: Locate = (server, _, { scheme, name, port }) => {
   const { status } = read<Node>(server, NODE, "", name);
   const addresses = status?.addresses ?? [];
   if (addresses.length === 0) throw bareError("no preferred addresses found; known addresses: []");
@@ -116,7 +116,7 @@ const nodes: Locate = (server, _, { scheme, name, port }) => {
   return { isSecure: scheme === "https", address, port };
 };
 
-const LOCATORS: Readonly<Record<string, Locate>> = { pods, services, nodes };
+const LOCATORS: Readonly<Record<string, Locate>> = { pods: locatePod, services: locateService, nodes: locateNode };
 
 /** Resolves a proxy target. `id` is the `[scheme:]name[:port]` path segment. */
 export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {

@@ -14,7 +14,7 @@ export type StreamVersion = 1 | 2 | 3 | 4 | 5;
 
 const status = (fields: object): string => JSON.stringify({ metadata: {}, ...fields });
 
-const internal = (error: string): object => ({
+const internalErrorStatus = (error: string): object => ({
   status: "Failure",
   message: `Internal error occurred: ${error}`,
   reason: "InternalError",
@@ -22,7 +22,7 @@ const internal = (error: string): object => ({
   code: 500,
 });
 
-function failed(code: number, reason: string): { message: string } {
+function exitCodeStatus(code: number, reason: string): { message: string } {
   const details = { causes: [{ reason: "ExitCode", message: String(code) }] };
   return {
     status: "Failure",
@@ -41,11 +41,11 @@ export function outcomeText(
   if ("error" in outcome) {
     const { error } = outcome;
     if (version < 4) return `Internal error occurred: ${error}`;
-    return status(internal(version === 5 ? `Internal error occurred: ${error}` : error));
+    return status(internalErrorStatus(version === 5 ? `Internal error occurred: ${error}` : error));
   }
   const { code } = outcome;
   if (code === 0) return version < 4 ? undefined : status({ status: "Success" });
-  const fields = failed(
+  const fields = exitCodeStatus(
     code,
     version === 5
       ? `command terminated with exit code ${code}`

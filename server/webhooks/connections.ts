@@ -83,7 +83,7 @@ export async function dial(
     const socket = useTls
       ? handshake(to, name, trust, protocol, (error) => (error === undefined ? ready() : fail(error)))
       : (existing ?? connect({ host, port }));
-    const connected = (): void => {
+    const onConnected = (): void => {
       socketAddresses = formatSocketAddresses(socket);
       clearTimeout(timer);
       if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
@@ -92,8 +92,8 @@ export async function dial(
     // Close the socket when the pod's server ends it, so that it leaves the keep-alive pool.
     socket.allowHalfOpen = false;
     socket.on("error", failed);
-    if (existing) connected();
-    else socket.once("connect", connected);
+    if (existing) onConnected();
+    else socket.once("connect", onConnected);
   });
 }
 

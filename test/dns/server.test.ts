@@ -7,7 +7,7 @@ import { parseCorefile } from "../../dns/corefile/parse.js";
 import type { PluginSetup } from "../../dns/plugin.js";
 import { listen } from "../../dns/responder.js";
 import { CorefileServer } from "../../dns/server.js";
-import { framed } from "../../dns/wire/frames.js";
+import { addLengthPrefix } from "../../dns/wire/frames.js";
 import { contextOf } from "./corefile/support.js";
 
 it("a Corefile whose plugin cannot start leaves the previous plugins running", async () => {
@@ -40,8 +40,8 @@ it("a TCP client that has finished sending still gets a delayed answer", async (
   try {
     const socket = connect(server.port, "127.0.0.1");
     await once(socket, "connect");
-    socket.end(framed(Buffer.from("query")));
-    expect(await buffer(socket)).toEqual(framed(Buffer.from("answer to query")));
+    socket.end(addLengthPrefix(Buffer.from("query")));
+    expect(await buffer(socket)).toEqual(addLengthPrefix(Buffer.from("answer to query")));
   } finally {
     await server.stop();
   }

@@ -127,10 +127,15 @@ async function run(
 
 /** Creates a klog-style logger. Errors are always logged, and other messages depend on `--v`. */
 function createKlogLogger(verbosity: number, write: (text: string) => void): Logger {
-  const line = (severity: "I" | "W" | "E", minVerbosity: number) => (fields: object, message: string) => {
+  const createLogMethod = (severity: "I" | "W" | "E", minVerbosity: number) => (fields: object, message: string) => {
     if (verbosity < minVerbosity) return;
     const pairs = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
     write(klogLine(severity, "mockube", JSON.stringify(message) + pairs.join("")));
   };
-  return { debug: line("I", 4), info: line("I", 2), warn: line("W", 0), error: line("E", 0) };
+  return {
+    debug: createLogMethod("I", 4),
+    info: createLogMethod("I", 2),
+    warn: createLogMethod("W", 0),
+    error: createLogMethod("E", 0),
+  };
 }

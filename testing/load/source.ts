@@ -34,7 +34,7 @@ export async function describedSource(
   { api, isCleaned, signal }: LoadTarget,
 ): Promise<LoadSource> {
   const { name, objects } = description;
-  const resources = await resourcesOf(description, api);
+  const resources = await resolveResources(description, api);
   const owned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
   const leftovers = await owned();
   if (leftovers.length > 0 && !isCleaned)
@@ -65,7 +65,10 @@ export async function describedSource(
   return { requests: requests(), namespaces: new Set(namespaces), owned, notes: () => [] };
 }
 
-async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promise<Map<object, ResourceDescription>> {
+async function resolveResources(
+  { objects }: LoadDescription,
+  api: ClusterApi,
+): Promise<Map<object, ResourceDescription>> {
   const discovery = {
     async get(path: string) {
       const response = await api.ask("GET", path);

@@ -40,7 +40,7 @@ const omitsOperatorName = (name: string, value: CelValue): boolean =>
   value instanceof CelDuration ||
   (name === "_+_" && (Array.isArray(value) || value instanceof Uint8Array));
 
-function arithmetic(name: string): BinaryOperator {
+function arithmeticOperator(name: string): BinaryOperator {
   const { integer, fraction } = ARITHMETIC[name];
   return (a, b) => {
     if (isInt(a)) return isInt(b) ? intOf(integer(BigInt(a), BigInt(b))) : fail("no such overload");
@@ -51,7 +51,7 @@ function arithmetic(name: string): BinaryOperator {
   };
 }
 
-const addNumbers = arithmetic("_+_");
+const addNumbers = arithmeticOperator("_+_");
 
 function add(a: CelValue, b: CelValue): CelValue {
   if (typeof a === "string" && typeof b === "string") return a + b;
@@ -63,7 +63,7 @@ function add(a: CelValue, b: CelValue): CelValue {
   return addNumbers(a, b);
 }
 
-const subtractNumbers = arithmetic("_-_");
+const subtractNumbers = arithmeticOperator("_-_");
 
 function subtract(a: CelValue, b: CelValue): CelValue {
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns - b.ns);
@@ -96,9 +96,9 @@ const ordered =
 export const BINARY: Readonly<Record<string, BinaryOperator>> = {
   "_+_": add,
   "_-_": subtract,
-  "_*_": arithmetic("_*_"),
-  "_/_": arithmetic("_/_"),
-  "_%_": arithmetic("_%_"),
+  "_*_": arithmeticOperator("_*_"),
+  "_/_": arithmeticOperator("_/_"),
+  "_%_": arithmeticOperator("_%_"),
   "_==_": equals,
   "_!=_": (a, b) => !equals(a, b),
   "_<_": ordered("_<_", (order) => order < 0),

@@ -148,7 +148,7 @@ export class Planner {
       case "_?_:_":
         return conditional(first.run, second, third);
       default:
-        return access(first, second, expr.name !== "_[_]");
+        return planAccess(first, second, expr.name !== "_[_]");
     }
   }
 
@@ -327,7 +327,7 @@ function conditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode): Pl
   });
 }
 
-function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
+function planAccess(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
   const name = key.constant;
   if (typeof name === "string")
     return PlanNode.attribute((baseCost) => fieldStep(target.asSelectionTarget(baseCost), name, optional));

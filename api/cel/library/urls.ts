@@ -37,7 +37,7 @@ function unescapeQuery(text: string): string | undefined {
   return Buffer.concat(parts.map((part, i) => Buffer.from(part, i % 2 === 1 ? "hex" : "utf8"))).toString("utf8");
 }
 
-function query({ parts }: URLValue): PlainMap {
+function parseQuery({ parts }: URLValue): PlainMap {
   const result = new Map<string, string[]>();
   for (const pair of parts.query.split("&")) {
     if (pair === "" || pair.includes(";")) continue;
@@ -59,7 +59,7 @@ export const URLS: CelLibrary = {
   getHost: ({ parts }: URLValue) => parts.host,
   getHostname: ({ parts }: URLValue) => parts.host.replace(PORT, "").replace(/^\[(.*)\]$/, "$1"),
   getPort: ({ parts }: URLValue) => PORT.exec(parts.host)?.[1] ?? "",
-  getQuery: query,
+  getQuery: parseQuery,
   getScheme: ({ parts }: URLValue) => parts.scheme,
   isURL: (text: string) => !("error" in parseRequestURI(text)),
   url: parse,

@@ -22,11 +22,11 @@ import { finalizerWarnings } from "./objects/finalizers.js";
 import { compileJsonPath } from "./objects/jsonpath.js";
 import { customPrinter } from "./objects/printer.js";
 import { prune } from "./objects/prune.js";
-import { ratchetedWarnings, rulesOf } from "./objects/rules.js";
+import { createRuleValidator, ratchetedWarnings } from "./objects/rules.js";
 import { nestedNumber, nestedText, partsOf } from "./objects/scale.js";
 import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
 import { isMap, type JsonMap } from "./objects/values.js";
-import { type Structural, structuralOf } from "./structural.js";
+import { type Structural, toStructural } from "./structural.js";
 
 /** The verbs of a custom resource, in discovery order. Source: customresource_discovery_controller.go. */
 const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
@@ -91,7 +91,7 @@ class LazySchema implements CustomSchema {
   ) {}
 
   get structural(): Structural {
-    this.#structural ??= structuralOf(this.props);
+    this.#structural ??= toStructural(this.props);
     return this.#structural;
   }
 }
@@ -115,7 +115,7 @@ function makeKind(
     },
     scale: subresources?.scale,
     get validateRules() {
-      return rulesOf(schema.structural);
+      return createRuleValidator(schema.structural);
     },
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
@@ -196,7 +196,7 @@ function createScaleSubresource(
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {
   const replicasPath = partsOf(specReplicasPath);
-  const number = (object: ApiObject, path: string): number | undefined => {
+  const readNumber = (object: ApiObject, path: string): number | undefined => {
     const found = nestedNumber(object, path);
     return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
   };
@@ -214,7 +214,7 @@ function createScaleSubresource(
       for (const result of found) if ("fault" in result) return result.fault;
       return undefined;
     },
-    getReplicas: (object) => number(object, specReplicasPath),
+    getReplicas: (object) => readNumber(object, specReplicasPath),
     setReplicas(object, replicas) {
       let parent: JsonMap = object;
       for (const part of replicasPath.slice(0, -1)) {
@@ -223,7 +223,7 @@ function createScaleSubresource(
       }
       setOwnProperty(parent, replicasPath[replicasPath.length - 1], replicas);
     },
-    getStatusReplicas: (object) => number(object, statusReplicasPath) ?? 0,
+    getStatusReplicas: (object) => readNumber(object, statusReplicasPath) ?? 0,
     getSelector: (object) => {
       const found = labelSelectorPath ? nestedText(object, labelSelectorPath) : { value: "" };
       return "fault" in found ? "" : ((found.value as string | undefined) ?? "");

@@ -1,5 +1,5 @@
 import type { JSONSchemaProps } from "../schema/api/apiextensions.v1.js";
-import { compiled } from "../schema/schema.js";
+import { memoizePerSchema } from "../schema/schema.js";
 
 /**
  * A node of a custom resource's schema tree. Pruning, defaulting, validation, apply and CEL all walk this tree, and
@@ -20,21 +20,21 @@ export interface Structural {
 const NONE: ReadonlyMap<string, Structural> = new Map();
 
 /** Builds the tree for a schema that has been validated as structural. */
-export function structuralOf(props: JSONSchemaProps): Structural {
+export function toStructural(props: JSONSchemaProps): Structural {
   const { properties, additionalProperties: additional, items } = props;
   return {
     props,
     properties: properties
-      ? new Map(Object.entries(properties).map(([name, subschema]) => [name, structuralOf(subschema)]))
+      ? new Map(Object.entries(properties).map(([name, subschema]) => [name, toStructural(subschema)]))
       : NONE,
-    additional: typeof additional === "object" ? structuralOf(additional) : additional === true,
-    items: items && !Array.isArray(items) ? structuralOf(items) : undefined,
+    additional: typeof additional === "object" ? toStructural(additional) : additional === true,
+    items: items && !Array.isArray(items) ? toStructural(items) : undefined,
   };
 }
 
 /** Returns a memoized test of whether a node or any of its descendants satisfies the predicate. */
 export function someNode(predicate: (node: Structural) => boolean): (schema: Structural) => boolean {
-  const test = compiled((schema: Structural): boolean => {
+  const test = memoizePerSchema((schema: Structural): boolean => {
     const { properties, additional, items } = schema;
     return (
       predicate(schema) ||

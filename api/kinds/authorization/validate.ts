@@ -71,12 +71,12 @@ function validateSelectors({ fieldSelector, labelSelector }: ResourceAttributes 
   const path = "spec.resourceAttributes";
   const errors: FieldError[] = [];
   if (fieldSelector) {
-    errors.push(...oneOf(fieldSelector, `${path}.fieldSelector`));
+    errors.push(...validateSelectorChoice(fieldSelector, `${path}.fieldSelector`));
     for (const [i, requirement] of (fieldSelector.requirements ?? []).entries())
       errors.push(...validateFieldRequirement(requirement, `${path}.fieldSelector.requirements[${i}]`));
   }
   if (labelSelector) {
-    errors.push(...oneOf(labelSelector, `${path}.labelSelector`));
+    errors.push(...validateSelectorChoice(labelSelector, `${path}.labelSelector`));
     for (const [i, requirement] of (labelSelector.requirements ?? []).entries())
       errors.push(
         ...validateLabelSelectorRequirement(
@@ -89,7 +89,7 @@ function validateSelectors({ fieldSelector, labelSelector }: ResourceAttributes 
   return errors;
 }
 
-function oneOf(
+function validateSelectorChoice(
   { rawSelector = "", requirements }: { rawSelector?: string; requirements?: readonly unknown[] },
   path: string,
 ): FieldError[] {

@@ -62,9 +62,9 @@ export function parseGeneralNames(value: Buffer | undefined): AlternativeNames {
     const name = malformedAs("x509: invalid subject alternative name", () => names.any());
     if (name.tag >= 0x1f) throw new DerError("x509: invalid subject alternative name");
     if (name.class !== 2 || name.compound) continue;
-    if (name.tag === TAGS.email) result.email.push(ascii(name, "rfc822Name"));
-    if (name.tag === TAGS.dns) result.dns.push(ascii(name, "dNSName"));
-    if (name.tag === TAGS.uri) result.uri.push(parseUri(ascii(name, "uniformResourceIdentifier")));
+    if (name.tag === TAGS.email) result.email.push(readAscii(name, "rfc822Name"));
+    if (name.tag === TAGS.dns) result.dns.push(readAscii(name, "dNSName"));
+    if (name.tag === TAGS.uri) result.uri.push(parseUri(readAscii(name, "uniformResourceIdentifier")));
     if (name.tag === TAGS.ip) result.ip.push(parseAddress(name.content));
   }
   return result;
@@ -78,7 +78,7 @@ function malformedAs<T>(text: string, read: () => T): T {
   }
 }
 
-function ascii({ content }: DerElement, name: string): string {
+function readAscii({ content }: DerElement, name: string): string {
   if (content.some((byte) => byte > 0x7f)) throw new DerError(`x509: SAN ${name} is malformed`);
   return content.toString("latin1");
 }

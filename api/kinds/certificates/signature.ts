@@ -34,7 +34,7 @@ const PSS_PARAMETERS =
   /^30..a0..(30..0609608648016503040(20[123])(?:0500)?)a1..30..06092a864886f70d010108\1a2030201(20|30|40)$/;
 const PSS_HASHES: Readonly<Record<string, string>> = { "201 20": "sha256", "202 30": "sha384", "203 40": "sha512" };
 
-function schemeOf({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {
+function parseScheme({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {
   if (oid === ED25519) return parameters.length === 0 ? { key: "Ed25519" } : undefined;
   if (oid !== PSS) return SCHEMES[oid];
   const [, , hash, salt] = PSS_PARAMETERS.exec(parameters.toString("hex")) ?? [];
@@ -79,7 +79,7 @@ export function verifySignature(
   key: KeyObject | undefined,
   sha1: "sha1" | "no sha1",
 ): string | undefined {
-  const scheme = schemeOf(algorithm);
+  const scheme = parseScheme(algorithm);
   if (!scheme) return UNSUPPORTED;
   const insecure =
     scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);

@@ -25,7 +25,7 @@ const resources = (verbs: string[], apiGroup: string, names: string[], clusterSc
   ...(clusterScope ? { clusterScope } : {}),
   namespaces: ["*"],
 });
-const everything = (...subjects: Subject[]): FlowSchemaRules => [
+const matchAllRequests = (...subjects: Subject[]): FlowSchemaRules => [
   {
     subjects,
     resourceRules: [resources(["*"], "*", ["*"], true)],
@@ -47,7 +47,7 @@ function schema(
   };
 }
 
-function limited(
+function limitedLevel(
   nominalConcurrencyShares: number,
   lendablePercent: number,
   queues?: number,
@@ -59,26 +59,26 @@ function limited(
 }
 
 export const MANDATORY_LEVELS: Readonly<Record<string, PriorityLevelConfigurationSpec>> = {
-  "catch-all": limited(5, 0),
+  "catch-all": limitedLevel(5, 0),
   exempt: { type: "Exempt", exempt: { nominalConcurrencyShares: 0, lendablePercent: 0 } },
 };
 
 export const SUGGESTED_LEVELS: Readonly<Record<string, PriorityLevelConfigurationSpec>> = {
-  system: limited(30, 33, 64, 6),
-  "node-high": limited(40, 25, 64, 6),
-  "leader-election": limited(10, 0, 16, 4),
-  "workload-high": limited(40, 50, 128, 6),
-  "workload-low": limited(100, 90, 128, 6),
-  "global-default": limited(20, 50, 128, 6),
+  system: limitedLevel(30, 33, 64, 6),
+  "node-high": limitedLevel(40, 25, 64, 6),
+  "leader-election": limitedLevel(10, 0, 16, 4),
+  "workload-high": limitedLevel(40, 50, 128, 6),
+  "workload-low": limitedLevel(100, 90, 128, 6),
+  "global-default": limitedLevel(20, 50, 128, 6),
 };
 
 export const MANDATORY_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
-  exempt: schema("exempt", 1, "", everything(group("system:masters"))),
-  "catch-all": schema("catch-all", 10000, "ByUser", everything(...ALL_USERS)),
+  exempt: schema("exempt", 1, "", matchAllRequests(group("system:masters"))),
+  "catch-all": schema("catch-all", 10000, "ByUser", matchAllRequests(...ALL_USERS)),
 };
 
 export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
-  "system-nodes": schema("system", 500, "ByUser", everything(group("system:nodes"))),
+  "system-nodes": schema("system", 500, "ByUser", matchAllRequests(group("system:nodes"))),
   "system-node-high": schema("node-high", 400, "ByUser", [
     {
       subjects: [group("system:nodes")],
@@ -97,14 +97,14 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
       resourceRules: [resources(["get", "create", "update"], "coordination.k8s.io", ["leases"])],
     },
   ]),
-  "kube-controller-manager": schema("workload-high", 800, "ByNamespace", everything(MANAGERS[0])),
-  "kube-scheduler": schema("workload-high", 800, "ByNamespace", everything(MANAGERS[1])),
+  "kube-controller-manager": schema("workload-high", 800, "ByNamespace", matchAllRequests(MANAGERS[0])),
+  "kube-scheduler": schema("workload-high", 800, "ByNamespace", matchAllRequests(MANAGERS[1])),
   "kube-system-service-accounts": schema(
     "workload-high",
     900,
     "ByNamespace",
-    everything(serviceAccounts("kube-system")),
+    matchAllRequests(serviceAccounts("kube-system")),
   ),
-  "service-accounts": schema("workload-low", 9000, "ByUser", everything(group("system:serviceaccounts"))),
-  "global-default": schema("global-default", 9900, "ByUser", everything(...ALL_USERS)),
+  "service-accounts": schema("workload-low", 9000, "ByUser", matchAllRequests(group("system:serviceaccounts"))),
+  "global-default": schema("global-default", 9900, "ByUser", matchAllRequests(...ALL_USERS)),
 };

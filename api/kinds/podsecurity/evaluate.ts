@@ -26,7 +26,7 @@ import {
   type PodSecurityCheck,
   type PodSecuritySubject,
   type PodViolation,
-  subjectOf,
+  toSubject,
 } from "./pod.js";
 import { LATEST, type Standard } from "./standards.js";
 
@@ -83,7 +83,7 @@ function checksForVersion(checks: PodSecurityChecks, version: number): Map<strin
   return new Map(found);
 }
 
-function compose(level: Standard["level"], version: number): readonly PodSecurityCheck[] {
+function composeChecks(level: Standard["level"], version: number): readonly PodSecurityCheck[] {
   const baseline = checksForVersion(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
   const restricted = checksForVersion(RESTRICTED, version);
@@ -95,12 +95,12 @@ function compose(level: Standard["level"], version: number): readonly PodSecurit
 
 const composed = new Map<string, readonly PodSecurityCheck[]>();
 
-function checksOf({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
+function selectChecks({ level, version }: Standard, features: Features): readonly PodSecurityCheck[] {
   if (level === "privileged") return [];
   const newest = features.PodSecurityTCPSysctls ? NEWEST : 36;
   const minor = version === LATEST ? newest : Math.min(Number(version.slice("v1.".length)), newest);
   const key = `${level}:${minor}`;
-  const checks = composed.get(key) ?? compose(level, minor);
+  const checks = composed.get(key) ?? composeChecks(level, minor);
   composed.set(key, checks);
   return checks;
 }
@@ -112,9 +112,9 @@ export function evaluatePodSecurity(
   spec: PodSpec,
   { features }: Release,
 ): readonly PodViolation[] {
-  const checks = checksOf(standard, features);
+  const checks = selectChecks(standard, features);
   if (checks.length === 0) return [];
-  const subject = subjectOf(metadata, spec);
+  const subject = toSubject(metadata, spec);
   return checks.map((check) => check(subject)).filter((violation) => violation !== undefined);
 }
 

@@ -28,7 +28,7 @@ export interface PodViolation {
 
 export type PodSecurityCheck = (subject: PodSecuritySubject) => PodViolation | undefined;
 
-export function subjectOf(metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): PodSecuritySubject {
+export function toSubject(metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): PodSecuritySubject {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
   const podSetters = spec.securityContext ? [{ context: spec.securityContext }] : [];
   const containerSetters = containers.flatMap(({ name, securityContext }) =>

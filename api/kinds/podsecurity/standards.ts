@@ -75,7 +75,7 @@ export interface NamespacePolicy {
 type PolicyLabels = Readonly<Record<string, string>>;
 
 /** Returns the policy in a namespace's labels; `defaults` applies where they are missing. */
-export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
+export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
     return { policy: defaults, errors };
@@ -86,7 +86,7 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
     errors.push(invalid(`metadata.labels[${label}]`, value, error));
     return "";
   };
-  const standard = (mode: PodSecurityMode): Standard => {
+  const readStandard = (mode: PodSecurityMode): Standard => {
     const level = readLabel(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
     const version = readLabel(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
     return {
@@ -94,9 +94,9 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
       version: version || LATEST,
     };
   };
-  const enforce = standard("enforce");
-  const audit = standard("audit");
-  const warn = standard("warn");
+  const enforce = readStandard("enforce");
+  const audit = readStandard("audit");
+  const warn = readStandard("warn");
   const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
   // Without a warn label, warn at the enforced level if it is stricter than the default. Users then learn that a
   // workload's pods will be rejected.

@@ -5,7 +5,7 @@
 import { isObject } from "../go-fmt.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import { structFact, type TypeRef } from "../schema/index.js";
-import { compiled, type KindSchema } from "../schema/schema.js";
+import { type KindSchema, memoizePerSchema } from "../schema/schema.js";
 import type { FieldNames } from "./types.js";
 
 /** Field names and list indexes, from the object down. */
@@ -15,7 +15,7 @@ export type FieldSteps = readonly (string | number)[];
 type RemovalPlan = readonly { readonly name: string; readonly type: TypeRef; readonly nested?: RemovalPlan }[];
 
 /** Returns a function that plans the removal of `names` from a struct, so that a write visits only relevant fields. */
-const getPlanner = compiled((names: FieldNames) => {
+const getPlanner = memoizePerSchema((names: FieldNames) => {
   const plans = new Map<string, RemovalPlan>();
   const planType = (type: TypeRef): RemovalPlan => {
     if (type.k === "struct") return planStruct(type.name);

@@ -1,6 +1,6 @@
 import type { Kind } from "../kind.js";
 import { KINDS } from "../registry.js";
-import { compiled } from "../schema/schema.js";
+import { memoizePerSchema } from "../schema/schema.js";
 import { type Release, serves } from "./index.js";
 import { withRewordedColumns } from "./reworded-columns.js";
 
@@ -23,6 +23,6 @@ function adaptKind(base: Kind, release: Release): Kind {
 }
 
 /** Returns the built-in kinds that a release serves, with only the subresources that it has. */
-export const getBuiltInKinds = compiled((release: Release): readonly Kind[] =>
+export const getBuiltInKinds = memoizePerSchema((release: Release): readonly Kind[] =>
   KINDS.filter((kind) => serves(release, kind)).map((kind) => adaptKind(kind, release)),
 );

@@ -104,7 +104,7 @@ const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an 
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
 
 /** Adjusts the errors of the hand-written validation to `release`. */
-export function errorsIn(
+export function adjustErrors(
   release: Release,
   kind: Kind,
   errors: FieldError[],
@@ -137,7 +137,7 @@ export function errorsIn(
 const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
 
 /** Adjusts the newest version's warnings to `release`. */
-export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
+export function adjustWarnings(release: Release, found: readonly string[]): readonly string[] {
   const emitted = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
   return !release.features.StrictIPCIDRValidation
     ? emitted.map((text) =>

@@ -38,7 +38,7 @@ export function builtIn(name: string): BuiltInSchema {
 }
 
 /** Memoizes a function per schema or schema node, without keeping the schema alive. */
-export function compiled<S extends object, T>(compile: (schema: S) => T): (schema: S) => T {
+export function memoizePerSchema<S extends object, T>(compile: (schema: S) => T): (schema: S) => T {
   const cache = new WeakMap<S, T>();
   return (schema) => {
     let result = cache.get(schema);

@@ -36,7 +36,7 @@ export function goJSONError(
   const space = (): void => {
     while (index < text.length && " \t\r\n".includes(text[index])) index++;
   };
-  const string = (): void => {
+  const skipString = (): void => {
     index++;
     for (;;) {
       const char = text[index];
@@ -56,7 +56,7 @@ export function goJSONError(
     if (!/[0-9]/.test(text[index] ?? "")) fail(where);
     while (/[0-9]/.test(text[index] ?? "")) index++;
   };
-  const number = (): void => {
+  const skipNumber = (): void => {
     if (text[index] === "-") index++;
     if (text[index] === "0") index++;
     else digits("in numeric literal");
@@ -70,13 +70,13 @@ export function goJSONError(
       digits("in exponent of numeric literal");
     }
   };
-  const literal = (word: string): void => {
+  const skipLiteral = (word: string): void => {
     for (const expected of word) {
       if (text[index] !== expected) fail(`in literal ${word} (expecting ${quoteChar(expected)})`);
       index++;
     }
   };
-  const value = (depth: number): string => {
+  const scanValue = (depth: number): string => {
     space();
     const char = text[index];
     if (depth > MAX_DEPTH && (char === "{" || char === "[")) fail("exceeded max depth");
@@ -86,11 +86,11 @@ export function goJSONError(
       for (let first = true; !(first && text[index] === "}"); first = false) {
         space();
         if (text[index] !== '"') fail("looking for beginning of object key string");
-        string();
+        skipString();
         space();
         if (text[index] !== ":") fail("after object key");
         index++;
-        value(depth + 1);
+        scanValue(depth + 1);
         space();
         if (text[index] === "}") break;
         if (text[index] !== ",") fail("after object key:value pair");
@@ -103,7 +103,7 @@ export function goJSONError(
       index++;
       space();
       for (let first = true; !(first && text[index] === "]"); first = false) {
-        value(depth + 1);
+        scanValue(depth + 1);
         space();
         if (text[index] === "]") break;
         if (text[index] !== ",") fail("after array element");
@@ -113,21 +113,21 @@ export function goJSONError(
       return "array";
     }
     if (char === '"') {
-      string();
+      skipString();
       return "string";
     }
     if (char === "-" || /[0-9]/.test(char ?? "")) {
-      number();
+      skipNumber();
       return "number";
     }
     if (char === "t" || char === "f" || char === "n") {
-      literal(char === "t" ? "true" : char === "f" ? "false" : "null");
+      skipLiteral(char === "t" ? "true" : char === "f" ? "false" : "null");
       return char === "n" ? "null" : "bool";
     }
     return fail("looking for beginning of value");
   };
   try {
-    const type = value(1);
+    const type = scanValue(1);
     space();
     if (index < text.length) fail("after top-level value");
     return type === wanted || type === "null" ? "" : `json: cannot unmarshal ${type} into Go value of type ${goType}`;

@@ -65,7 +65,7 @@ const inPlace =
   (part) =>
     path.join(folder, part);
 
-const staged =
+const stagingLocation =
   (folder: string, id: string, side: "old" | "new"): Location =>
   (part) => {
     const inner = stagingFolder(path.join(folder, part), id);
@@ -108,7 +108,7 @@ function createStaging(folder: string, id: string): void {
 export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): StagedFiles {
   const id = randomUUID();
   const current = inPlace(cluster.folder);
-  const fresh = staged(cluster.folder, id, "new");
+  const fresh = stagingLocation(cluster.folder, id, "new");
   const addedListFile = path.join(stagingFolder(cluster.folder, id), ADDED);
   assertFolderOwned(cluster.store);
   createStaging(cluster.folder, id);
@@ -120,7 +120,7 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
       const belongsToCluster = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
       for (const entry of listEntries(current).filter(belongsToCluster))
-        move(entry, current, staged(cluster.folder, id, "old"));
+        move(entry, current, stagingLocation(cluster.folder, id, "old"));
       const added = listEntries(fresh).filter(belongsToCluster);
       writeFileSync(`${addedListFile}.partial`, JSON.stringify(added));
       renameSync(`${addedListFile}.partial`, addedListFile);
@@ -141,7 +141,7 @@ export function rollBackFiles(folder: string, store: Store): void {
       // remove the list before restoring the old files, or a retry would delete them
       rmSync(addedListFile);
     }
-    const old = staged(folder, id, "old");
+    const old = stagingLocation(folder, id, "old");
     for (const entry of listEntries(old)) move(entry, old, inPlace(folder));
   }
 }

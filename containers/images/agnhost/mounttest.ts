@@ -66,7 +66,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     await stdout.write(`${text}\n`);
   };
   const read = (path: string): string => Buffer.from(files.read(path)).toString();
-  const content = (path: string): Promise<void> =>
+  const printContent = (path: string): Promise<void> =>
     step(
       path,
       () => `content of file ${quote(path)}: ${read(path)}`,
@@ -95,7 +95,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
       code = 1;
       continue;
     }
-    await content(path);
+    await printContent(path);
   }
   await step(mode, () => `mode of file ${quote(mode)}: ${formatGoMode(files.stat(mode))}`, statError(mode));
   await step(perm, () => `perms of file ${quote(perm)}: ${formatGoPerm(files.stat(perm))}`, statError(perm));
@@ -107,7 +107,7 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
     },
     (error) => `error from stat(${quote(owner)}): ${error.message.toLowerCase()}`,
   );
-  await content(flags.file_content);
+  await printContent(flags.file_content);
 
   const path = flags.file_content_in_loop;
   const until = process.now() + flags.retry_time * 1000;

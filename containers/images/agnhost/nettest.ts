@@ -127,7 +127,7 @@ export const nettest: AgnhostCommand = async (process, words) => {
     else fail(`${state.Hostname}: Got request with no source`);
     return createTextResponse(`${marshalJson({ Hostname: state.Hostname })}\n`);
   };
-  const stopped = async (): Promise<number> => {
+  const waitForShutdown = async (): Promise<number> => {
     await trapStopSignals(process)();
     const seconds = flags["delay-shutdown"];
     if (seconds <= 0) return 2;
@@ -137,5 +137,5 @@ export const nettest: AgnhostCommand = async (process, words) => {
   };
   // Contact the peers in the background, ignoring the rejection when the process ends.
   contactOthers(process, state, flags).catch(() => {});
-  return serve(process, [[flags.port, handleRequest]], () => Promise.race([quitRequested, stopped()]));
+  return serve(process, [[flags.port, handleRequest]], () => Promise.race([quitRequested, waitForShutdown()]));
 };

@@ -60,7 +60,7 @@ export async function exchangeByUdp(
 export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new NameError(host);
-  const failed = (reason: string): UdpError =>
+  const readError = (reason: string): UdpError =>
     new UdpError(
       `reading from udp connection failed. err:'read udp ${process.machine.network.address}->${address}:${port}: ${reason}'`,
     );
@@ -68,8 +68,8 @@ export async function dialUdp(process: Process, host: string, port: number, text
     const answer = await exchangeByUdp(process, address, port, text, LIMIT_MS);
     if (answer) return Buffer.from(answer).toString();
   } catch (error) {
-    if (error instanceof OperationTimeoutError) throw failed("i/o timeout");
+    if (error instanceof OperationTimeoutError) throw readError("i/o timeout");
     if (!(error instanceof SystemError)) throw error;
   }
-  throw failed("read: connection refused");
+  throw readError("read: connection refused");
 }

@@ -70,7 +70,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
   const tokens = [...tokenize(text)];
   const last = text.split("\n").length;
   let next = 0;
-  const block = (level: number): readonly NginxDirective[] => {
+  const parseBlock = (level: number): readonly NginxDirective[] => {
     const directives: NginxDirective[] = [];
     let words: NginxToken[] = [];
     for (;;) {
@@ -97,7 +97,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       const directive = { name, args: args.map((arg) => arg.text), at: `${path}:${line}` };
       if (sign === "{") {
         if (level > MAX_DEPTH) throw new NginxConfigError(`too many nested blocks in ${path}:${line}`);
-        directives.push({ ...directive, block: block(level + 1) });
+        directives.push({ ...directive, block: parseBlock(level + 1) });
       } else if (name === "include" && directive.args.length === 1) {
         if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
         const wanted = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
@@ -105,5 +105,5 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       } else directives.push(directive);
     }
   };
-  return block(0);
+  return parseBlock(0);
 }

@@ -135,7 +135,8 @@ function serveStatic(
       .map((name) => (name.startsWith("/") ? base + name : path + name))
       .find((candidate) => files.kind(candidate) === "file");
     if (index) return fileReply(process, index, type);
-    if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on") return listing(process, path, uri);
+    if (effectiveDirectives(site, location, "autoindex")[0]?.args[0] === "on")
+      return directoryListing(process, path, uri);
     return { status: 403, fault: `directory index of "${path}" is forbidden` };
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
@@ -143,7 +144,7 @@ function serveStatic(
   }
 }
 
-function listing({ files }: Process, path: string, uri: string): NginxResponse {
+function directoryListing({ files }: Process, path: string, uri: string): NginxResponse {
   const names = files.names(path).map((name) => (files.kind(path + name) === "directory" ? `${name}/` : name));
   const links = ["../", ...names].map((name) => `<a href="${encodeURI(name)}">${name}</a>\r\n`).join("");
   const head = `<html>\r\n<head><title>Index of ${uri}</title></head>\r\n<body>\r\n<h1>Index of ${uri}</h1><hr><pre>`;

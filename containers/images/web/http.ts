@@ -73,7 +73,7 @@ function readRequestBody(message: IncomingMessage): Promise<Buffer | undefined> 
   });
 }
 
-function requestOf(message: IncomingMessage, body: Buffer): WebRequest {
+function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
   const { method = "GET", url = "/", headers, httpVersion } = message;
   const { remoteAddress = "127.0.0.1", remotePort = 0 } = message.socket;
   const [path = "", query = ""] = url.split(/\?(.*)/s, 2);
@@ -122,16 +122,16 @@ export function serveHttp(
   { identity, isMixed }: WebServerOptions = {},
 ): () => void {
   const server = createServer((message, response) => {
-    const work = async (child: Process): Promise<number> => {
+    const handleRequest = async (child: Process): Promise<number> => {
       const pendingBody = readRequestBody(message);
       const body = pendingBody instanceof Promise ? await child.until(pendingBody) : pendingBody;
-      const reply = body ? await handler(requestOf(message, body), child) : { status: 413 };
+      const reply = body ? await handler(toWebRequest(message, body), child) : { status: 413 };
       if (reply === CLOSE_CONNECTION) response.destroy();
       else send(response, reply, child.now());
       return 0;
     };
     try {
-      const { exited } = process.run({ args: process.args, program: work, supervisor: null });
+      const { exited } = process.run({ args: process.args, program: handleRequest, supervisor: null });
       process.background(exited.then(() => response.headersSent || response.destroy()));
     } catch (error) {
       if (error instanceof SystemError) send(response, { status: 503 }, process.now());

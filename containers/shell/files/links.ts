@@ -6,7 +6,7 @@ import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 
-const operands = (args: readonly string[], count: number): readonly string[] => {
+const requireOperands = (args: readonly string[], count: number): readonly string[] => {
   const { rest } = readOptions(args, "");
   if (rest.length < count)
     throw new UsageError(rest.length === 0 ? "missing operand" : `missing operand after '${rest.at(-1)}'`);
@@ -15,7 +15,7 @@ const operands = (args: readonly string[], count: number): readonly string[] => 
 };
 
 export const link: Program = (process) => {
-  const [existing, path] = operands(process.args, 2);
+  const [existing, path] = requireOperands(process.args, 2);
   const failureMessage = `${isGnu(process.files) ? "cannot" : "can't"} create link '${path}' to '${existing}'`;
   return forEachOperand(
     process,
@@ -33,7 +33,7 @@ export const unlink: Program = (process) => {
   };
   return forEachOperand(
     process,
-    operands(args, 1),
+    requireOperands(args, 1),
     remove,
     (path, text) => `${isGnu(files) ? "cannot unlink" : "can't remove file"} '${path}': ${text}`,
   );

@@ -15,11 +15,11 @@ export const basename = printingProgram((process) => {
   if (first === undefined || (!hasMultiple && extra !== undefined))
     throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
   const end = options.value("s") ?? (hasMultiple ? "" : (suffix ?? ""));
-  const short = (path: string): string => {
+  const stripDirectoryAndSuffix = (path: string): string => {
     const name = baseName(path);
     return end !== "" && name !== end && name.endsWith(end) ? name.slice(0, -end.length) : name;
   };
-  return (hasMultiple ? options.rest : [first]).map((path) => `${short(path)}\n`).join("");
+  return (hasMultiple ? options.rest : [first]).map((path) => `${stripDirectoryAndSuffix(path)}\n`).join("");
 });
 
 export const dirname = printingProgram((process) => {

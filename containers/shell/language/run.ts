@@ -54,7 +54,7 @@ function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
   if (process.trace) process.trace.supervisor.hasBackgroundJobs = true;
-  const background = (subshell: Shell): void => {
+  const prepareBackground = (subshell: Shell): void => {
     if (subshell.process.trace) subshell.process.trace.isBackground = true;
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
@@ -67,11 +67,11 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { first, rest } = chain;
   const isPlain = rest.length === 0 && !first.isNegated;
   const children = isPlain
-    ? startPipeline(shell, first.commands, stdin, background)
+    ? startPipeline(shell, first.commands, stdin, prepareBackground)
     : [
         shell.fork(
           function* (subshell) {
-            background(subshell);
+            prepareBackground(subshell);
             yield* runChain(subshell, chain, true);
             return subshell.status;
           },

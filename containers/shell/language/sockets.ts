@@ -19,7 +19,7 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
     const stream =
       protocol === "tcp"
         ? (await dialHost(shell.process, host, Number(port))).stream
-        : await datagrams(shell, host, Number(port));
+        : await openUdpSocket(shell, host, Number(port));
     stream.on("error", () => {});
     const close = (): void => {
       stream.end();
@@ -37,7 +37,7 @@ export async function openSocket(shell: Shell, path: string): Promise<Descriptor
   }
 }
 
-async function datagrams({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof connectUdp>> {
+async function openUdpSocket({ process }: Shell, host: string, port: number): Promise<ReturnType<typeof connectUdp>> {
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new NameError(host);
   return connectUdp(process, address, port);

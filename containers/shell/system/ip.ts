@@ -14,7 +14,7 @@ interface NetworkDevice {
   readonly inet?: string;
 }
 
-const devicesOf = ({ address, broadcast, hardware }: InterfaceInfo): readonly NetworkDevice[] => [
+const listDevices = ({ address, broadcast, hardware }: InterfaceInfo): readonly NetworkDevice[] => [
   {
     name: "lo",
     index: 1,
@@ -40,7 +40,7 @@ interface IpOptions {
 }
 
 /** Parses the options of `ip`. Throws UsageError for an unsupported option. */
-function optionsOf(args: readonly string[]): IpOptions {
+function parseIpOptions(args: readonly string[]): IpOptions {
   let isOneLine = false;
   let isBrief = false;
   let family: string | undefined;
@@ -74,7 +74,7 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 
 /** Filters the devices by the arguments of `ip … show`. */
 function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
-  const allDevices: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
+  const allDevices: readonly NetworkDevice[] = [...listDevices(interfaceOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");
   const left = words.filter(
     (word, i) => word !== "dev" && word !== "up" && !(scope >= 0 && (i === scope || i === scope + 1)),
@@ -88,7 +88,7 @@ function selectDevices(process: Process, words: readonly string[]): readonly Net
   );
 }
 
-function routes({ address, gateway, net }: InterfaceInfo, [command, ...words]: readonly string[]): string {
+function formatRoutes({ address, gateway, net }: InterfaceInfo, [command, ...words]: readonly string[]): string {
   if (command !== "get") {
     const isDefault = words.includes("default") || words.includes("0/0");
     return `default via ${gateway} dev eth0\n${isDefault ? "" : `${net}/24 dev eth0 scope link  src ${address}\n`}`;
@@ -99,7 +99,7 @@ function routes({ address, gateway, net }: InterfaceInfo, [command, ...words]: r
 }
 
 export const ip: Program = async (process) => {
-  const options = optionsOf(process.args);
+  const options = parseIpOptions(process.args);
   const [object = "", command = "show", ...rest] = options.words;
   const kind = ["address", "link", "route", "neighbour", "rule"].find(
     (name) => object !== "" && name.startsWith(object),
@@ -114,7 +114,7 @@ export const ip: Program = async (process) => {
   }
   const { stdout } = process;
   if (kind === "route")
-    await stdout.write(options.family === "inet6" ? "" : routes(interfaceOf(process), [command, ...rest]));
+    await stdout.write(options.family === "inet6" ? "" : formatRoutes(interfaceOf(process), [command, ...rest]));
   else if (kind === "rule")
     await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
   else if (kind !== "neighbour") {

@@ -33,12 +33,12 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
 export const pgrep: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   const matching = findProcesses(process, options);
-  const line = (info: ProcessInfo): string => {
+  const formatProcess = (info: ProcessInfo): string => {
     if (options.has("a") || (options.has("l") && options.has("f"))) return `${info.pid} ${commandOf(info)}`;
     return options.has("l") ? `${info.pid} ${shortName(info)}` : `${info.pid}`;
   };
   await process.stdout.write(
-    options.has("c") ? `${matching.length}\n` : matching.map((info) => `${line(info)}\n`).join(""),
+    options.has("c") ? `${matching.length}\n` : matching.map((info) => `${formatProcess(info)}\n`).join(""),
   );
   return matching.length > 0 ? 0 : 1;
 };

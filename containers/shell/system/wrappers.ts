@@ -24,7 +24,7 @@ export async function startOrReport(
   }
 }
 
-const rest = (process: Process, letters: string): readonly string[] => {
+const requireCommand = (process: Process, letters: string): readonly string[] => {
   const { rest: words } = readOptions(process.args, `+${letters}`);
   if (words.length === 0) throw new UsageError("missing operand");
   return words;
@@ -81,11 +81,11 @@ export const nice: Program = async (process) => {
 
 export const nohup: Program = async (process) => {
   process.on("HUP", "ignore");
-  return runInstead(process, rest(process, ""));
+  return runInstead(process, requireCommand(process, ""));
 };
 
 export const setsid: Program = async (process) => {
-  const child = process.run({ args: rest(process, "c"), leads: true });
+  const child = process.run({ args: requireCommand(process, "c"), leads: true });
   return process.until(child.exited);
 };
 

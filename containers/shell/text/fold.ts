@@ -7,7 +7,7 @@ export const fold: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args, "w"), "b,bytes s,spaces w,width:");
   const width = parseCount(options.value("w") ?? "80") || 1;
   /** Finds where to wrap the part of `line` that starts at `from`. */
-  const endOf = (line: string, from: number): number => {
+  const findWrapPoint = (line: string, from: number): number => {
     let column = 0;
     for (let index = from; index < line.length; index++) {
       column += line[index] === "\t" && !options.has("b") ? 8 - (column % 8) : 1;
@@ -20,7 +20,7 @@ export const fold: Program = async (process) => {
   return mapLines(process, options.rest, (line) => {
     let text = "";
     let from = 0;
-    for (let end = endOf(line, 0); end < line.length; end = endOf(line, from)) {
+    for (let end = findWrapPoint(line, 0); end < line.length; end = findWrapPoint(line, from)) {
       text += `${line.slice(from, end)}\n`;
       from = end;
     }

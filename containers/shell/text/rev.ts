@@ -2,7 +2,7 @@ import type { Program } from "../../program.js";
 import { readOptions } from "../options.js";
 import { fromBinaryString, mapLines, toBinaryString } from "./bytes.js";
 
-function reversed(line: string): string {
+function reverseLine(line: string): string {
   // reverses whole characters, and not their bytes
   if (/[\x80-\xff]/.test(line)) return toBinaryString([...fromBinaryString(line)].reverse().join(""));
   let text = "";
@@ -10,4 +10,4 @@ function reversed(line: string): string {
   return text;
 }
 
-export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").rest, reversed);
+export const rev: Program = (process) => mapLines(process, readOptions(process.args, "").rest, reverseLine);

@@ -17,7 +17,7 @@ export const strings: Program = (process) => {
     let index = 0;
     let start = 0;
     let isShown = false;
-    const begin = (): string =>
+    const linePrefix = (): string =>
       (options.has("f") ? `${path}: ` : "") +
       (options.has("o") || options.has("t") ? `${start.toString(base).padStart(7)} ` : "");
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
@@ -28,7 +28,7 @@ export const strings: Program = (process) => {
           text += String.fromCharCode(byte);
           if (text.length < min && !isShown) continue;
           // Write the string as it grows, so that a long one is not buffered.
-          await output.add((isShown ? "" : begin()) + text);
+          await output.add((isShown ? "" : linePrefix()) + text);
           isShown = true;
           text = "";
         } else {

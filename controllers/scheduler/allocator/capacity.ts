@@ -23,13 +23,16 @@ function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange
   return formatQuantity({ unscaled: BigInt(amount), scale: 0, format: "BinarySI" });
 }
 
-function consumed(wanted: string | undefined, { value, requestPolicy }: DeviceCapacity): string {
+function consumedAmount(wanted: string | undefined, { value, requestPolicy }: DeviceCapacity): string {
   if (wanted === undefined) return requestPolicy?.default ?? value;
   if (requestPolicy?.validRange?.min !== undefined) return roundUp(wanted, requestPolicy.validRange);
   return requestPolicy?.validValues?.find((valid) => compareQuantity(wanted, valid) <= 0) ?? wanted;
 }
 
-function violates(amount: string, { default: defaultValue, validRange, validValues }: CapacityRequestPolicy): boolean {
+function violatesPolicy(
+  amount: string,
+  { default: defaultValue, validRange, validValues }: CapacityRequestPolicy,
+): boolean {
   if (defaultValue !== undefined && compareQuantity(amount, defaultValue) === 0) return false;
   if (!validRange)
     return (
@@ -53,8 +56,8 @@ export function consumedCapacity(
   if (Object.keys(requests).some((name) => capacity[name] === undefined)) return undefined;
   const result: Record<string, string> = {};
   for (const [name, size] of Object.entries(capacity)) {
-    const amount = consumed(requests[name], size);
-    if (size.requestPolicy && violates(amount, size.requestPolicy)) return undefined;
+    const amount = consumedAmount(requests[name], size);
+    if (size.requestPolicy && violatesPolicy(amount, size.requestPolicy)) return undefined;
     const total = shares.reduce((sum, share) => addQuantity(sum, share?.usedOf(name) ?? "0"), addQuantity(amount, "0"));
     if (compareQuantity(total, size.value) > 0) return undefined;
     result[name] = amount;

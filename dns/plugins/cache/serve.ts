@@ -58,7 +58,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   const positive = new DnsCache(success.capacity);
   const negative = new DnsCache(denial.capacity);
 
-  const usable = (item: DnsCacheItem | undefined, time: number): item is DnsCacheItem => {
+  const isUsable = (item: DnsCacheItem | undefined, time: number): item is DnsCacheItem => {
     if (!item) return false;
     const left = remainingTtl(item, time);
     return left > 0 || (stale.upTo > 0 && -left < stale.upTo / 1000);
@@ -67,9 +67,9 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const positiveItem = positive.get(key);
     const negativeItem = negative.get(key);
     // a good answer is preferred to a cached failure, because failures are temporary
-    if (usable(negativeItem, time) && !(negativeItem.answer.rcode === RCODE.SERVFAIL && usable(positiveItem, time)))
+    if (isUsable(negativeItem, time) && !(negativeItem.answer.rcode === RCODE.SERVFAIL && isUsable(positiveItem, time)))
       return negativeItem;
-    return usable(positiveItem, time) ? positiveItem : undefined;
+    return isUsable(positiveItem, time) ? positiveItem : undefined;
   };
   const recordLookup = (key: string, found: DnsCacheItem | undefined): DnsCacheItem | undefined => {
     counters.requests();
@@ -108,14 +108,14 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   };
   /** Lets the response cache (dns/exchange.ts) reuse an item, while this plugin still counts the hits. */
   const createAging = (item: DnsCacheItem, key: string): Aging | undefined => {
-    const left = (): number | undefined => {
+    const ttlIfStillCached = (): number | undefined => {
       const time = now();
       const seconds = remainingTtl(item, time);
       if (seconds <= 0 || lookup(key, time) !== item) return undefined;
       recordLookup(key, item);
       return options.keepTtl ? item.ttl : seconds;
     };
-    return prefetch.amount === 0 ? { remainingTtl: left } : undefined;
+    return prefetch.amount === 0 ? { remainingTtl: ttlIfStillCached } : undefined;
   };
 
   /** Caches a fresh answer if possible, and returns the answer for the client. */
@@ -153,7 +153,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     if (item.refreshing) return;
     item.refreshing = true;
     counters.prefetches();
-    const done = (answer: DnsAnswer): void => {
+    const onRefreshed = (answer: DnsAnswer): void => {
       item.refreshing = false;
       const isExpired = remainingTtl(item, now()) <= 0;
       if (isExpired && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
@@ -163,7 +163,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     };
     // Defer the refresh, so that the client gets its answer first.
     setImmediate(() => {
-      Promise.resolve(next({ ...request, transport: "tcp" })).then(done, () => {
+      Promise.resolve(next({ ...request, transport: "tcp" })).then(onRefreshed, () => {
         item.refreshing = false;
       });
     });

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { connect, isIPv6 } from "node:net";
-import { framed, readFrames } from "../../wire/frames.js";
+import { addLengthPrefix, readFrames } from "../../wire/frames.js";
 
 /** A connection to an upstream server, for one query at a time. Timeouts use real time, not the cluster's clock. */
 export interface Channel {
@@ -60,7 +60,7 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
     const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });
     const channel: Channel = {
       ...noopHandlers(),
-      send: (message) => void socket.write(framed(message)),
+      send: (message) => void socket.write(addLengthPrefix(message)),
       close: () => socket.destroy(),
     };
     const timer = setTimeout(() => socket.destroy(new Error("i/o timeout")), timeout);

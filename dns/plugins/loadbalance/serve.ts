@@ -19,7 +19,7 @@ function shuffle<T>(list: readonly T[], random: () => number): T[] {
  * Sorts the records of a section as `loadbalance` does: aliases first, then the rest, then addresses and mail servers
  * in a random order. Source: CoreDNS plugin/loadbalance.
  */
-export function shuffled(records: readonly ResourceRecord[], random: () => number): readonly ResourceRecord[] {
+export function shuffleSection(records: readonly ResourceRecord[], random: () => number): readonly ResourceRecord[] {
   if (records.length < 2) return records;
   const addresses = records.filter(isAddress);
   if (addresses.length === records.length) return shuffle(addresses, random);

@@ -85,7 +85,7 @@ function resolvePidNamespace(
  * Builds a container's config when its program starts, which can be long after the container did. `container` and
  * `snapshot` date from the container's start.
  */
-export function launchConfigOf(
+export function buildLaunchConfig(
   containerRuntime: ContainerRuntime,
   container: Container,
   snapshot: StartSnapshot,

@@ -130,7 +130,7 @@ export function buildVolumeFiles(
     const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
     return content === undefined ? [] : [credentialFile(podEnv.pod(), path, content, mode)];
   };
-  const projection = (source: VolumeProjection, index = 0): readonly VolumeFile[] | undefined => {
+  const projectSource = (source: VolumeProjection, index = 0): readonly VolumeFile[] | undefined => {
     if (source.configMap) return projectObject("ConfigMap", source.configMap);
     if (source.secret) return projectObject("Secret", source.secret);
     if (source.serviceAccountToken) return tokenFiles(source.serviceAccountToken);
@@ -142,7 +142,7 @@ export function buildVolumeFiles(
   };
 
   const single: VolumeProjection = { configMap, downwardAPI, secret: secret && { ...secret, name: secret.secretName } };
-  const parts = projected ? (projected.sources ?? []).map(projection) : [projection(single)];
+  const parts = projected ? (projected.sources ?? []).map(projectSource) : [projectSource(single)];
   if (parts.includes(undefined)) return undefined;
   // Of two files with the same path, the later source wins.
   return [...new Map(parts.flatMap((files) => files ?? []).map((file) => [file.path, file])).values()];

@@ -113,7 +113,7 @@ export function serviceAccountTokenAuthenticator({
     return user instanceof Promise ? user.then((resolved) => ({ user: resolved, audiences })) : { user, audiences };
   };
 
-  const bound = (claims: TokenClaims): SignedToken => ({
+  const withUserResolver = (claims: TokenClaims): SignedToken => ({
     ...claims,
     resolveUser(time, annotate) {
       const user = validateClaims(claims, secretOptions.find, time);
@@ -165,7 +165,7 @@ export function serviceAccountTokenAuthenticator({
     const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
     if (!isKnownIssuer && !isSecretToken) return undefined;
     return verify(token, parsed.header, (payload) =>
-      isSecretToken ? secretToken(payload, token) : bound(parseClaims(payload)),
+      isSecretToken ? secretToken(payload, token) : withUserResolver(parseClaims(payload)),
     ).then((signed) => {
       cacheToken(digest, signed);
       return validate(signed, requestedAudiences, annotate);

@@ -68,7 +68,7 @@ export const isFloat = (text: string): boolean => {
 /** Resolves the value of a scalar with a tag. Unknown tags make it a string. */
 export function resolveTagged(tag: string, text: string): YamlScalar {
   const tagType = tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : "";
-  if (tagType === "binary") return binary(text);
+  if (tagType === "binary") return decodeBinary(text);
   if (!["null", "bool", "int", "float", "timestamp"].includes(tagType)) return text;
   const value = resolvePlain(text);
   const kind = inferTag(text, value);
@@ -76,7 +76,7 @@ export function resolveTagged(tag: string, text: string): YamlScalar {
   throw new DecodeError(`yaml: cannot decode !!${kind} \`${text}\` as a !!${tagType}`);
 }
 
-function binary(text: string): string {
+function decodeBinary(text: string): string {
   const base64 = canonicalBase64(text);
   if (typeof base64 !== "string") throw new DecodeError("yaml: !!binary value contains invalid base64 data");
   return Buffer.from(base64, "base64").toString("utf8");

@@ -96,7 +96,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     response: status,
     codes: [200],
   });
-  const item = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
+  const addItemRoutes = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
     const path = `${collection}/{name}${sub && `/${sub}`}`;
     const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
     const subject = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
@@ -133,7 +133,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       body: patch,
     });
   };
-  item("", kindPayload, write);
+  addItemRoutes("", kindPayload, write);
   add({
     path: `${collection}/{name}`,
     method: "delete",
@@ -146,9 +146,9 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     codes: [200, 202],
     body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
   });
-  if (kind.status) item("status", kindPayload, write);
+  if (kind.status) addItemRoutes("status", kindPayload, write);
   const scale: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
-  if (kind.scale) item("scale", scale, { payload: scale, required: true });
+  if (kind.scale) addItemRoutes("scale", scale, { payload: scale, required: true });
   return result;
 }
 

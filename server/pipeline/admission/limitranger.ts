@@ -70,7 +70,7 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
     Object.assign(defaults.limits, item.default);
   }
   const notes: string[] = [];
-  const fill = (container: Container, containerType: string): void => {
+  const applyDefaults = (container: Container, containerType: string): void => {
     for (const field of ["requests", "limits"] as const) {
       const current = container.resources?.[field];
       const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(current, name) === undefined);
@@ -82,8 +82,8 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
     }
   };
   const spec: PodSpec = pod.spec;
-  for (const container of spec.containers ?? []) fill(container, "container");
-  for (const container of spec.initContainers ?? []) fill(container, "init container");
+  for (const container of spec.containers ?? []) applyDefaults(container, "container");
+  for (const container of spec.initContainers ?? []) applyDefaults(container, "init container");
   if (notes.length > 0)
     pod.metadata.annotations = {
       ...pod.metadata.annotations,

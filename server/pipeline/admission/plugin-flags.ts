@@ -85,14 +85,14 @@ export function validatePluginFlags(
   { features }: Release,
 ): string[] {
   const removed = features.WorkloadAdmissionPluginsRemoved ? WORKLOAD_PLUGINS : [];
-  const unknown = (flag: string, names: readonly string[]): string[] =>
+  const unknownPluginErrors = (flag: string, names: readonly string[]): string[] =>
     names
       .filter((name) => !isKnown(name) || removed.includes(name))
       .map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
   const conflicting = [...new Set(enable.filter((name) => disable.includes(name)))].sort();
   return [
-    ...unknown("enable-admission-plugins", enable),
-    ...unknown("disable-admission-plugins", disable),
+    ...unknownPluginErrors("enable-admission-plugins", enable),
+    ...unknownPluginErrors("disable-admission-plugins", disable),
     ...(conflicting.length > 0
       ? [`[${conflicting.join(" ")}] in enable-admission-plugins and disable-admission-plugins overlapped`]
       : []),

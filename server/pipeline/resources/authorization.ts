@@ -66,11 +66,11 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   const label = validateSelector(labelSelector, parseLabelSelector, (requirement) =>
     labelSelectorAsSelector({ matchExpressions: [requirement] }),
   );
-  const text = (name: string, found: string | undefined): string[] =>
+  const ignoredWarning = (name: string, found: string | undefined): string[] =>
     found
       ? [`spec.resourceAttributes.${name} ${found === "some" ? "partially ignored" : "ignored"} due to parse error`]
       : [];
-  return [...text("fieldSelector", field), ...text("labelSelector", label)].join("; ");
+  return [...ignoredWarning("fieldSelector", field), ...ignoredWarning("labelSelector", label)].join("; ");
 }
 
 function validateSelector(

@@ -9,7 +9,7 @@ export function checkPreconditions(
   { preconditions = {} }: DeleteParameters,
   prefix = "Precondition failed",
 ): void {
-  const refuse = (part: string, expected: string, actual = ""): void => {
+  const checkPrecondition = (part: string, expected: string, actual = ""): void => {
     if (expected !== actual)
       throw conflict(
         resource,
@@ -17,7 +17,7 @@ export function checkPreconditions(
         `${prefix}: ${part} in precondition: ${expected}, ${part} in object meta: ${actual}`,
       );
   };
-  if (preconditions.uid !== undefined) refuse("UID", preconditions.uid, metadata.uid);
+  if (preconditions.uid !== undefined) checkPrecondition("UID", preconditions.uid, metadata.uid);
   if (preconditions.resourceVersion !== undefined)
-    refuse("ResourceVersion", preconditions.resourceVersion, metadata.resourceVersion);
+    checkPrecondition("ResourceVersion", preconditions.resourceVersion, metadata.resourceVersion);
 }

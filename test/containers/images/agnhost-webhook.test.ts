@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import {
   type AdmissionRequest,
   addSidecar,
-  attachments,
+  admitAttach,
+  admitDefinition,
   configMaps,
-  definitions,
   mutatePods,
   pods,
 } from "../../../containers/images/agnhost/webhook/verdicts.js";
@@ -38,19 +38,19 @@ describe("agnhost as a webhook", () => {
     ["denies a resource other than pods", pods(asked({}, "nodes")), "expect resource to be { v1 pods}", false],
     [
       "allows an ordinary CRD",
-      definitions(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
+      admitDefinition(asked({ object: { metadata: {} } }, "customresourcedefinitions", "apiextensions.k8s.io")),
       undefined,
       true,
     ],
     [
       "denies a resource other than CRDs",
-      definitions(asked({})),
+      admitDefinition(asked({})),
       "expect resource to be one of [{apiextensions.k8s.io v1beta1 customresourcedefinitions}, {apiextensions.k8s.io v1 customresourcedefinitions}] but got { v1 pods}",
       false,
     ],
     [
       "denies attaching to the test pod",
-      attachments(
+      admitAttach(
         asked({
           name: "to-be-attached-pod",
           subResource: "attach",

@@ -6,7 +6,7 @@ import { Indexes } from "../../../controllers/job/intervals.js";
 import { earlyFinishCondition, isComplete, plan } from "../../../controllers/job/plan.js";
 import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers/job/pods.js";
 import { matchPodFailurePolicy, matchSuccessPolicy } from "../../../controllers/job/policies.js";
-import { survey } from "../../../controllers/job/survey.js";
+import { surveyPods } from "../../../controllers/job/survey.js";
 import { countReleasedPods, planTracking } from "../../../controllers/job/track.js";
 import { job } from "../support/objects.js";
 
@@ -71,7 +71,7 @@ function pod(
 const indexed = (spec: Partial<Job["spec"]> = {}): Job =>
   job({ completionMode: "Indexed", completions: 4, parallelism: 2, ...spec });
 const names = (pods: readonly Pod[]): string[] => pods.map((p) => p.metadata.name ?? "");
-const see = (of: Job, pods: Pod[]) => survey(of, pods, NO_FAILURES);
+const see = (of: Job, pods: Pod[]) => surveyPods(of, pods, NO_FAILURES);
 
 describe("Job index sets", () => {
   it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { loadbalance, shuffled } from "../../../dns/plugins/loadbalance/serve.js";
+import { loadbalance, shuffleSection } from "../../../dns/plugins/loadbalance/serve.js";
 import { setup } from "../../../dns/plugins/loadbalance/setup.js";
 import { parseAddress } from "../../../dns/wire/address.js";
 import { type DnsAnswer, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
@@ -15,15 +15,15 @@ const txt: ResourceRecord = { name: "x", ttl: 5, data: { type: TYPE.TXT, texts: 
 describe("DNS loadbalance plugin", () => {
   it("puts CNAMEs first, then other records, then the shuffled addresses", () => {
     const records = [a("10.0.0.1"), txt, a("10.0.0.2"), cname("y"), a("10.0.0.3")];
-    expect(shuffled(records, () => 0)).toEqual([cname("y"), txt, a("10.0.0.1"), a("10.0.0.2"), a("10.0.0.3")]);
-    expect(shuffled(records, () => 0.99)).toEqual([cname("y"), txt, a("10.0.0.3"), a("10.0.0.1"), a("10.0.0.2")]);
+    expect(shuffleSection(records, () => 0)).toEqual([cname("y"), txt, a("10.0.0.1"), a("10.0.0.2"), a("10.0.0.3")]);
+    expect(shuffleSection(records, () => 0.99)).toEqual([cname("y"), txt, a("10.0.0.3"), a("10.0.0.1"), a("10.0.0.2")]);
   });
 
   it("produces every permutation with equal probability", () => {
     const seen = new Set<string>();
     for (let i = 0; i < 6; i++) {
       const draws = [Math.floor(i / 2) / 3, (i % 2) / 2];
-      seen.add(JSON.stringify(shuffled([a("10.0.0.1"), a("10.0.0.2"), a("10.0.0.3")], () => draws.shift() ?? 0)));
+      seen.add(JSON.stringify(shuffleSection([a("10.0.0.1"), a("10.0.0.2"), a("10.0.0.3")], () => draws.shift() ?? 0)));
     }
     expect(seen.size).toBe(6);
   });

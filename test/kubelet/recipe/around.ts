@@ -7,7 +7,7 @@ import { hasUserPath } from "../../../client/helpers/disk-identity.js";
 import type { Mount, VolumeFile } from "../../../containers/container.js";
 import type { ConfigObject } from "../../../kubelet/config.js";
 import type { StoredService } from "../../../kubelet/endpoints.js";
-import { launchConfigOf } from "../../../kubelet/programs/launch-config/index.js";
+import { buildLaunchConfig } from "../../../kubelet/programs/launch-config/index.js";
 import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start.js";
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
@@ -91,7 +91,7 @@ export function start(
   const c = { spec: pod.spec.containers[0], ...more } as ContainerRuntime;
   const container = c.spec as Container;
   const kept = takeStartSnapshot(pod, container, world);
-  return () => launchConfigOf(c, container, kept, world);
+  return () => buildLaunchConfig(c, container, kept, world);
 }
 
 /** The only container's mount at a path. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { structuralOf } from "../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../api/kinds/apiextensions/structural.js";
 import type { CustomSchema } from "../../../api/kinds/schema/schema.js";
 import { canonical } from "../../../server/codec/canonical.js";
 import { withSortedKeys } from "../../../server/codec/custom.js";
@@ -85,7 +85,7 @@ describe("custom resource decoding with a structural schema", () => {
   const schema: CustomSchema = {
     builtIn: false,
     name: "io.g.v1.Thing",
-    structural: structuralOf({ type: "object", properties }),
+    structural: toStructural({ type: "object", properties }),
   };
 
   it("prunes unknown fields and reports strict errors in upstream's order", () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import { compact, RawText } from "../../../api/machinery/exact.js";
 import { decodeExact, decodeJson, decodeValue } from "../../../server/codec/decode.js";
-import { encodeStored, indented, isInexact, stringify } from "../../../server/codec/encode.js";
+import { encodeStored, indentJson, isInexact, stringify } from "../../../server/codec/encode.js";
 import { parseExactly, parseJson } from "../../../server/codec/json.js";
 import { decodeMessage } from "../../../server/codec/protobuf/decode.js";
 import { encodeMessage } from "../../../server/codec/protobuf/members.js";
@@ -134,7 +134,7 @@ describe("JSON formatting", () => {
     [`{"a":${MAX}} `, `{\n  "a": ${MAX}\n}`],
     ['{"a":"\\"\\\\"}', '{\n  "a": "\\"\\\\"\n}'],
   ])("pretty-prints %s", (given, expected) => {
-    expect(indented(given)).toBe(expected);
+    expect(indentJson(given)).toBe(expected);
   });
 
   it("compacts whitespace outside strings", () => {

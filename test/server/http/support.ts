@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import type { ClusterOptions } from "../../../cluster/index.js";
-import { indented, stringify } from "../../../server/codec/encode.js";
+import { indentJson, stringify } from "../../../server/codec/encode.js";
 import { type Wired, wire } from "../../support/cluster.js";
 import type { Doc } from "../../support/http.js";
 
@@ -103,7 +103,7 @@ export function refusals(server: { ask: ReturnType<typeof wired>["ask"] }, rows:
     expect(body).toEqual(expected);
     expect(code).toBe(expected.code);
     // the order of fields is part of the answer
-    expect(text).toBe(more?.raw ? indented(stringify(expected)) : `${stringify(expected)}\n`);
+    expect(text).toBe(more?.raw ? indentJson(stringify(expected)) : `${stringify(expected)}\n`);
   });
 }
 

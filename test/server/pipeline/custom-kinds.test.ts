@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { kindOf } from "../../../api/kinds/apiextensions/kind.js";
-import { structuralOf } from "../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { column, NAME_COLUMN, printer } from "../../../api/kinds/printing.js";
@@ -32,7 +32,7 @@ const bus: Kind = {
   schema: {
     builtIn: false,
     name: "com.example.traffic.v1.Bus",
-    structural: structuralOf({
+    structural: toStructural({
       type: "object",
       properties: {
         spec: {

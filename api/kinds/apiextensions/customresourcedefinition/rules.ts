@@ -9,7 +9,7 @@ import { validateApproval } from "../definition/approval.js";
 import { isConditionTrue } from "../definition/conditions.js";
 import { unknownFormats } from "../definition/formats.js";
 import { validateNames } from "../definition/names.js";
-import { schemasOf, specOf } from "../definition/spec.js";
+import { normalizeSpec, schemasOf } from "../definition/spec.js";
 import { validateSpec } from "../definition/validate.js";
 import { CREATE_OPTIONS, optionsForUpdate } from "../definition/validation-options.js";
 import { itemOf, someSchema } from "../definition/walk.js";
@@ -89,7 +89,7 @@ function truncateErrors(errors: readonly FieldError[]): FieldError[] {
 
 export const validateDefinition = (object: CustomResourceDefinition, { features }: Release): FieldError[] =>
   truncateErrors([
-    ...validateSpec(specOf(object.spec), { ...CREATE_OPTIONS, boundedNames: features.BoundedNameRuleCost }),
+    ...validateSpec(normalizeSpec(object.spec), { ...CREATE_OPTIONS, boundedNames: features.BoundedNameRuleCost }),
     ...validateRest(object),
   ]);
 
@@ -98,8 +98,8 @@ export function validateDefinitionUpdate(
   old: CustomResourceDefinition,
   { features }: Release,
 ): FieldError[] {
-  const spec = specOf(object.spec);
-  const before = specOf(old.spec);
+  const spec = normalizeSpec(object.spec);
+  const before = normalizeSpec(old.spec);
   const options = optionsForUpdate(spec, before, isConditionTrue(old, "Established"));
   return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
@@ -126,8 +126,8 @@ export const validateDefinitionStatus = (
 
 /** Warns about unknown formats, which validation ignores. An update warns only about newly added formats. */
 export function formatWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
-  const oldFormats = new Set(old ? unknownFormats(specOf(old.spec)) : []);
-  return unknownFormats(specOf(object.spec)).flatMap((format) =>
+  const oldFormats = new Set(old ? unknownFormats(normalizeSpec(old.spec)) : []);
+  return unknownFormats(normalizeSpec(object.spec)).flatMap((format) =>
     oldFormats.has(format) ? [] : [`unrecognized format ${quote(format)}`],
   );
 }
@@ -136,7 +136,7 @@ export function formatWarnings(object: CustomResourceDefinition, old?: CustomRes
 export function nonScalarSetWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const hasSetOf = (type: string, { spec }: CustomResourceDefinition): boolean =>
     someSchema(
-      schemasOf(specOf(spec)),
+      schemasOf(normalizeSpec(spec)),
       (schema) => schema["x-kubernetes-list-type"] === "set" && itemOf(schema)?.type === type,
     );
   return ["array", "object"]

@@ -15,13 +15,16 @@ export function validateNestedValueValidation(
   errors: FieldError[],
 ): void {
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
-  if (not) nested(not, schema, schemaPath, `${path}.not`, errors);
-  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, schemaPath, `${path}.allOf[${i}]`, errors);
-  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, schemaPath, `${path}.anyOf[${i}]`, errors);
-  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, schemaPath, `${path}.oneOf[${i}]`, errors);
+  if (not) validateNested(not, schema, schemaPath, `${path}.not`, errors);
+  for (const [i, subschema] of allOf.entries())
+    validateNested(subschema, schema, schemaPath, `${path}.allOf[${i}]`, errors);
+  for (const [i, subschema] of anyOf.entries())
+    validateNested(subschema, schema, schemaPath, `${path}.anyOf[${i}]`, errors);
+  for (const [i, subschema] of oneOf.entries())
+    validateNested(subschema, schema, schemaPath, `${path}.oneOf[${i}]`, errors);
 }
 
-function nested(
+function validateNested(
   rules: JSONSchemaProps,
   schema: JSONSchemaProps | undefined,
   schemaPath: string,
@@ -34,9 +37,9 @@ function nested(
   }
   validateNestedValueValidation(rules, schema, schemaPath, path, errors);
   const items = itemOf(rules);
-  if (items) nested(items, itemOf(schema), `${schemaPath}.items`, `${path}.items`, errors);
+  if (items) validateNested(items, itemOf(schema), `${schemaPath}.items`, `${path}.items`, errors);
   for (const [name, property] of Object.entries(rules.properties ?? {}))
-    nested(
+    validateNested(
       property,
       schema.properties?.[name],
       `${schemaPath}.properties[${name}]`,

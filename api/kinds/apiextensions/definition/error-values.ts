@@ -5,7 +5,7 @@
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import type { JSONSchemaProps, ValidationRule } from "../../schema/api/apiextensions.v1.js";
-import { sorted } from "../objects/go-text.js";
+import { sortKeysDeep } from "../objects/go-text.js";
 import type { DefinitionVersion } from "./spec.js";
 
 type Show = (value: unknown) => unknown;
@@ -13,7 +13,7 @@ type Show = (value: unknown) => unknown;
 /** A field: its name in Go, its name in JSON, and how a value is printed. A missing value is printed as `zero`. */
 type GoField = readonly [go: string, json: string, zero?: unknown, show?: Show];
 
-const struct =
+const structFormatter =
   (fields: readonly GoField[]): Show =>
   (value) =>
     Object.fromEntries(
@@ -45,7 +45,7 @@ const orList =
 const orBoolean: Show = (value) =>
   typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: schema(value) };
 
-const RULE = struct([
+const RULE = structFormatter([
   ["Rule", "rule", ""],
   ["Message", "message", ""],
   ["MessageExpression", "messageExpression", ""],
@@ -63,7 +63,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["Nullable", "nullable", false],
   ["Format", "format", ""],
   ["Title", "title", ""],
-  ["Default", "default", null, sorted],
+  ["Default", "default", null, sortKeysDeep],
   ["Maximum", "maximum"],
   ["ExclusiveMaximum", "exclusiveMaximum", false],
   ["Minimum", "minimum"],
@@ -75,7 +75,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["MinItems", "minItems"],
   ["UniqueItems", "uniqueItems", false],
   ["MultipleOf", "multipleOf"],
-  ["Enum", "enum", null, sorted],
+  ["Enum", "enum", null, sortKeysDeep],
   ["MaxProperties", "maxProperties"],
   ["MinProperties", "minProperties"],
   ["Required", "required"],
@@ -94,12 +94,12 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
     "ExternalDocs",
     "externalDocs",
     null,
-    struct([
+    structFormatter([
       ["Description", "description", ""],
       ["URL", "url", ""],
     ]),
   ],
-  ["Example", "example", null, sorted],
+  ["Example", "example", null, sortKeysDeep],
   ["XPreserveUnknownFields", "x-kubernetes-preserve-unknown-fields"],
   ["XEmbeddedResource", "x-kubernetes-embedded-resource", false],
   ["XIntOrString", "x-kubernetes-int-or-string", false],
@@ -108,26 +108,26 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["XMapType", "x-kubernetes-map-type"],
   ["XValidations", "x-kubernetes-validations", null, listOf(RULE)],
 ];
-const SCHEMA = struct(SCHEMA_FIELDS);
+const SCHEMA = structFormatter(SCHEMA_FIELDS);
 
-const VERSION = struct([
+const VERSION = structFormatter([
   ["Name", "name", ""],
   ["Served", "served", false],
   ["Storage", "storage", false],
   ["Deprecated", "deprecated", false],
   ["DeprecationWarning", "deprecationWarning"],
-  ["Schema", "schema", null, struct([["OpenAPIV3Schema", "openAPIV3Schema", null, schema]])],
+  ["Schema", "schema", null, structFormatter([["OpenAPIV3Schema", "openAPIV3Schema", null, schema]])],
   [
     "Subresources",
     "subresources",
     null,
-    struct([
+    structFormatter([
       ["Status", "status"],
       [
         "Scale",
         "scale",
         null,
-        struct([
+        structFormatter([
           ["SpecReplicasPath", "specReplicasPath", ""],
           ["StatusReplicasPath", "statusReplicasPath", ""],
           ["LabelSelectorPath", "labelSelectorPath"],
@@ -140,7 +140,7 @@ const VERSION = struct([
     "additionalPrinterColumns",
     null,
     listOf(
-      struct([
+      structFormatter([
         ["Name", "name", ""],
         ["Type", "type", ""],
         ["Format", "format", ""],
@@ -150,7 +150,7 @@ const VERSION = struct([
       ]),
     ),
   ],
-  ["SelectableFields", "selectableFields", null, listOf(struct([["JSONPath", "jsonPath", ""]]))],
+  ["SelectableFields", "selectableFields", null, listOf(structFormatter([["JSONPath", "jsonPath", ""]]))],
 ]);
 
 export const printSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));

@@ -48,7 +48,7 @@ export function nameDefinition(
   const names: Record<string, unknown> = { ...accepted };
   let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
   const inUse = (name: string): string => `${quote(name)} is already in use`;
-  const claim = (
+  const claimName = (
     field: "plural" | "singular" | "kind" | "listKind",
     reason: string,
     usedNames: ReadonlySet<string>,
@@ -57,8 +57,8 @@ export function nameDefinition(
     if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUse(name) };
     else names[field] = requested[field];
   };
-  claim("plural", "PluralConflict", resources);
-  claim("singular", "SingularConflict", resources);
+  claimName("plural", "PluralConflict", resources);
+  claimName("singular", "SingularConflict", resources);
   const conflicting = new Set(
     (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && resources.has(name)),
   );
@@ -66,8 +66,8 @@ export function nameDefinition(
   else {
     conflict = { reason: "ShortNamesConflict", message: aggregate([...conflicting].map(inUse)) };
   }
-  claim("kind", "KindConflict", kinds);
-  claim("listKind", "ListKindConflict", kinds);
+  claimName("kind", "KindConflict", kinds);
+  claimName("listKind", "ListKindConflict", kinds);
   names.categories = requested.categories;
 
   const acceptedNames = Object.fromEntries(

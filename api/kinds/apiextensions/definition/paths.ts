@@ -10,7 +10,7 @@ import type {
   SelectableField,
 } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
-import { structuralOf } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
 export const MAX_SELECTABLE = 8;
@@ -66,7 +66,7 @@ export function validateSelectableFields(
   const seen = new Set<string>();
   const error = findUnsupportedField(schema);
   // Upstream panics on an unsupported schema. Use an empty schema instead, so that the paths are reported as missing.
-  const root = structuralOf(error === undefined ? schema : {});
+  const root = toStructural(error === undefined ? schema : {});
   if (error !== undefined) errors.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
   for (const [i, { jsonPath = "" }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`;

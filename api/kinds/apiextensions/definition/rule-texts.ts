@@ -5,7 +5,7 @@
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
-import { structuralOf } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
 const REASONS = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
@@ -17,7 +17,7 @@ export function validateRuleTexts(schema: JSONSchemaProps, path: string, errors:
   // A rule's fieldPath can be checked only if the schema has no unsupported fields.
   const structural =
     rules.some((rule) => rule.fieldPath) && findUnsupportedField(schema) === undefined
-      ? structuralOf(schema)
+      ? toStructural(schema)
       : undefined;
   for (const [i, item] of rules.entries()) {
     const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = item;

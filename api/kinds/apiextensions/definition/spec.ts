@@ -56,7 +56,7 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
   readonly hasVersions: boolean;
 }
 
-export function specOf(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
+export function normalizeSpec(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
   const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = spec ?? {};
   const versions = spec?.versions ?? [];
   const [first, ...otherVersions] = versions;

@@ -6,10 +6,10 @@
 
 import type { SpecAndStatus } from "../../object.js";
 import type { CustomResourceDefinition } from "../../schema/api/apiextensions.v1.js";
-import { specOf } from "./spec.js";
+import { normalizeSpec } from "./spec.js";
 
 export function storedForm(object: CustomResourceDefinition): SpecAndStatus {
-  const { shared, versions, conversion, ...spec } = specOf(object.spec);
+  const { shared, versions, conversion, ...spec } = normalizeSpec(object.spec);
   const { schema, ...rest } = shared;
   const { strategy, webhook } = conversion ?? {};
   return {

@@ -40,7 +40,7 @@ const UNSUPPORTED = new Set([
   "definitions",
 ]);
 
-function unsupported(field: string, value: unknown): boolean {
+function isUnsupported(field: string, value: unknown): boolean {
   if (!UNSUPPORTED.has(field)) return false;
   return typeof value === "object" && value !== null && field !== "additionalItems"
     ? Object.keys(value).length > 0
@@ -54,7 +54,7 @@ function unsupported(field: string, value: unknown): boolean {
 export function findUnsupportedField(schema: JSONSchemaProps): string | undefined {
   if (isPlain(schema)) return undefined;
   for (const field in schema)
-    if (unsupported(field, schema[field as keyof JSONSchemaProps]))
+    if (isUnsupported(field, schema[field as keyof JSONSchemaProps]))
       return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
   const { not, allOf, anyOf, oneOf, items, properties, additionalProperties } = schema;
   let error = not && findUnsupportedField(not);

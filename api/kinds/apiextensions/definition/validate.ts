@@ -10,7 +10,7 @@ import type {
   JSONSchemaProps,
 } from "../../schema/api/apiextensions.v1.js";
 import { ruleErrors } from "../rules/definition.js";
-import { structuralOf } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { validateConversion } from "./conversion.js";
 import { printSchema, printVersions, SCHEMA_FIELDS } from "./error-values.js";
 import { validateNames } from "./names.js";
@@ -219,7 +219,7 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
   }
   const errors = structuralErrors(schema, schemaPath);
   if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
-  const structural = structuralOf(schema);
+  const structural = toStructural(schema);
   errors.push(...validateDefaults(structural, schemaPath, options.prunedDefaults));
   // rules can only be checked against a schema without errors
   const rules =

@@ -6,7 +6,7 @@
 import { knownReviewVersion } from "../../reviews.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
-import { structuralOf } from "../structural.js";
+import { toStructural } from "../structural.js";
 import { validateCABundle } from "./conversion.js";
 import { hasNonAtomicSet, validateMergeKeys } from "./merging.js";
 import { MAX_SELECTABLE } from "./paths.js";
@@ -77,7 +77,7 @@ export function optionsForUpdate(
     schemas:
       Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
     structural: schemas.every(isStructural),
-    prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
+    prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(toStructural(schema))),
     requireKnownReviewVersion: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
     requireValidCABundle: established && (!bundle || validateCABundle(bundle) === undefined),
     requireImmutableNames: established,

@@ -1,5 +1,5 @@
 import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
-import { compiled } from "../../schema/schema.js";
+import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
 import { has, isMap } from "./values.js";
@@ -12,7 +12,7 @@ interface DefaultingPlan {
   readonly hasNestedDefaults: boolean;
 }
 
-const planOf = compiled(({ properties, additional, items }: Structural): DefaultingPlan => {
+const planOf = memoizePerSchema(({ properties, additional, items }: Structural): DefaultingPlan => {
   const children = [
     ...properties.values(),
     ...(typeof additional === "object" ? [additional] : []),

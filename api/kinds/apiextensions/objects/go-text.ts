@@ -6,16 +6,16 @@ import { goPlain } from "../../go-fmt.js";
 import { isMap, type JsonMap } from "./values.js";
 
 /** Sorts map keys recursively, to match Go's output. */
-export function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+export function sortKeysDeep(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeysDeep);
   if (!isMap(value)) return value;
   const result: JsonMap = {};
-  for (const key of Object.keys(value).sort()) setOwnProperty(result, key, sorted(value[key]));
+  for (const key of Object.keys(value).sort()) setOwnProperty(result, key, sortKeysDeep(value[key]));
   return result;
 }
 
 /** Serializes a value with sorted keys, so that equal values produce equal strings. */
-export const canonicalJson = (value: unknown): string => goJson(sorted(value));
+export const canonicalJson = (value: unknown): string => goJson(sortKeysDeep(value));
 
 /** Formats numbers like Go's `%v`, strings like `%q`, and other values as JSON. */
 export function printValue(value: unknown): PrintedValue {

@@ -7,7 +7,7 @@ import type { Structural } from "../structural.js";
 const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
 /** Returns a function that validates objects against a schema's CEL rules, or undefined if there are no rules. */
-export const rulesOf = (
+export const createRuleValidator = (
   schema: Structural,
 ): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined =>
   hasRules(schema)

@@ -13,7 +13,7 @@ export const partsOf = (path: string): string[] => path.replace(/^\./, "").split
 /** A nested field's value, or the error that apimachinery's accessors return. */
 type Nested = { readonly value: unknown } | { readonly fault: string };
 
-function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested {
+function readNested(object: JsonMap, path: string, type: "int64" | "string"): Nested {
   const parts = partsOf(path);
   let value: unknown = object;
   for (const [i, part] of parts.entries()) {
@@ -29,8 +29,8 @@ function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested
 const accessorError = (parts: readonly string[], value: unknown, type: string): string =>
   `.${parts.join(".")} accessor error: ${goPlain(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
 
-export const nestedNumber = (object: JsonMap, path: string): Nested => nested(object, path, "int64");
-export const nestedText = (object: JsonMap, path: string): Nested => nested(object, path, "string");
+export const nestedNumber = (object: JsonMap, path: string): Nested => readNested(object, path, "int64");
+export const nestedText = (object: JsonMap, path: string): Nested => readNested(object, path, "string");
 
 function validateReplicas(object: JsonMap, path: string): FieldError[] {
   const found = nestedNumber(object, path);

@@ -5,8 +5,8 @@
 import { children } from "../../../cel/ast.js";
 import type { CelValue } from "../../../cel/evaluate/values.js";
 import { typeText } from "../../../cel/types.js";
-import { compiled } from "../../schema/schema.js";
-import { type Structural, structuralOf } from "../structural.js";
+import { memoizePerSchema } from "../../schema/schema.js";
+import { type Structural, toStructural } from "../structural.js";
 import { type CompiledRule, compileRules, type Runnable } from "./compile.js";
 import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
@@ -139,7 +139,7 @@ function build(
   const additional = buildChild(ruleSchema.additional, node.additional, declared?.element);
   const items = buildChild(ruleSchema.items, node.items, declared?.element);
   const allOf = (ruleSchema.props.allOf ?? []).flatMap((part) => {
-    const inner = structuralOf(part);
+    const inner = toStructural(part);
     return build(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
   const isEmpty =
@@ -154,7 +154,7 @@ function build(
 }
 
 /** The rules of a kind's schema; undefined when it has none. */
-export const getRuleChecks = compiled((schema: Structural): RuleChecks | undefined => {
+export const getRuleChecks = memoizePerSchema((schema: Structural): RuleChecks | undefined => {
   const { any, nodes } = findSchemasWithRules(schema);
   return any ? build(schema, schema, declaredType(schema, true), true, nodes) : undefined;
 });

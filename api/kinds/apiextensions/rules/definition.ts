@@ -11,7 +11,7 @@ import type { Structural } from "../structural.js";
 import { type CompiledRule, compileRules, type RuleExpression } from "./compile.js";
 import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
-import { type DeclType, declaredType, isEmbedded, MAX_REQUEST_BYTES, sizesOf } from "./types.js";
+import { createSizeLookup, type DeclType, declaredType, isEmbedded, MAX_REQUEST_BYTES } from "./types.js";
 
 /** The limit on an expression's cost after multiplying it by the number of values that it may validate. */
 const EXPRESSION_LIMIT = 10_000_000;
@@ -124,7 +124,7 @@ class RuleValidator {
     { cardinality, uncorrelatablePath }: CelSchemaContext,
   ): void {
     if (!rule) return;
-    const sizes = sizesOf(declared, this.options.boundedNames);
+    const sizes = createSizeLookup(declared, this.options.boundedNames);
     // Without a limit in the schema, the size of a request limits the number of values.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
     if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));

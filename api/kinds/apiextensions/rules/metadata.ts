@@ -1,4 +1,4 @@
-import { compiled } from "../../schema/schema.js";
+import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 
 const node = (type: string, properties: Readonly<Record<string, Structural>> = {}): Structural => ({
@@ -27,7 +27,7 @@ function createMetadata(declared: Structural | undefined): Structural {
  * if the CRD does not declare them. Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go
  * WithTypeAndObjectMeta.
  */
-export const withObjectMeta = compiled((schema: Structural): Structural => {
+export const withObjectMeta = memoizePerSchema((schema: Structural): Structural => {
   const typeOf = (of: Structural | undefined, name: string): string | undefined => of?.properties.get(name)?.props.type;
   const metadata = schema.properties.get("metadata");
   const isComplete =

@@ -6,7 +6,7 @@
 import type { TypeProvider } from "../../../cel/checker.js";
 import type { Sizes } from "../../../cel/cost/estimate.js";
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
-import { compiled } from "../../schema/schema.js";
+import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { escapeName, isReserved } from "./escape.js";
 import { withObjectMeta } from "./metadata.js";
@@ -92,8 +92,8 @@ export const isEmbedded = (node: Structural): boolean => node.props["x-kubernete
  */
 export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
   (isResource ? typeOfResource : typeOfValue)(node);
-const typeOfResource = compiled((node: Structural) => buildDeclType(node, true));
-const typeOfValue = compiled((node: Structural) => buildDeclType(node, false));
+const typeOfResource = memoizePerSchema((node: Structural) => buildDeclType(node, true));
+const typeOfValue = memoizePerSchema((node: Structural) => buildDeclType(node, false));
 
 function buildDeclType(schema: Structural, isResource: boolean): DeclType | undefined {
   const { props } = schema;
@@ -136,7 +136,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
 }
 
 /** Returns a function that looks up the maximum size of the value at a path. */
-export const sizesOf =
+export const createSizeLookup =
   (declared: DeclType, boundedNames = false): Sizes =>
   ([, ...steps]) => {
     let typeAtPath: DeclType | undefined = declared;

@@ -50,12 +50,12 @@ function duration(text: string): CelValue | CelError {
     : new CelDuration(ns);
 }
 
-function timestamp(text: string): CelValue | CelError {
+function readTimestamp(text: string): CelValue | CelError {
   const time = parseTimestamp(text) ?? parseTimestamp(`${text}Z`);
   return time ? new Timestamp(time.ns, time.offset) : new CelError(`Invalid date-time formatted string ${text}`);
 }
 
-function date(text: string): CelValue | CelError {
+function readDate(text: string): CelValue | CelError {
   const time = parseTimestamp(`${text}T00:00:00Z`);
   return time ? new Timestamp(time.ns) : new CelError(`Invalid date formatted string ${text}`);
 }
@@ -67,8 +67,8 @@ const onText =
 
 const FORMATS: Readonly<Record<string, ValueReader>> = {
   duration: onText(duration),
-  date: onText(date),
-  "date-time": onText(timestamp),
+  date: onText(readDate),
+  "date-time": onText(readTimestamp),
   byte: onText((text) => Buffer.from(text, "base64")),
 };
 
@@ -116,7 +116,7 @@ function mapReader(values: Structural, keepListTypes: boolean): ValueReader | un
 }
 
 /** Returns a function that identifies a list's elements, or undefined if the list is ordered. */
-function identityOf({ props }: Structural): ((element: CelValue) => unknown) | undefined {
+function createElementIdentity({ props }: Structural): ((element: CelValue) => unknown) | undefined {
   const type = props["x-kubernetes-list-type"];
   if (type === "set") return (element) => element;
   if (type !== "map") return undefined;
@@ -130,7 +130,7 @@ function identityOf({ props }: Structural): ((element: CelValue) => unknown) | u
 
 function listReader(node: Structural, keepListTypes: boolean): ValueReader | undefined {
   const read = node.items && createValueReader(node.items, ENTIRE_VALUE, keepListTypes);
-  const identity = keepListTypes ? identityOf(node) : undefined;
+  const identity = keepListTypes ? createElementIdentity(node) : undefined;
   if (!read && !identity) return undefined;
   return (value) => {
     if (!Array.isArray(value)) return value;

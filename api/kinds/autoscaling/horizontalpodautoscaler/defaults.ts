@@ -20,7 +20,7 @@ const SCALE_DOWN = (): Partial<HPAScalingRules> => ({
   policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD }],
 });
 
-function rules(
+function withDefaultRules(
   specified: Partial<HPAScalingRules> | null | undefined,
   defaults: Partial<HPAScalingRules>,
 ): Partial<HPAScalingRules> {
@@ -39,8 +39,8 @@ export function defaultV2(object: HorizontalPodAutoscaler): void {
   if (!spec.metrics?.length) spec.metrics = DEFAULT_METRICS();
   if (spec.behavior)
     spec.behavior = {
-      scaleUp: rules(spec.behavior.scaleUp, SCALE_UP()),
-      scaleDown: rules(spec.behavior.scaleDown, SCALE_DOWN()),
+      scaleUp: withDefaultRules(spec.behavior.scaleUp, SCALE_UP()),
+      scaleDown: withDefaultRules(spec.behavior.scaleDown, SCALE_DOWN()),
     };
 }
 

@@ -69,12 +69,12 @@ function validateTarget(target: PartialMetricTarget, path: string): FieldError[]
   if (type === "") errors.push(required(`${path}.type`, "must specify a metric target type"));
   if (!["Utilization", "Value", "AverageValue"].includes(type))
     errors.push(invalid(`${path}.type`, typed(type), "must be either Utilization, Value, or AverageValue"));
-  const positive = (quantity: string | undefined, field: string): void => {
+  const requirePositive = (quantity: string | undefined, field: string): void => {
     if (present(quantity) && signQuantity(quantity) !== 1)
       errors.push(invalid(`${path}.${field}`, quantity, "must be positive"));
   };
-  positive(value, "value");
-  positive(averageValue, "averageValue");
+  requirePositive(value, "value");
+  requirePositive(averageValue, "averageValue");
   if (present(averageUtilization) && averageUtilization < 1)
     errors.push(invalid(`${path}.averageUtilization`, averageUtilization, "must be greater than 0"));
   return errors;

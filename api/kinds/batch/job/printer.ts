@@ -15,14 +15,14 @@ export const SELECTOR_COLUMN = column(
   true,
 );
 
-function completions(spec: Partial<JobSpec>, status: JobStatus): string {
+function formatCompletions(spec: Partial<JobSpec>, status: JobStatus): string {
   const succeeded = status.succeeded ?? 0;
   if (spec.completions !== undefined) return `${succeeded}/${spec.completions}`;
   const parallelism = spec.parallelism ?? 0;
   return parallelism > 1 ? `${succeeded}/1 of ${parallelism}` : `${succeeded}/1`;
 }
 
-function state(status: JobStatus, terminating: boolean): string {
+function formatState(status: JobStatus, terminating: boolean): string {
   if (isConditionTrue(status.conditions, "Complete")) return "Complete";
   if (isConditionTrue(status.conditions, "Failed")) return "Failed";
   if (terminating) return "Terminating";
@@ -46,8 +46,8 @@ export const jobPrinter = objectPrinter<Job>(
     const started = status.startTime ? Date.parse(status.startTime) : undefined;
     const until = status.completionTime ? Date.parse(status.completionTime) : ctx.now;
     return [
-      state(status, object.metadata.deletionTimestamp !== undefined),
-      completions(object.spec ?? {}, status),
+      formatState(status, object.metadata.deletionTimestamp !== undefined),
+      formatCompletions(object.spec ?? {}, status),
       started === undefined ? "" : humanDuration(until - started),
       ...templateCells(object),
       formatLabelSelector(object.spec?.selector),

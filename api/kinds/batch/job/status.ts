@@ -200,14 +200,14 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   for (const type of ["Failed", "Complete", "FailureTarget"])
     if (isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
       errors.push(conditions(`cannot disable the terminal ${type}=True condition`));
-  const decreased = (field: "failed" | "succeeded"): FieldError[] =>
+  const forbidDecrease = (field: "failed" | "succeeded"): FieldError[] =>
     (status[field] ?? 0) < (old[field] ?? 0)
       ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
       : [];
-  errors.push(...decreased("failed"));
+  errors.push(...forbidDecrease("failed"));
   // An Indexed Job can be scaled down when its completions equal its parallelism.
   if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism)
-    errors.push(...decreased("succeeded"));
+    errors.push(...forbidDecrease("succeeded"));
   if (status.completionTime && old.completionTime && changed.completionTime)
     errors.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
   const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");

@@ -41,7 +41,7 @@ const COLUMNS = [
 
 const ROLE_PREFIX = "node-role.kubernetes.io/";
 
-function roles(object: Node): string {
+function formatRoles(object: Node): string {
   const result = new Set<string>();
   for (const [key, value] of Object.entries(object.metadata.labels ?? {})) {
     if (key.startsWith(ROLE_PREFIX)) {
@@ -51,7 +51,7 @@ function roles(object: Node): string {
   return [...result].sort().join(",") || "<none>";
 }
 
-function status(object: Node): string {
+function formatStatus(object: Node): string {
   // If a type of condition occurs twice, the last one counts.
   const ready = (object.status?.conditions ?? []).findLast((c: { type?: string }) => c.type === "Ready");
   const result = [ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown"];
@@ -65,8 +65,8 @@ const address = (object: Node, type: string): string =>
 export const nodePrinter = objectPrinter<Node>(COLUMNS, (node) => {
   const info: Partial<NodeSystemInfo> = node.status?.nodeInfo ?? {};
   return [
-    status(node),
-    roles(node),
+    formatStatus(node),
+    formatRoles(node),
     info.kubeletVersion ?? "",
     address(node, "InternalIP"),
     address(node, "ExternalIP"),

@@ -29,7 +29,7 @@ function secretReference(ref: SecretReference, path: string): FieldError[] {
   ];
 }
 
-function csi(source: CSIPersistentVolumeSource, path: string): FieldError[] {
+function validateCsi(source: CSIPersistentVolumeSource, path: string): FieldError[] {
   const refs = [
     "controllerPublishSecretRef",
     "controllerExpandSecretRef",
@@ -52,7 +52,7 @@ function iscsiName(name: string, path: string): FieldError[] {
   return format?.test(name) ? [] : [invalid(path, name, "must be valid format")];
 }
 
-function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string): FieldError[] {
+function validateIscsi(source: ISCSIPersistentVolumeSource, name: string, path: string): FieldError[] {
   const errors = requireField(source.targetPortal, `${path}.targetPortal`);
   const initiator = source.initiatorName ?? undefined;
   if (initiator !== undefined && byteLength(`${name}:${source.targetPortal ?? ""}`) > 64) {
@@ -69,7 +69,7 @@ function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string):
   return initiator === undefined ? errors : [...errors, ...iscsiName(initiator, `${path}.initiatorname`)];
 }
 
-function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
+function validateGlusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
   const errors = [...requireField(source.endpoints, `${path}.endpoints`), ...requireField(source.path, `${path}.path`)];
   const namespace = source.endpointsNamespace ?? undefined;
   const fieldPath = `${path}.endpointsNamespace`;
@@ -80,7 +80,7 @@ function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): Field
     : [...errors, ...nameIsDNSLabel(namespace, false).map((text) => invalid(fieldPath, namespace, text))];
 }
 
-const cinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
+const validateCinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
   ...requireField(source.volumeID, `${path}.volumeID`),
   ...(source.secretRef
     ? [
@@ -96,7 +96,7 @@ const azureFile = (source: AzureFilePersistentVolumeSource, path: string): Field
   ...(source.secretNamespace === "" ? [required(`${path}.secretNamespace`)] : []),
 ];
 
-function storageos(source: NonNullable<PartialVolumeSpec["storageos"]>, path: string): FieldError[] {
+function validateStorageOs(source: NonNullable<PartialVolumeSpec["storageos"]>, path: string): FieldError[] {
   return [
     ...(source.volumeName
       ? validateDNS1123Label(source.volumeName, `${path}.volumeName`)
@@ -135,14 +135,17 @@ const SOURCES: readonly VolumeSourceRule[] = [
     check: sharedSourceRule("gcePersistentDisk"),
   },
   { field: "awsElasticBlockStore", check: sharedSourceRule("awsElasticBlockStore") },
-  { field: "glusterfs", check: (spec, _, at) => glusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, at) },
+  {
+    field: "glusterfs",
+    check: (spec, _, at) => validateGlusterfs(spec.glusterfs as GlusterfsPersistentVolumeSource, at),
+  },
   { field: "flocker", check: sharedSourceRule("flocker") },
   { field: "nfs", check: sharedSourceRule("nfs") },
   { field: "rbd", check: sharedSourceRule("rbd") },
   { field: "quobyte", check: sharedSourceRule("quobyte") },
   { field: "cephfs", extra: "cephFS", check: sharedSourceRule("cephfs") },
-  { field: "iscsi", check: (spec, name, at) => iscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, at) },
-  { field: "cinder", check: (spec, _, at) => cinder(spec.cinder as CinderPersistentVolumeSource, at) },
+  { field: "iscsi", check: (spec, name, at) => validateIscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, at) },
+  { field: "cinder", check: (spec, _, at) => validateCinder(spec.cinder as CinderPersistentVolumeSource, at) },
   { field: "fc", check: sharedSourceRule("fc") },
   { field: "flexVolume", check: sharedSourceRule("flexVolume") },
   { field: "azureFile", check: (spec, _, at) => azureFile(spec.azureFile as AzureFilePersistentVolumeSource, at) },
@@ -163,9 +166,9 @@ const SOURCES: readonly VolumeSourceRule[] = [
   },
   {
     field: "storageos",
-    check: (spec, _, at) => storageos(spec.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
+    check: (spec, _, at) => validateStorageOs(spec.storageos as NonNullable<PartialVolumeSpec["storageos"]>, at),
   },
-  { field: "csi", check: (spec, _, at) => csi(spec.csi as CSIPersistentVolumeSource, at) },
+  { field: "csi", check: (spec, _, at) => validateCsi(spec.csi as CSIPersistentVolumeSource, at) },
 ];
 
 /** JSON names of all sources. */

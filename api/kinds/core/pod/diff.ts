@@ -133,7 +133,7 @@ function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
   return groups;
 }
 
-function range(start: number, stop: number): string {
+function formatRange(start: number, stop: number): string {
   const length = stop - start;
   if (length === 1) return String(start + 1);
   return `${length === 0 ? start : start + 1},${length}`;
@@ -147,7 +147,7 @@ export function unifiedDiff(from: string, to: string, context = 3): string {
   for (const group of groupIntoHunks(opCodes(a, b), context)) {
     const first = group[0];
     const last = group[group.length - 1];
-    result += `@@ -${range(first[1], last[2])} +${range(first[3], last[4])} @@\n`;
+    result += `@@ -${formatRange(first[1], last[2])} +${formatRange(first[3], last[4])} @@\n`;
     for (const [tag, i1, i2, j1, j2] of group) {
       if (tag === "equal") for (const line of a.slice(i1, i2)) result += ` ${line}\n`;
       if (tag === "replace" || tag === "delete") for (const line of a.slice(i1, i2)) result += `-${line}\n`;

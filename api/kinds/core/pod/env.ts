@@ -85,7 +85,7 @@ export function validateObjectFieldSelector(
 function validateDivisor(resource: string, divisor: string | undefined, path: string): FieldError[] {
   const value = divisor === undefined ? "0" : canonicalQuantity(String(divisor));
   if (value === "0") return [];
-  const bytes = (description: string): FieldError[] =>
+  const validateByteDivisor = (description: string): FieldError[] =>
     BYTE_DIVISORS.includes(value)
       ? []
       : [
@@ -99,9 +99,9 @@ function validateDivisor(resource: string, divisor: string | undefined, path: st
     return value === "1m" || value === "1"
       ? []
       : [invalid(`${path}.divisor`, resource, "only divisor's values 1m and 1 are supported with the cpu resource")];
-  if (/^(limits|requests)\.memory$/.test(resource)) return bytes("memory");
-  if (/^(limits|requests)\.ephemeral-storage$/.test(resource)) return bytes("local ephemeral storage");
-  return /^(limits|requests)\.hugepages-/.test(resource) ? bytes("hugepages") : [];
+  if (/^(limits|requests)\.memory$/.test(resource)) return validateByteDivisor("memory");
+  if (/^(limits|requests)\.ephemeral-storage$/.test(resource)) return validateByteDivisor("local ephemeral storage");
+  return /^(limits|requests)\.hugepages-/.test(resource) ? validateByteDivisor("hugepages") : [];
 }
 
 /** Validates a reference to a container's resource; volumes must name the container. */

@@ -45,7 +45,7 @@ class Restarts {
 const isTrue = (status: PodStatus, type: string): boolean =>
   (status.conditions ?? []).some((condition) => condition.type === type && condition.status === "True");
 
-function ended(state: NonNullable<ContainerState["terminated"]>): string {
+function terminationReason(state: NonNullable<ContainerState["terminated"]>): string {
   if (state.reason) return state.reason;
   return state.signal ? `Signal:${state.signal}` : `ExitCode:${state.exitCode ?? 0}`;
 }
@@ -72,7 +72,7 @@ function initReason(
       if (containerStatus.ready) ready.count++;
       continue;
     }
-    if (terminated) return `Init:${ended(terminated)}`;
+    if (terminated) return `Init:${terminationReason(terminated)}`;
     if (waiting?.reason && waiting.reason !== "PodInitializing") return `Init:${waiting.reason}`;
     return `Init:${i}/${pod.spec.initContainers?.length ?? 0}`;
   }
@@ -88,7 +88,7 @@ function containersReason(status: PodStatus, start: string, restarts: Restarts, 
     const state = containerStatus.state ?? {};
     if (state.waiting?.reason) reason = state.waiting.reason;
     else if (state.terminated) {
-      reason = ended(state.terminated);
+      reason = terminationReason(state.terminated);
       if (state.terminated.exitCode) failure = reason;
     } else if (containerStatus.ready && state.running) {
       running = true;
@@ -101,7 +101,7 @@ function containersReason(status: PodStatus, start: string, restarts: Restarts, 
   return running ? "NotReady" : reason;
 }
 
-function gates(pod: Pod, status: PodStatus): string {
+function formatReadinessGates(pod: Pod, status: PodStatus): string {
   const all = pod.spec.readinessGates ?? [];
   if (all.length === 0) return "<none>";
   const met = all.filter(
@@ -166,7 +166,7 @@ export const podPrinter: Printer<Pod> = {
         status.podIPs?.[0]?.ip || "<none>",
         pod.spec.nodeName || "<none>",
         status.nominatedNodeName || "<none>",
-        gates(pod, status),
+        formatReadinessGates(pod, status),
       ],
       ...(conditions ? { conditions } : {}),
     };

@@ -334,7 +334,7 @@ function qosOfResource(resources: ResourceRequirements | undefined, name: string
 }
 
 function qosOfSums(spec: PodSpec): QOSClass {
-  const compute = (list: ResourceAmounts | undefined): Record<string, string> =>
+  const pickCpuAndMemory = (list: ResourceAmounts | undefined): Record<string, string> =>
     Object.fromEntries(
       entries(list).filter(([name, quantity]) => ["cpu", "memory"].includes(name) && isPositive(quantity)),
     );
@@ -342,17 +342,17 @@ function qosOfSums(spec: PodSpec): QOSClass {
   let limits: ResourceAmounts = {};
   let guaranteed = true;
   if (spec.resources) {
-    requests = addLists(requests, compute(spec.resources.requests as ResourceAmounts));
-    limits = addLists(limits, compute(spec.resources.limits as ResourceAmounts));
+    requests = addLists(requests, pickCpuAndMemory(spec.resources.requests as ResourceAmounts));
+    limits = addLists(limits, pickCpuAndMemory(spec.resources.limits as ResourceAmounts));
     if (Object.keys(spec.resources.limits ?? {}).length > 0 && Object.keys(limits).length < 2) guaranteed = false;
   } else
     for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-      if (container.resources?.requests) requests = addLists(requests, compute(container.resources.requests));
+      if (container.resources?.requests) requests = addLists(requests, pickCpuAndMemory(container.resources.requests));
       if (!container.resources?.limits) {
         guaranteed = false;
         continue;
       }
-      const amount = compute(container.resources.limits);
+      const amount = pickCpuAndMemory(container.resources.limits);
       limits = addLists(limits, amount);
       if (Object.keys(amount).length < 2) guaranteed = false;
     }

@@ -3,7 +3,7 @@ import { type FieldError, forbidden, invalid, required } from "../../../machiner
 import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Release } from "../../releases/types.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
-import { compiled } from "../../schema/schema.js";
+import { memoizePerSchema } from "../../schema/schema.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import {
   validateAppArmorMatch,
@@ -227,7 +227,7 @@ function validateChange(pod: Pod, oldObject: Pod, release: Release): FieldError[
 }
 
 /** Each release has its own caches, because a spec may be valid in only some. */
-const getCachedChecks = compiled((_release: Release) => ({
+const getCachedChecks = memoizePerSchema((_release: Release) => ({
   create: cacheBySpec(validateNewPod),
   // cacheable, because the validation options derive from the old spec, which is the same object as the new one
   unchangedSpec: cacheBySpec(validateChange),

@@ -62,7 +62,7 @@ function validateProjected(
 ): FieldError[] {
   const errors = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
-  const reserve = (file: string, badValue = file): FieldError[] => {
+  const reservePath = (file: string, badValue = file): FieldError[] => {
     if (paths.has(file)) return [invalid(path, badValue, "conflicting duplicate paths")];
     paths.add(file);
     return [];
@@ -77,14 +77,14 @@ function validateProjected(
       if (!reference.name) errors.push(required(`${itemPath}.${field}.name`));
       for (const [j, item] of (reference.items ?? []).entries()) {
         errors.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
-        if (item.path) errors.push(...reserve(item.path, reference.name ?? ""));
+        if (item.path) errors.push(...reservePath(item.path, reference.name ?? ""));
       }
     }
     if (source.downwardAPI) {
       count++;
       for (const file of source.downwardAPI.items ?? []) {
         errors.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
-        if (file.path) errors.push(...reserve(file.path));
+        if (file.path) errors.push(...reservePath(file.path));
       }
     }
     const token = source.serviceAccountToken;
@@ -103,12 +103,14 @@ function validateProjected(
     if (source.clusterTrustBundle) {
       count++;
       errors.push(
-        ...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reserve),
+        ...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reservePath),
       );
     }
     if (source.podCertificate) {
       count++;
-      errors.push(...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reserve));
+      errors.push(
+        ...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reservePath),
+      );
     }
     if (count > 1) errors.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
   }

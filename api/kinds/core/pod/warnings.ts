@@ -106,7 +106,7 @@ function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): s
 }
 
 /** Finds the items with duplicate keys, excluding the first occurrence. */
-function repeated<T>(
+function warnDuplicates<T>(
   items: readonly T[] | undefined,
   key: (item: T) => string,
   text: (i: number, key: string) => string,
@@ -199,12 +199,12 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   }
   result.push(
     ...overlappingPathWarnings(spec.volumes),
-    ...repeated(
+    ...warnDuplicates(
       spec.hostAliases,
       (alias) => alias.ip ?? "",
       (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`,
     ),
-    ...repeated(
+    ...warnDuplicates(
       spec.imagePullSecrets,
       (reference) => reference.name ?? "",
       (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,

@@ -17,7 +17,7 @@ function validateType(object: Secret): FieldError[] {
   const data: Record<string, string> = object.data ?? {};
   const has = (key: string): boolean => Object.hasOwn(data, key);
   const requiredKeys = (...keys: string[]): FieldError[] => keys.map((key) => required(`data[${key}]`));
-  const json = (key: string): FieldError[] => {
+  const validateJsonKey = (key: string): FieldError[] => {
     if (!has(key)) return requiredKeys(key);
     const error = goJSONError(Buffer.from(data[key], "base64").toString("utf8"));
     return error ? [invalid(`data[${key}]`, "<secret contents redacted>", error)] : [];
@@ -28,9 +28,9 @@ function validateType(object: Secret): FieldError[] {
         ? []
         : [required(`metadata.annotations[${SERVICE_ACCOUNT_NAME}]`)];
     case "kubernetes.io/dockercfg":
-      return json(".dockercfg");
+      return validateJsonKey(".dockercfg");
     case "kubernetes.io/dockerconfigjson":
-      return json(".dockerconfigjson");
+      return validateJsonKey(".dockerconfigjson");
     case "kubernetes.io/basic-auth":
       return has("username") || has("password") ? [] : requiredKeys("username", "password");
     case "kubernetes.io/ssh-auth":

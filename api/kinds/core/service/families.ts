@@ -21,7 +21,7 @@ const fewer = (after: readonly string[] | undefined, before: readonly string[] |
   (after?.length ?? 0) > 0 && (after?.length ?? 0) < (before?.length ?? 0);
 
 /** Whether an update leaves the families of a PreferDualStack Service unchanged. */
-function unchanged(spec: PartialServiceSpec, before: PartialServiceSpec | undefined): boolean {
+function keepsFamilies(spec: PartialServiceSpec, before: PartialServiceSpec | undefined): boolean {
   return (
     before !== undefined &&
     spec.ipFamilyPolicy === "PreferDualStack" &&
@@ -60,7 +60,7 @@ export function initIPFamilies(
 ): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec | undefined = old?.spec;
-  if (spec.type === "ExternalName" || unchanged(spec, before)) return [];
+  if (spec.type === "ExternalName" || keepsFamilies(spec, before)) return [];
   const headlessWithoutSelector = spec.clusterIP === "None" && Object.keys(spec.selector ?? {}).length === 0;
   spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (headlessWithoutSelector ? "RequireDualStack" : "SingleStack");
   const fields = validateClusterIPFields(spec, before);

@@ -53,7 +53,7 @@ function externalIP(object: Service): string {
   }
 }
 
-const ports = (list: readonly ServicePort[]): string =>
+const formatPorts = (list: readonly ServicePort[]): string =>
   list
     .map(
       (port) =>
@@ -65,6 +65,6 @@ export const servicePrinter = objectPrinter<Service>(COLUMNS, (service) => [
   service.spec?.type ?? "",
   service.spec?.clusterIPs?.[0] ?? "<none>",
   externalIP(service),
-  ports(service.spec?.ports ?? []) || "<none>",
+  formatPorts(service.spec?.ports ?? []) || "<none>",
   formatLabels(service.spec?.selector),
 ]);

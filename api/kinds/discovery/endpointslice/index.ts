@@ -48,7 +48,7 @@ function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
 }
 
 /** Whether an update increments the generation, which it does if labels or any non-metadata field changed. */
-const changed = (object: EndpointSlice, old: EndpointSlice): boolean =>
+const changesGeneration = (object: EndpointSlice, old: EndpointSlice): boolean =>
   !internalEqual(
     "EndpointSlice",
     { ...object, metadata: { labels: object.metadata.labels } },
@@ -92,7 +92,7 @@ export const endpointSlice: Kind<EndpointSlice> = {
   },
   prepareForUpdate(object, old) {
     // Upstream compares before dropping the topology, so a topology change also increments the generation.
-    if (changed(object, old)) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+    if (changesGeneration(object, old)) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     dropTopology(object, old);
   },
   validate: (object) => validateEndpointSlice(object),

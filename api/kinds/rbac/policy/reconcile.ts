@@ -20,7 +20,7 @@ const NONE: Reconciliation = { action: "none" };
 export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };
-  const parts = expected.roleRef ? binding(existing, expected) : role(existing, expected);
+  const parts = expected.roleRef ? planBindingChanges(existing, expected) : planRoleChanges(existing, expected);
   const labels = withMissingKeys(existing.metadata.labels, expected.metadata.labels);
   const annotations = withMissingKeys(existing.metadata.annotations, expected.metadata.annotations);
   if (!parts && !labels && !annotations) return NONE;
@@ -35,7 +35,7 @@ function withMissingKeys(existing: Texts = {}, expected: Texts = {}): Texts {
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }
 
-function role(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
+function planRoleChanges(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const result: Partial<RbacObject> = {};
   const rules: readonly PolicyRule[] = existing.rules ?? [];
   const lacking = findUncoveredRules(rules, expected.rules ?? []);
@@ -48,7 +48,7 @@ function role(existing: RbacObject, expected: RbacObject): Partial<RbacObject> |
   return Object.keys(result).length ? result : undefined;
 }
 
-function binding(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
+function planBindingChanges(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const subjects: readonly Subject[] = existing.subjects ?? [];
   const lacking = (expected.subjects ?? []).filter((w) => !subjects.some((subject) => semanticEqual(subject, w)));
   return lacking.length ? { subjects: [...subjects, ...lacking] } : undefined;

@@ -60,13 +60,13 @@ function validateOptions(
   for (let i = 1; i < options.length; i++)
     if (compareQuantity(options[i - 1], options[i]) > 0)
       errors.push(invalid(`${path}[${i}]`, text(options[i]), "values must be sorted in ascending order"));
-  const rule = (option: string, fieldPath: string): FieldError[] =>
+  const validateOption = (option: string, fieldPath: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
       ? [invalid(fieldPath, text(option), `option is larger than capacity value: ${text(capacity)}`)]
       : [];
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
-  errors.push(...validateSet(options, MAX_OPTIONS, rule, toKey, path));
+  errors.push(...validateSet(options, MAX_OPTIONS, validateOption, toKey, path));
   // A list of options that is too long is not searched, so the default is not found either.
   const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
   if (!found)

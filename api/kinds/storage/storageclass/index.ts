@@ -6,7 +6,7 @@ import type { Kind, PrintContext, Printer } from "../../kind.js";
 import type { ApiObject } from "../../object.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, printer } from "../../printing.js";
 import type { StorageClass } from "../../schema/api/storage.v1.js";
-import { compiled } from "../../schema/schema.js";
+import { memoizePerSchema } from "../../schema/schema.js";
 import { isDefaultClass, newestClass } from "./default-class.js";
 import { storageClassWarnings, validateStorageClass, validateStorageClassUpdate } from "./validate.js";
 
@@ -37,7 +37,7 @@ const createPrinter = (isMarked: (object: StorageClass, ctx: PrintContext) => bo
     age(storageClass, ctx),
   ]);
 
-const getEffectiveDefault = compiled((list: readonly ApiObject[]) => newestClass(list.filter(isDefaultClass)));
+const getEffectiveDefault = memoizePerSchema((list: readonly ApiObject[]) => newestClass(list.filter(isDefaultClass)));
 
 const isEffectiveDefault = (object: StorageClass, { list }: PrintContext): boolean =>
   list !== undefined && isDefaultClass(object) && getEffectiveDefault(list) === object;

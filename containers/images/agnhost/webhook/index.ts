@@ -27,14 +27,14 @@ const handlers = (sidecarImage: string): Readonly<Record<string, AgnhostHandler>
   "/always-deny": verdicts.alwaysDeny,
   "/add-label": verdicts.addLabel,
   "/pods": verdicts.pods,
-  "/pods/attach": verdicts.attachments,
+  "/pods/attach": verdicts.admitAttach,
   "/mutating-pods": verdicts.mutatePods,
   "/mutating-pods-sidecar": verdicts.addSidecar(sidecarImage),
   "/configmaps": verdicts.configMaps,
   "/mutating-configmaps": verdicts.mutateConfigMaps,
   "/custom-resource": verdicts.customResources,
   "/mutating-custom-resource": verdicts.mutateCustomResources,
-  "/crd": verdicts.definitions,
+  "/crd": verdicts.admitDefinition,
 });
 
 interface AdmissionReview {

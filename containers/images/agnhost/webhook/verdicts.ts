@@ -45,7 +45,7 @@ const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict =
 });
 /** Denies a request because the webhook could not process it. */
 const failed = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
-const patched = (text: string | undefined): AgnhostVerdict =>
+const allowWithPatch = (text: string | undefined): AgnhostVerdict =>
   text === undefined
     ? { allowed: true }
     : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
@@ -56,7 +56,7 @@ const patchOperation = (path: string, value: string, op = "add"): string =>
 const FIRST_LABEL = '[\n         { "op": "add", "path": "/metadata/labels", "value": {"added-label": "yes"}}\n     ]';
 const INIT_CONTAINER =
   '[\n\t\t {"op":"add","path":"/spec/initContainers","value":[{"image":"webhook-added-image","name":"webhook-added-init-container","resources":{}}]}\n\t]';
-const sidecar = (image: string): string =>
+const sidecarPatch = (image: string): string =>
   `[\n\t\t{"op":"add", "path":"/spec/containers/-","value":{"image":"${image}","name":"webhook-added-sidecar","resources":{}}}\n\t]`;
 
 const isCoreResource = ({ resource: { group, version, resource } }: AdmissionRequest, wanted: string): boolean =>
@@ -74,9 +74,11 @@ export const addLabel: AgnhostRule = ({ object }) => {
   if (!object) return failed(EMPTY_OBJECT_ERROR);
   const labels = object.metadata?.labels ?? {};
   const label = labels["added-label"];
-  if (Object.keys(labels).length === 0) return patched(FIRST_LABEL);
-  if (label === undefined) return patched(patchOperation("/metadata/labels/added-label", '"yes"'));
-  return patched(label === "yes" ? undefined : patchOperation("/metadata/labels/added-label", '"yes"', "replace"));
+  if (Object.keys(labels).length === 0) return allowWithPatch(FIRST_LABEL);
+  if (label === undefined) return allowWithPatch(patchOperation("/metadata/labels/added-label", '"yes"'));
+  return allowWithPatch(
+    label === "yes" ? undefined : patchOperation("/metadata/labels/added-label", '"yes"', "replace"),
+  );
 };
 
 /**
@@ -99,8 +101,10 @@ const validateByData =
 /** A two-stage mutation: stage 2 applies only after stage 1, which may come from another webhook. */
 const stages: AgnhostRule = ({ object }) => {
   const data = object?.data ?? {};
-  if (data["mutation-stage-1"] === "yes") return patched(patchOperation("/data/mutation-stage-2", '"yes"'));
-  return patched(data["mutation-start"] === "yes" ? patchOperation("/data/mutation-stage-1", '"yes"') : undefined);
+  if (data["mutation-stage-1"] === "yes") return allowWithPatch(patchOperation("/data/mutation-stage-2", '"yes"'));
+  return allowWithPatch(
+    data["mutation-start"] === "yes" ? patchOperation("/data/mutation-stage-1", '"yes"') : undefined,
+  );
 };
 
 const forConfigMapsOnly =
@@ -116,7 +120,7 @@ export const mutateCustomResources: AgnhostRule = (request) =>
 
 const DEFINITIONS = ["v1beta1", "v1"].map((version) => `{apiextensions.k8s.io ${version} customresourcedefinitions}`);
 
-export const definitions: AgnhostRule = ({ resource, object }) => {
+export const admitDefinition: AgnhostRule = ({ resource, object }) => {
   const actual = formatResource(resource);
   if (!DEFINITIONS.includes(actual))
     return failed(`expect resource to be one of [${DEFINITIONS.join(", ")}] but got ${actual}`);
@@ -152,7 +156,7 @@ export const mutatePods: AgnhostRule = (request) => {
   const isWanted =
     object?.metadata?.name === "webhook-to-be-mutated" &&
     !hasContainer(object, "initContainers", "webhook-added-init-container");
-  return patched(isWanted ? INIT_CONTAINER : undefined);
+  return allowWithPatch(isWanted ? INIT_CONTAINER : undefined);
 };
 
 export const addSidecar =
@@ -169,10 +173,12 @@ export const addSidecar =
         },
       };
     if (!isCoreResource(request, "pods")) return undefined;
-    return patched(hasContainer(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecar(image));
+    return allowWithPatch(
+      hasContainer(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecarPatch(image),
+    );
   };
 
-export const attachments: AgnhostRule = (request) => {
+export const admitAttach: AgnhostRule = (request) => {
   const { name, resource, subResource = "", object } = request;
   if (name !== "to-be-attached-pod") return { allowed: true };
   if (!isCoreResource(request, "pods")) return failed(`expect resource to be ${PODS}, got ${formatResource(resource)}`);

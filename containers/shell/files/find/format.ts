@@ -34,7 +34,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
   const zone = parseTimeZone(process.env.get("TZ"));
   const users = readUsers(files);
   const groups = readGroups(files);
-  const time = (ms: number, letter: string): string => {
+  const formatTime = (ms: number, letter: string): string => {
     if (letter === "") return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
     if (letter === "@") return seconds(ms);
     if (letter === "+") return `${strftime("%Y-%m-%d+%H:%M:%S", ms, zone)}.0000000000`;
@@ -70,7 +70,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
       if (escaped !== undefined)
         return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? match);
       const text =
-        name === undefined ? time(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
+        name === undefined ? formatTime(file.stat.modified, plain === undefined ? letter : "") : parts[name]?.(file);
       if (text === undefined) return match;
       return left
         ? String(text).padEnd(checkedWidth(Number(width)))

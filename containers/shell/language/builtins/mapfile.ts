@@ -10,19 +10,19 @@ const DEFAULT_QUANTUM = 5000;
 /** `mapfile`, also called `readarray`: reads lines into an array. */
 export const mapfile: ShellBuiltin = async (shell, args) => {
   const options = parseBuiltinOptions(shell, args, "td:n:s:O:u:C:c:");
-  const numberOf = (letter: string, fallback: number): number => {
+  const numericOption = (letter: string, fallback: number): number => {
     const text = options.value(letter);
     if (text !== undefined && !/^\d+$/.test(text))
       throw new ShellError(`${text}: invalid ${letter === "u" ? "file descriptor specification" : "line count"}`);
     return Number(text ?? fallback);
   };
-  const number = numberOf("u", 0);
+  const number = numericOption("u", 0);
   const source = shell.process.descriptors.get(number)?.source;
   if (!source) throw new ShellError(`${number}: invalid file descriptor: Bad file descriptor`, 1);
-  const skipped = numberOf("s", 0);
-  const origin = numberOf("O", 0);
-  const quantum = numberOf("c", DEFAULT_QUANTUM);
-  const max = numberOf("n", 0) || Number.POSITIVE_INFINITY;
+  const skipped = numericOption("s", 0);
+  const origin = numericOption("O", 0);
+  const quantum = numericOption("c", DEFAULT_QUANTUM);
+  const max = numericOption("n", 0) || Number.POSITIVE_INFINITY;
   const name = options.rest[0] ?? "MAPFILE";
   const call = options.value("C");
   const delimiter = options.value("d");

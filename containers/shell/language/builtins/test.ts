@@ -10,7 +10,7 @@ class TestSyntaxError extends Error {
   }
 }
 
-function number(text: string): bigint {
+function parseInteger(text: string): bigint {
   const trimmed = text.trim();
   if (!/^[-+]?\d+$/.test(trimmed))
     throw new TestSyntaxError([
@@ -85,7 +85,8 @@ class TestEvaluator {
     if (word === undefined) throw new TestSyntaxError(["argument expected", "argument expected", "argument expected"]);
     if (right !== undefined && this.isBinary(operator)) {
       this.position += 3;
-      if (Object.hasOwn(NUMBER_COMPARISONS, operator)) return NUMBER_COMPARISONS[operator](number(word), number(right));
+      if (Object.hasOwn(NUMBER_COMPARISONS, operator))
+        return NUMBER_COMPARISONS[operator](parseInteger(word), parseInteger(right));
       return COMPARISONS[operator](this.process, word, right, this.dialect === "bash");
     }
     if (word === "(" && operator !== undefined) {

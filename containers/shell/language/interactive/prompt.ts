@@ -12,7 +12,7 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
   const isRoot = files.user.uid === 0;
   const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
   const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
-  const folder = (): string => {
+  const displayedFolder = (): string => {
     const home = shell.get("HOME") ?? "";
     const directory = logicalWorkingDir(shell);
     return home.length > 1 && (directory === home || directory.startsWith(`${home}/`))
@@ -28,7 +28,7 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
     A: date("%H:%M"),
     H: () => machine.hostname,
     T: date("%I:%M:%S"),
-    W: () => folder().replace(/.*\/(?=.)/, ""),
+    W: () => displayedFolder().replace(/.*\/(?=.)/, ""),
     a: () => "\x07",
     d: date("%a %b %d"),
     e: () => "\x1b",
@@ -38,7 +38,7 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
     s: () => shell.name,
     t: date("%H:%M:%S"),
     u: () => shell.get("USER") ?? (isRoot ? "root" : String(files.user.uid)),
-    w: folder,
+    w: displayedFolder,
   };
   // dash only expands `$` in a prompt
   const escaped = shell.isDash

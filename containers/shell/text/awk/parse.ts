@@ -114,15 +114,15 @@ export class AwkParser extends ExpressionParser {
       this.expect(")");
       return { kind: "each", name, array, body: this.body() };
     }
-    const part = <T>(end: string, read: () => T): T | undefined => {
+    const parseClause = <T>(end: string, read: () => T): T | undefined => {
       const found = this.isAt(end) ? undefined : read();
       this.expect(end);
       if (end === ";") this.skipNewlines();
       return found;
     };
-    const first = part(";", () => this.simple());
-    const condition = part(";", () => this.parseExpression());
-    const step = part(")", () => this.simple());
+    const first = parseClause(";", () => this.simple());
+    const condition = parseClause(";", () => this.parseExpression());
+    const step = parseClause(")", () => this.simple());
     return {
       kind: "loop",
       init: first,

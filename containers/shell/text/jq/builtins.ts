@@ -110,7 +110,7 @@ const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
   value.flatMap((item) => (isArray(item) && depth > 0 ? flattened(item, depth - 1) : [item]));
 
 /** Pairs items with their keys from `sortKeys`, and sorts the pairs by key. */
-function sorted(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
+function sortByKeys(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
   const items = requireArray(value, "cannot be sorted, as it is not an array");
   return items
     .map((item, i): [JqJson, JqJson] => [item, (sortKeys as readonly JqJson[])[i]])
@@ -120,7 +120,7 @@ function sorted(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
 function groupBy(value: JqJson, sortKeys: JqJson): JqJson {
   const groups: JqJson[][] = [];
   let last: JqJson | undefined;
-  for (const [item, key] of sorted(value, sortKeys)) {
+  for (const [item, key] of sortByKeys(value, sortKeys)) {
     if (last === undefined || compare(last, key) !== 0) groups.push([]);
     groups[groups.length - 1].push(item);
     last = key;
@@ -190,7 +190,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "isinfinite/0": (value) => Math.abs(requireNumber(value)) === Number.POSITIVE_INFINITY,
   "isnan/0": (value) => Number.isNaN(requireNumber(value)),
   "sort/0": (value) => [...requireArray(value, "cannot be sorted, as it is not an array")].sort(compare),
-  "sorted_by/1": (value, by) => sorted(value, by).map(([item]) => item),
+  "sorted_by/1": (value, by) => sortByKeys(value, by).map(([item]) => item),
   "grouped_by/1": groupBy,
   "reverse/0": (value) => {
     if (typeof value === "string") return [...value].reverse().join("");

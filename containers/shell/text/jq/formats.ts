@@ -6,7 +6,7 @@ const HTML: Readonly<Record<string, string>> = { "<": "&lt;", ">": "&gt;", "&": 
 
 export const toJqString = (value: JqJson): string => (typeof value === "string" ? value : stringifyJson(value));
 
-function row(value: JqJson, kind: string, separator: string, string: (text: string) => string): string {
+function formatRow(value: JqJson, kind: string, separator: string, string: (text: string) => string): string {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} cannot be ${kind}-formatted, only an array can be`);
   return value
     .map((cell) => {
@@ -18,7 +18,7 @@ function row(value: JqJson, kind: string, separator: string, string: (text: stri
     .join(separator);
 }
 
-function quoted(value: JqJson): string {
+function shellQuote(value: JqJson): string {
   if (typeof value === "object" && value !== null)
     throw new JqError(`${describeValue(value)} can not be escaped for shell`);
   return typeof value === "string" ? `'${value.replaceAll("'", "'\\''")}'` : stringifyJson(value);
@@ -27,12 +27,12 @@ function quoted(value: JqJson): string {
 const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>> = {
   text: (text) => text,
   json: (_, value) => stringifyJson(value),
-  csv: (_, value) => row(value, "csv", ",", (cell) => `"${cell.replaceAll('"', '""')}"`),
-  tsv: (_, value) => row(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV[char])),
+  csv: (_, value) => formatRow(value, "csv", ",", (cell) => `"${cell.replaceAll('"', '""')}"`),
+  tsv: (_, value) => formatRow(value, "tsv", "\t", (cell) => cell.replace(/[\\\t\n\r]/g, (char) => TSV[char])),
   html: (text) => text.replace(/[<>&'"]/g, (char) => HTML[char]),
   uri: (text) =>
     encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`),
-  sh: (_, value) => (isArray(value) ? value.map(quoted).join(" ") : quoted(value)),
+  sh: (_, value) => (isArray(value) ? value.map(shellQuote).join(" ") : shellQuote(value)),
   base64: (text) => Buffer.from(text).toString("base64"),
   base64d(text, value) {
     if (!/^[A-Za-z0-9+/\s]*=*\s*$/.test(text)) throw new JqError(`${describeValue(value)} is not valid base64 data`);

@@ -11,14 +11,14 @@ const MAX_ARRAY_LENGTH = 1_000_000;
 export const sliceKey = (start: JqJson, end: JqJson): JqJson => objectOf({ start, end });
 
 function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number, number] {
-  const edge = (value: JqJson | undefined, fallback: number, round: (value: number) => number): number => {
+  const resolveBound = (value: JqJson | undefined, fallback: number, round: (value: number) => number): number => {
     if (value === null || value === undefined) return fallback;
     if (typeof value !== "number") throw new JqError("Start and end indices of an array slice must be numbers");
     const index = round(value);
     return Math.min(length, Math.max(0, index < 0 ? index + length : index));
   };
-  const from = edge(key.get("start"), 0, Math.floor);
-  return [from, Math.max(from, edge(key.get("end"), length, Math.ceil))];
+  const from = resolveBound(key.get("start"), 0, Math.floor);
+  return [from, Math.max(from, resolveBound(key.get("end"), length, Math.ceil))];
 }
 
 export function getKey(value: JqJson, key: JqJson): JqJson {

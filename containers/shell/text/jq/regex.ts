@@ -38,7 +38,7 @@ function compile(source: string, flags: string): RegExp {
 }
 
 const lengthOf = (text: string): number => [...text].length;
-const located = (
+const describeCapture = (
   text: string,
   index: number | undefined,
   part: string | undefined,
@@ -69,9 +69,9 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
           match.indices?.groups?.[groupName]?.[0] === match.indices?.[i + 1]?.[0] &&
           match.groups?.[groupName] === group,
       );
-      return objectOf({ ...located(text, match.indices?.[i + 1]?.[0], group), name: name ?? null });
+      return objectOf({ ...describeCapture(text, match.indices?.[i + 1]?.[0], group), name: name ?? null });
     });
-    found.push(objectOf({ ...located(text, match.index, match[0]), captures }));
+    found.push(objectOf({ ...describeCapture(text, match.index, match[0]), captures }));
     if (!isGlobal) break;
   }
   return isTest ? false : found;

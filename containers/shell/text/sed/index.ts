@@ -14,13 +14,13 @@ import type { SedCommand } from "./script.js";
 /** Extracts the optional suffix of `-i`, which must be attached, as in `-i.bak`. */
 function withoutSuffix(args: readonly string[]): { readonly args: readonly string[]; readonly suffix: string } {
   let suffix = "";
-  const take = (word: string, i: number): string => {
+  const extractInPlaceOption = (word: string, i: number): string => {
     const [, letters, value] = /^(?:-([nrEsuz]*)i|--in-place=?)(.*)$/s.exec(word) ?? [];
     if (value === undefined || i === 0 || /^-[ef]$/.test(args[i - 1])) return word;
     suffix = value;
     return `-${letters ?? ""}i`;
   };
-  return { args: args.map(take), suffix };
+  return { args: args.map(extractInPlaceOption), suffix };
 }
 
 /** `-i`: replaces each file with the script's output. */

@@ -36,11 +36,11 @@ export type Messages = Readonly<Record<string, MessageType>>;
 /** Encodes a document as the named message. Throws on an unknown key, which is a bug in mockube. */
 export function encode(messages: Messages, name: string, value: unknown): Buffer {
   const writer = new OpenApiWriter();
-  message(messages, writer, name, value);
+  writeMessage(messages, writer, name, value);
   return writer.finish();
 }
 
-function message(messages: Messages, writer: OpenApiWriter, name: string, value: unknown): void {
+function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, value: unknown): void {
   const type = messages[name];
   if (!type) throw new Error(`no message ${name}`);
   const fields: (readonly [number: number, put: () => void])[] = [];
@@ -71,7 +71,7 @@ function write(messages: Messages, writer: OpenApiWriter, field: number, type: F
   else if (type === "int") writer.int(field, Number(value));
   else if (type === "double") writer.double(field, Number(value));
   else if (type === "any") writer.nested(field, () => writer.string(2, yaml(value, "")));
-  else if ("message" in type) writer.nested(field, () => message(messages, writer, type.message, value));
+  else if ("message" in type) writer.nested(field, () => writeMessage(messages, writer, type.message, value));
   else if ("list" in type) for (const item of value as unknown[]) write(messages, writer, field, type.list, item);
   else {
     const picked = type.pick(value);
@@ -93,14 +93,14 @@ export function yaml(value: unknown, indent: string): string {
     return entries
       .map(([key, value]) => {
         const nested = typeof value === "object" && value !== null && Object.keys(value).length > 0;
-        return `${indent}${scalar(key)}:${nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`}`;
+        return `${indent}${formatYamlScalar(key)}:${nested ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`}`;
       })
       .join("");
   }
-  return `${indent}${scalar(value)}\n`;
+  return `${indent}${formatYamlScalar(value)}\n`;
 }
 
-function scalar(value: unknown): string {
+function formatYamlScalar(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
   return /^[A-Za-z_/$][\w./$+,-]*$/.test(value) && !AMBIGUOUS.test(value) ? value : emitYaml(value).trimEnd();
 }

@@ -8,7 +8,7 @@ import {
   type ModeStandards,
   type NamespacePolicy,
   nameOf,
-  policyOf,
+  parsePolicy,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import { invalid } from "../../../errors.js";
 import { invalidKind } from "../../objects.js";
@@ -26,8 +26,8 @@ export function validateNamespace(
 ): void {
   const { metadata } = attributes.object as ApiObject;
   const { name = "", labels = {} } = metadata;
-  const { policy, errors } = policyOf(labels, rules.defaults);
-  const before = attributes.old && policyOf(attributes.old.metadata.labels, rules.defaults);
+  const { policy, errors } = parsePolicy(labels, rules.defaults);
+  const before = attributes.old && parsePolicy(attributes.old.metadata.labels, rules.defaults);
   // an update may keep invalid labels
   if (errors.length > 0 && !(before && hasSameErrors(errors, before.errors)))
     throw invalid(invalidKind(attributes.kind), name, errors);

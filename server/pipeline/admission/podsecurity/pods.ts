@@ -7,7 +7,7 @@ import {
   type NamespacePolicy,
   nameOf,
   PREFIX,
-  policyOf,
+  parsePolicy,
   type Standard,
 } from "../../../../api/kinds/podsecurity/standards.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
@@ -63,7 +63,7 @@ export function validatePod(
     return;
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${attributes.namespace}"`);
-  const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
+  const namespacePolicy = parsePolicy(namespace.metadata.labels, rules.defaults);
   const pod = attributes.object;
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
@@ -89,7 +89,7 @@ export function validatePodController(
       `failed to lookup namespace "${attributes.namespace}": namespaces "${attributes.namespace}" not found`,
     );
   if (!namespace || !template) return;
-  const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
+  const namespacePolicy = parsePolicy(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = namespacePolicy.policy;
   if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
     evaluatePod({ rules, release: services.kinds.release }, attributes, template, namespacePolicy, ctx);

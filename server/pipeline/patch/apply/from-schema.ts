@@ -1,6 +1,6 @@
 import type { Structural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
-import { type CustomSchema, compiled, type KindSchema } from "../../../../api/kinds/schema/schema.js";
+import { type CustomSchema, type KindSchema, memoizePerSchema } from "../../../../api/kinds/schema/schema.js";
 import {
   BOOLEAN,
   DEDUCED,
@@ -24,7 +24,7 @@ export const getMergeType = (schema: KindSchema, release?: Release): MergeType =
  * Compiles a custom resource's merge type. Without a schema, types are deduced from the values. Source: managedfields
  * TypeConverter over the definition's OpenAPI v3, kube-openapi schemaconv.
  */
-const typeOfCustom = compiled(({ structural }: CustomSchema): MergeType => {
+const typeOfCustom = memoizePerSchema(({ structural }: CustomSchema): MergeType => {
   if (!structural) return DEDUCED;
   const type = typeOfNode(structural, false);
   return type.map ? { ...type, map: withTypeMeta(type.map) } : type;

@@ -7,7 +7,7 @@ import { fieldInRelease } from "../../../../api/kinds/releases/changed-fields.js
 import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import { structFact } from "../../../../api/kinds/schema/index.js";
-import { compiled } from "../../../../api/kinds/schema/schema.js";
+import { memoizePerSchema } from "../../../../api/kinds/schema/schema.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
 import { timeOrNull } from "../../../../api/kinds/time.js";
 
@@ -96,7 +96,7 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
   JSONSchemaPropsOrStringArray: DEDUCED,
 };
 
-const getStructCache = compiled((_release: Release) => new Map<string, MergeType>());
+const getStructCache = memoizePerSchema((_release: Release) => new Map<string, MergeType>());
 
 /**
  * Returns the merge type of a named struct. Compiled types are immutable and shared by a release's clusters. Throws for an

@@ -6,7 +6,7 @@ import {
   validateEmbedded,
 } from "../../../../api/kinds/apiextensions/objects/embedded.js";
 import { prune } from "../../../../api/kinds/apiextensions/objects/prune.js";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 
@@ -21,7 +21,7 @@ const object = (properties: Record<string, JSONSchemaProps>, more: JSONSchemaPro
 const list = (items: JSONSchemaProps): JSONSchemaProps => ({ type: "array", items });
 
 /** A resource whose spec has the schema. */
-const schemaOf = (spec: JSONSchemaProps) => structuralOf(object({ spec }));
+const schemaOf = (spec: JSONSchemaProps) => toStructural(object({ spec }));
 const thing = (spec: unknown): KubeObject => ({
   apiVersion: "g.io/v1",
   kind: "Thing",

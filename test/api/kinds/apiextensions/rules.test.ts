@@ -5,7 +5,7 @@ import {
   validateDefault,
   validateRules,
 } from "../../../../api/kinds/apiextensions/rules/index.js";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { JSONSchemaProps, ValidationRule } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 
 const TEXT: JSONSchemaProps = { type: "string" };
@@ -233,13 +233,13 @@ const ROWS: readonly Row[] = [
 
 describe("CEL validation of custom resources", () => {
   it.each(ROWS)("%s", (_, schema, value, old, findings) => {
-    const root = structuralOf(object({ x: schema }));
+    const root = toStructural(object({ x: schema }));
     const judged = validateRules(root, { x: value }, old === undefined ? undefined : { x: old });
     expect(told(judged.errors)).toEqual(findings);
   });
 
   it("exposes kind and name at the root, and returns ratcheted errors as warnings", () => {
-    const root = structuralOf(
+    const root = toStructural(
       ruled(
         object({ spec: ruled(object({ a: INTEGER }), "self.a > 0") }),
         "self.metadata.name.startsWith(self.kind.lowerAscii())",
@@ -257,7 +257,7 @@ describe("CEL validation of custom resources", () => {
   });
 
   it("validates a default both with and without oldSelf", () => {
-    const findings = (rule: ValidationRule): string[] => told(validateDefault(structuralOf(ruled(INTEGER, rule)), 1));
+    const findings = (rule: ValidationRule): string[] => told(validateDefault(toStructural(ruled(INTEGER, rule)), 1));
     expect(findings({ rule: "self > 0" })).toEqual([]);
     expect(findings({ rule: "self > oldSelf", message: "only up" })).toEqual(["<nil>: Invalid value: 1: only up"]);
     expect(findings({ rule: "oldSelf.hasValue()", optionalOldSelf: true, message: "never new" })).toEqual([
@@ -266,14 +266,14 @@ describe("CEL validation of custom resources", () => {
   });
 
   it("stops when the cost budget is exhausted", () => {
-    const root = structuralOf(object({ x: list(ruled(TEXT, "self.size() > 0")) }));
+    const root = toStructural(object({ x: list(ruled(TEXT, "self.size() > 0")) }));
     const judged = validateRules(root, { x: ["a", "b", "c"] }, undefined, 5);
     expect(told(judged.errors)).toEqual([
       'x[1]: Invalid value: "string": validation failed due to running out of cost budget, no further validation rules will be run',
     ]);
     expect(judged.budget).toBe(-1);
     expect(hasRules(root)).toBe(true);
-    expect(hasRules(structuralOf(object({ x: TEXT })))).toBe(false);
+    expect(hasRules(toStructural(object({ x: TEXT })))).toBe(false);
   });
 });
 
@@ -336,7 +336,7 @@ const DEFINITIONS: readonly (readonly [what: string, schema: JSONSchemaProps, fi
 describe("validation of a CRD's CEL rules", () => {
   it.each(DEFINITIONS)("%s", (_, schema, findings) => {
     const at = "spec.properties[x]";
-    const found = told(ruleErrors(structuralOf(object({ x: schema })), "spec")).filter(
+    const found = told(ruleErrors(toStructural(object({ x: schema })), "spec")).filter(
       (text) => !text.includes("entire OpenAPIv3 schema"),
     );
     expect(found.map((text) => text.replace(at, "").replace(at, "x"))).toEqual(findings);
@@ -349,7 +349,7 @@ describe("validation of a CRD's CEL rules", () => {
     );
     const found = told(
       ruleErrors(
-        structuralOf(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))),
+        toStructural(object(Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`f${i}`, costly])))),
         "spec",
         { anyCost: true },
       ),
@@ -364,7 +364,7 @@ describe("validation of a CRD's CEL rules", () => {
   });
 
   it("skips a schema node that has other errors", () => {
-    const root = structuralOf(object({ x: ruled(INTEGER, "self.a") }));
+    const root = toStructural(object({ x: ruled(INTEGER, "self.a") }));
     expect(
       ruleErrors(root, "spec", {
         findings: [{ type: "FieldValueInvalid", field: "spec.properties[x].type", message: "" }],

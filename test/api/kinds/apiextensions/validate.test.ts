@@ -5,13 +5,13 @@ import {
   validateObjectUpdate,
   validateStatusUpdate,
 } from "../../../../api/kinds/apiextensions/objects/validate.js";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { type FieldError, invalid } from "../../../../api/machinery/field.js";
 
 const schemaOf = (spec: JSONSchemaProps) =>
-  structuralOf({
+  toStructural({
     type: "object",
     properties: {
       spec: { type: "object", properties: { x: spec } },

@@ -4,7 +4,7 @@ import {
   type PodSecuritySettings,
   validatePodSecuritySettings,
 } from "../../../../api/kinds/podsecurity/settings.js";
-import { ALL_PRIVILEGED, MODES, nameOf, PREFIX, policyOf } from "../../../../api/kinds/podsecurity/standards.js";
+import { ALL_PRIVILEGED, MODES, nameOf, PREFIX, parsePolicy } from "../../../../api/kinds/podsecurity/standards.js";
 
 /** The labels have no prefix, and the policy is written as `enforce, audit, warn`. */
 const LABELS: readonly [title: string, labels: Record<string, string>, policy: string, ...errors: string[]][] = [
@@ -60,7 +60,7 @@ const LABELS: readonly [title: string, labels: Record<string, string>, policy: s
 describe("Pod Security namespace labels", () => {
   it.each(LABELS)("%s", (_title, labels, expected, ...faults) => {
     const prefixed = Object.fromEntries(Object.entries(labels).map(([key, value]) => [PREFIX + key, value]));
-    const { policy, errors } = policyOf(prefixed, ALL_PRIVILEGED);
+    const { policy, errors } = parsePolicy(prefixed, ALL_PRIVILEGED);
     expect(MODES.map((mode) => nameOf(policy[mode])).join(", ")).toBe(expected);
     expect(errors.map(({ field, message }) => `${field}: ${message}`)).toEqual(faults);
   });
@@ -70,7 +70,7 @@ describe("Pod Security namespace labels", () => {
       defaults: { enforce: "baseline", "enforce-version": "v1.30", audit: "restricted" },
     });
     const names = (labels: Record<string, string>) =>
-      MODES.map((mode) => nameOf(policyOf(labels, defaults).policy[mode]));
+      MODES.map((mode) => nameOf(parsePolicy(labels, defaults).policy[mode]));
     expect(names({})).toEqual(["baseline:v1.30", "restricted:latest", "privileged:latest"]);
     expect(names({ [`${PREFIX}enforce`]: "restricted" })).toEqual([
       "restricted:v1.30",

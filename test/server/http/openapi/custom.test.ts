@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
@@ -55,7 +55,7 @@ function build(
     ...KINDS,
     {
       ...cronTab,
-      schema: { ...cronTab.schema, structural: props && structuralOf(props) } as Kind["schema"],
+      schema: { ...cronTab.schema, structural: props && toStructural(props) } as Kind["schema"],
       selectable,
     },
   ]);

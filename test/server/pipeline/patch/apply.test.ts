@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { structuralOf } from "../../../../api/kinds/apiextensions/structural.js";
+import { toStructural } from "../../../../api/kinds/apiextensions/structural.js";
 import type { KubeObject, ManagedFieldsEntry } from "../../../../api/kinds/object.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import { builtIn, type CustomSchema } from "../../../../api/kinds/schema/schema.js";
@@ -22,7 +22,7 @@ const DEPLOYMENT = builtIn("io.k8s.api.apps.v1.Deployment");
 const busSchema = (props: JSONSchemaProps): CustomSchema => ({
   builtIn: false,
   name: "com.example.v1.Bus",
-  structural: structuralOf(props),
+  structural: toStructural(props),
 });
 const STATUS = [["status"]];
 

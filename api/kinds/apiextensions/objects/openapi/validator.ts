@@ -7,7 +7,7 @@ import { NumberText } from "../../../../machinery/exact.js";
 import { goRegExp, RegExpError } from "../../../../regexp/index.js";
 import { isInt } from "../../../go-fmt.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
-import { compiled } from "../../../schema/schema.js";
+import { memoizePerSchema } from "../../../schema/schema.js";
 import { has, isMap, type JsonMap } from "../values.js";
 import { checkAlternatives } from "./alternatives.js";
 import { type CorrelatedValue, itemsOf, valuesOf } from "./correlation.js";
@@ -240,4 +240,4 @@ function countRunes(text: string): number {
   return count;
 }
 
-export const validatorOf = compiled((schema: JSONSchemaProps) => new SchemaValidator(schema));
+export const validatorOf = memoizePerSchema((schema: JSONSchemaProps) => new SchemaValidator(schema));

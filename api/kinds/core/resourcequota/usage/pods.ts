@@ -60,7 +60,7 @@ export function podUsage(pod: Pod, now: number): ResourceList {
   );
 }
 
-function missing(required: readonly string[], pod: Pod): string | undefined {
+function describeMissing(required: readonly string[], pod: Pod): string | undefined {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   if (hasPodLevelResources(spec)) return undefined;
   const mandatory = required.filter((name) => MANDATORY.includes(name));
@@ -128,7 +128,7 @@ export const podEvaluator: QuotaEvaluator<Pod> = {
         name.startsWith("requests.hugepages-") ||
         isExtendedQuotaName(name),
     ),
-  missing,
+  missing: describeMissing,
   inScope,
   usage: (pod, { now }) => podUsage(pod, now),
 };

@@ -7,7 +7,7 @@ import { semanticEqual } from "../../../validation/equality.js";
 import { isCharged, isTerminating } from "./pods.js";
 import { chargedType } from "./services.js";
 
-function resized(pod: Pod, old: Pod): boolean {
+function wasResized(pod: Pod, old: Pod): boolean {
   return (["containerStatuses", "initContainerStatuses"] as const).some((list) =>
     (old.status?.[list] ?? []).some((oldStatus) => {
       const newStatus = (pod.status?.[list] ?? []).find((status) => status.name === oldStatus.name);
@@ -26,7 +26,7 @@ const chargedOf = ({ spec, status }: PersistentVolumeClaim): unknown[] => [
 
 const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: ApiObject, now: number], boolean>>> = {
   "/pods": (pod: Pod, old: Pod, now) =>
-    resized(pod, old) || isTerminating(pod) !== isTerminating(old) || (isCharged(old, now) && !isCharged(pod, now)),
+    wasResized(pod, old) || isTerminating(pod) !== isTerminating(old) || (isCharged(old, now) && !isCharged(pod, now)),
   "/services": (service: Service, old: Service) => chargedType(service) !== chargedType(old),
   "/persistentvolumeclaims": (claim: PersistentVolumeClaim, old: PersistentVolumeClaim) =>
     !semanticEqual(chargedOf(claim), chargedOf(old)),

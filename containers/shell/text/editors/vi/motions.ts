@@ -21,7 +21,7 @@ const inclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 /** Caps the repeat count of a motion, so that a huge count cannot block the process. */
 const MAX_STEPS = 100_000;
 
-function repeated(
+function repeatMotion(
   count: number | undefined,
   from: TextPosition,
   next: (position: TextPosition) => TextPosition,
@@ -35,7 +35,7 @@ function repeated(
   return position;
 }
 
-function vertical(vi: ViSession, delta: number): ViMotion | undefined {
+function verticalMotion(vi: ViSession, delta: number): ViMotion | undefined {
   const { line } = vi.cursor;
   if (delta < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
   const position = vi.clampToCharacter(vi.moves.to(delta));
@@ -43,21 +43,21 @@ function vertical(vi: ViSession, delta: number): ViMotion | undefined {
   return lines(position);
 }
 
-const horizontal =
+const horizontalMotion =
   (direction: 1 | -1): MoveKey =>
   (vi, count) => {
     const { line } = vi.cursor;
-    const to = repeated(count, vi.cursor, (position) => ({
+    const to = repeatMotion(count, vi.cursor, (position) => ({
       line,
       column: (direction > 0 ? nextCharIndex : previousCharIndex)(vi.line, position.column),
     }));
     return exclusiveMotion(to);
   };
 
-const back = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
+const wordBackMotion = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
   vi.cursor.line + vi.cursor.column === 0
     ? undefined
-    : exclusiveMotion(repeated(count, vi.cursor, (position) => wordBack(vi.lines, position, isBig)));
+    : exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordBack(vi.lines, position, isBig)));
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
@@ -96,7 +96,7 @@ function toMatchingBracket(vi: ViSession, count: number | undefined): ViMotion |
   return found && inclusiveMotion(found);
 }
 
-const left = horizontal(-1);
+const left = horizontalMotion(-1);
 const MOVES: Readonly<Record<string, MoveKey>> = {
   h: left,
   left,
@@ -106,20 +106,20 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
       ? exclusiveMotion(vi.clampToCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
       : left(vi, count);
   },
-  l: horizontal(1),
-  right: horizontal(1),
+  l: horizontalMotion(1),
+  right: horizontalMotion(1),
   " ": (vi, count) => {
     const { line, column } = vi.cursor;
     return nextCharIndex(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length
       ? exclusiveMotion({ line: line + 1, column: 0 })
-      : horizontal(1)(vi, count);
+      : horizontalMotion(1)(vi, count);
   },
-  j: (vi, count = 1) => vertical(vi, count),
-  down: (vi, count = 1) => vertical(vi, count),
-  "^N": (vi, count = 1) => vertical(vi, count),
-  k: (vi, count = 1) => vertical(vi, -count),
-  up: (vi, count = 1) => vertical(vi, -count),
-  "^P": (vi, count = 1) => vertical(vi, -count),
+  j: (vi, count = 1) => verticalMotion(vi, count),
+  down: (vi, count = 1) => verticalMotion(vi, count),
+  "^N": (vi, count = 1) => verticalMotion(vi, count),
+  k: (vi, count = 1) => verticalMotion(vi, -count),
+  up: (vi, count = 1) => verticalMotion(vi, -count),
+  "^P": (vi, count = 1) => verticalMotion(vi, -count),
   enter: (vi, count = 1) =>
     vi.cursor.line + count < vi.lines.length ? lines(vi.firstNonBlank(vi.cursor.line + count)) : undefined,
   "+": (vi, count = 1) =>
@@ -134,23 +134,25 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
     return inclusiveMotion(vi.clampToCharacter({ line, column: vi.lines[line].length }));
   },
-  w: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, false))),
-  W: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
+  w: (vi, count) =>
+    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, false))),
+  W: (vi, count) =>
+    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
   "word right": (vi, count) =>
-    exclusiveMotion(repeated(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
-  b: (vi, count) => back(vi, count, false),
-  B: (vi, count) => back(vi, count, true),
-  "word left": (vi, count) => back(vi, count, true),
-  e: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (position) => wordEnd(vi.lines, position, false))),
-  E: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (position) => wordEnd(vi.lines, position, true))),
+    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
+  b: (vi, count) => wordBackMotion(vi, count, false),
+  B: (vi, count) => wordBackMotion(vi, count, true),
+  "word left": (vi, count) => wordBackMotion(vi, count, true),
+  e: (vi, count) => inclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordEnd(vi.lines, position, false))),
+  E: (vi, count) => inclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordEnd(vi.lines, position, true))),
   G: (vi, count = vi.lines.length) => toLine(vi, count - 1),
   "last line": (vi) => toLine(vi, vi.lines.length - 1),
   "first line": (vi) => toLine(vi, 0),
   H: (vi, count = 1) => toLine(vi, vi.top.line + count - 1),
   M: (vi) => toLine(vi, Math.floor((vi.top.line + Math.min(vi.lines.length - 1, vi.top.line + vi.height - 1)) / 2)),
   L: (vi, count = 1) => toLine(vi, Math.min(vi.lines.length, vi.top.line + vi.height) - count),
-  "}": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, 1))),
-  "{": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, -1))),
+  "}": (vi, count) => exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, 1))),
+  "{": (vi, count) => exclusiveMotion(repeatMotion(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, -1))),
   "%": toMatchingBracket,
   ";": (vi, count) => repeatFind(vi, count, false),
   ",": (vi, count) => repeatFind(vi, count, true),

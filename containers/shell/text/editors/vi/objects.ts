@@ -15,7 +15,7 @@ const BRACKETS: Readonly<Record<string, string>> = {
   B: "{",
 };
 
-function word(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
+function wordObject(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
   const { line, cursor } = vi;
   let [from, to] = wordAround(line, cursor.column, isBig);
   const isBlank = (at: number): boolean => line[at] === " " || line[at] === "\t";
@@ -27,7 +27,7 @@ function word(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
   return { from: { ...cursor, column: from }, to: { ...cursor, column: to }, isLinewise: false };
 }
 
-function quotes(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
+function quoteObject(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
   const quoteColumns =
     [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
@@ -54,7 +54,7 @@ function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | un
   return undefined;
 }
 
-function brackets(vi: ViSession, isAround: boolean, open: string): ViRange | undefined {
+function bracketObject(vi: ViSession, isAround: boolean, open: string): ViRange | undefined {
   const from = enclosingBracket(vi.lines, vi.cursor, open) ?? nextOpen(vi, open);
   const to = from && matchingBracket(vi.lines, from);
   if (!from || !to) return undefined;
@@ -87,8 +87,8 @@ function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
 
 /** Finds the text object at the cursor. `key` is the key typed after `i` or `a`. */
 export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
-  if (key === "w" || key === "W") return word(vi, isAround, key === "W");
-  if (/^["'`]$/.test(key)) return quotes(vi, isAround, key);
+  if (key === "w" || key === "W") return wordObject(vi, isAround, key === "W");
+  if (/^["'`]$/.test(key)) return quoteObject(vi, isAround, key);
   if (key === "p") return paragraphAt(vi, isAround);
-  return Object.hasOwn(BRACKETS, key) ? brackets(vi, isAround, BRACKETS[key]) : undefined;
+  return Object.hasOwn(BRACKETS, key) ? bracketObject(vi, isAround, BRACKETS[key]) : undefined;
 }

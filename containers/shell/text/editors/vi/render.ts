@@ -6,7 +6,7 @@ import { isBefore } from "../buffer.js";
 import { renderRow, toScreenColumn } from "../characters.js";
 import { isAbove, type TextRow, TextRows } from "../rows.js";
 import type { ViSession } from "./session.js";
-import { selected } from "./visual.js";
+import { selectedRange } from "./visual.js";
 
 /** The width of the cursor position in the status line. */
 const RULER_WIDTH = 18;
@@ -62,7 +62,7 @@ export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFr
       : column;
   const row = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
   vi.top = computeTopRow(vi, layout, { line: cursor.line, row }, height);
-  const range = selected(vi);
+  const range = selectedRange(vi);
   const text: string[] = [];
   let screenCursor: readonly [number, number] = [0, 0];
   for (let { line, row: skipped } = vi.top; text.length < height && line < lines.length; line++, skipped = 0) {

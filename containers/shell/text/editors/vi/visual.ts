@@ -34,7 +34,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
 };
 
 /** The selected range. After `$`, it includes the line break. */
-export function selected(vi: ViSession): ViRange | undefined {
+export function selectedRange(vi: ViSession): ViRange | undefined {
   const { anchor, cursor, lines, mode } = vi;
   if (!anchor) return undefined;
   const [from, end] = inOrder(anchor, cursor);
@@ -82,7 +82,7 @@ function* applyToSelection(
   count: number | undefined,
   register: string | undefined,
 ): ViSteps<boolean | undefined> {
-  const range = selected(vi);
+  const range = selectedRange(vi);
   if (!range) return undefined;
   // after `$`, the selection ends where the next line begins
   const last = range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
