@@ -106,7 +106,7 @@ describe("DNS message parser", () => {
       "hex",
     );
     expect(readMessage(bytes)?.answers).toMatchObject([
-      { name: "a.org", ttl: 60, data: { of: 17, bytes: Buffer.from("0161036f726700036f726700", "hex") } },
+      { name: "a.org", ttl: 60, data: { actualType: 17, bytes: Buffer.from("0161036f726700036f726700", "hex") } },
     ]);
   });
 
