@@ -290,6 +290,8 @@ export interface Containers {
    * and does not follow links.
    */
   hostPath(folder: string, path: string): string;
+  /** Lets programs save the data that they hold in memory. Call it before stopping or copying the cluster. */
+  checkpoint(): void;
   /** Clears cached information about volume folders. Call it after replacing them while no container runs. */
   forgetDisks(): void;
   /**

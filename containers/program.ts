@@ -101,6 +101,11 @@ export interface Process {
    * false if the program must fail instead, which is the case under `kubectl exec` and with the `strict` option.
    */
   skip(name?: string): boolean;
+  /**
+   * @internal Calls `save` before the cluster is stopped, forked or snapshotted. No signal announces these events, and
+   * only files outlive them.
+   */
+  onCheckpoint(save: () => void): void;
   /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
   readonly trace?: ProcessTrace | undefined;
   /** Sets a file descriptor, like dup2. Pass `undefined` to close it. */

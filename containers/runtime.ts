@@ -71,6 +71,7 @@ export function createContainers({
     time,
     turns: new ProgramTurns(),
     memory: new MemoryPool(memory),
+    checkpointHandlers: new Set<() => void>(),
     killsSingleProcess: laptop !== undefined,
   };
   const openDisks = (): Disks => new Disks(state, () => time.now(), undefined, isFolderLost);
@@ -120,6 +121,9 @@ export function createContainers({
     used: (folder) => disks.used(folder),
     create: (source) => void folderVolume(source, disks),
     hostPath: (folder, path) => disks.hostPath(folder, path),
+    checkpoint() {
+      for (const save of kernelOptions.checkpointHandlers) save();
+    },
     forgetDisks() {
       disks = openDisks();
     },

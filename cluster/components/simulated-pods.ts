@@ -94,8 +94,8 @@ export interface SimulatedPods {
   standIn(find: FindStandIn): () => void;
   /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
-  /** Writes buffered container output to the state folder, before that is copied. */
-  flushLogs(): void;
+  /** Writes the unsaved data and buffered output of containers to the state folder, before that is copied. */
+  flush(): void;
   stop(): void;
 }
 
@@ -256,7 +256,10 @@ export function createSimulatedPods({
     bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
     standIn,
     forgetDisks: () => containers.forgetDisks(),
-    flushLogs: logs.flush,
+    flush() {
+      containers.checkpoint();
+      logs.flush();
+    },
     stop,
   };
 }

@@ -70,6 +70,7 @@ async function serve(server: RedisServer, level: RedisLogLevel): Promise<number>
   if (isCluster) server.cluster = new ClusterBus(server);
   log(level, "Server initialized");
   if (!server.disk.load()) return 1;
+  process.onCheckpoint(() => server.disk.checkpoint());
   const work = async (): Promise<number> => {
     log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
     const closeClusterBus = server.cluster?.open();

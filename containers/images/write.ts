@@ -1,4 +1,4 @@
-import type { ProcessFiles } from "../files/files.js";
+import type { Handle, ProcessFiles } from "../files/files.js";
 import { open } from "../kernel/open.js";
 import type { Process, ProgramOutput } from "../program.js";
 
@@ -34,8 +34,29 @@ export function makeFolders(files: ProcessFiles, path: string, mode = 0o755): vo
 }
 
 /** Replaces a file atomically. Throws SystemError. */
-export function replaceFile({ files, pid }: Process, path: string, text: string): void {
-  const temporary = `${path}.tmp-${pid}`;
-  files.write(temporary, Buffer.from(text), { mode: 0o644 });
-  files.rename(temporary, path);
+export function replaceFile(
+  { files, pid }: Process,
+  path: string,
+  content: string | Uint8Array,
+  temporary = `${path}.tmp-${pid}`,
+): void {
+  try {
+    files.write(temporary, content, { mode: 0o644 });
+    files.rename(temporary, path);
+  } catch (error) {
+    // A partial file would keep a full disk full.
+    if (files.kind(temporary)) files.remove(temporary);
+    throw error;
+  }
+}
+
+/** Appends all of a record or none of it, because a partial record makes later ones unreadable. Throws SystemError. */
+export function appendRecord(log: Handle, record: Uint8Array): void {
+  const { size } = log.stat();
+  try {
+    log.write(record);
+  } catch (error) {
+    log.truncate(size);
+    throw error;
+  }
 }

@@ -40,6 +40,8 @@ export interface KernelOptions {
   readonly capabilities?: bigint;
   /** Prints uncaught errors with stack traces. Set for programs written by the user. */
   readonly isTracing?: boolean | undefined;
+  /** The callbacks of `Process.onCheckpoint`, shared by all containers. */
+  readonly checkpointHandlers?: Set<() => void>;
   /** Called when the container becomes busy, and when all its processes are blocked or have exited. */
   readonly work: { begin(): void; end(): void };
 }
@@ -134,6 +136,10 @@ export class Kernel implements ContainerMachine {
    */
   private fail(error: unknown): void {
     if (!(error instanceof ProcessEnded)) void this.tasks.get(this.first)?.fail(error);
+  }
+
+  get checkpointHandlers(): Set<() => void> | undefined {
+    return this.options.checkpointHandlers;
   }
 
   get turns(): ProgramTurns {

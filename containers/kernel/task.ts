@@ -143,6 +143,13 @@ export class Task implements Process, Child {
     else this.signalActions.set(signal, action);
   }
 
+  onCheckpoint(save: () => void): void {
+    this.assertRunning();
+    const handler = (): void => this.runCallback(save);
+    this.kernel.checkpointHandlers?.add(handler);
+    this.waitCancellers.add(() => this.kernel.checkpointHandlers?.delete(handler));
+  }
+
   run(start: ProcessStart): Child {
     this.assertRunning();
     return this.kernel.start(start, this);

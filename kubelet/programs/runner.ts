@@ -319,8 +319,9 @@ export function createRunner(options: RunnerOptions): Runner {
       logs.forget(runtime.uid);
     },
     stopAll() {
-      for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
       // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
+      if (hasStarted) containers.checkpoint();
+      for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
       if (hasStarted) containers.forgetProcesses();
     },
   };

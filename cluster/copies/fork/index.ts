@@ -60,7 +60,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   // copy the store and the files synchronously, so that the copies are consistent
   const store = origin.store.fork();
   shutdown.add(() => store.close());
-  origin.pods?.flushLogs();
+  origin.pods?.flush();
   const folder = copyPodDataToTemp(origin.folder);
   shutdown.add(() => removeFolder(folder));
   const clock = forkClock(origin.clock);

@@ -66,6 +66,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       try {
         // copy the store and the files synchronously, so that they are consistent
         store.copyTo(path.join(partialFolder, "store.db"));
+        plane.pods?.flush();
         copyPodData(plane.folder, partialFolder);
         const { revision, created } = summary;
         await writeFileAtomic(path.join(partialFolder, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);

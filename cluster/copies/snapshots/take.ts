@@ -7,7 +7,7 @@ import type { Snapshot, SnapshotContent } from "./types.js";
 
 /** Takes a snapshot synchronously. Call `end` to release it. */
 export function takeSnapshot({ store: origin, folder: from, server, pods }: ControlPlane): SnapshotContent {
-  pods?.flushLogs();
+  pods?.flush();
   const store = origin.fork();
   const folder = copyPodDataToTemp(from);
   const end = async (): Promise<void> => {

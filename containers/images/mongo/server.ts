@@ -201,8 +201,8 @@ export class MongoServer implements PeerHandler {
     const { config, host, term, vote } = this.view;
     const text = JSON.stringify({ config, host, term, vote });
     if (text === this.lastSaved) return;
-    this.lastSaved = text;
     replaceFile(this.process, this.file, text);
+    this.lastSaved = text;
   }
 
   /** On shutdown, a primary waits up to `ms` for another member to take over. */

@@ -1,5 +1,6 @@
 /** A server's data: an oplog in its data directory, from which the collections are rebuilt. */
 import type { Handle, ProcessFiles } from "../../files/files.js";
+import { appendRecord } from "../write.js";
 import { MongoError } from "./errors.js";
 import type { MongoDocument } from "./values.js";
 
@@ -19,6 +20,16 @@ const MAX_DATA_BYTES = 64 * 1024 * 1024;
 
 export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
 
+/** Parses a line of the oplog. After a full disk, earlier releases left partial records in front of a complete one. */
+function parseChange(line: string): MongoChange {
+  try {
+    return JSON.parse(line);
+  } catch {
+    const recordStarts = [...line.matchAll(/\{"id":"\w+","collection":/g)];
+    return JSON.parse(line.slice(recordStarts.at(-1)?.index));
+  }
+}
+
 export class MongoStore {
   readonly collections = new Map<string, Map<string, MongoDocument>>();
   private log: MongoChange[] = [];
@@ -30,11 +41,17 @@ export class MongoStore {
     private readonly path: string,
   ) {
     if (files.kind(path) !== "file") return;
-    const lines = Buffer.from(files.read(path)).toString().split("\n");
-    // a crash can cut off the last line
-    const rest = lines.pop();
-    for (const line of lines) this.apply(JSON.parse(line) as MongoChange, line.length);
-    if (rest !== "") files.write(path, lines.map((line) => `${line}\n`).join(""));
+    const content = Buffer.from(files.read(path));
+    // A crash can cut off the last line.
+    const completeLines = content.toString().split("\n").slice(0, -1);
+    for (const line of completeLines) this.apply(parseChange(line), line.length);
+    const completeLength = content.lastIndexOf("\n") + 1;
+    if (completeLength < content.length) this.openLog().truncate(completeLength);
+  }
+
+  private openLog(): Handle {
+    this.handle ??= this.files.open(this.path, { write: true, append: true, create: true, mode: 0o600 });
+    return this.handle;
   }
 
   get length(): number {
@@ -73,8 +90,7 @@ export class MongoStore {
         "BadValue",
         `mockube keeps at most ${MAX_DATA_BYTES / 1024 / 1024} MB of changes in a MongoDB`,
       );
-    this.handle ??= this.files.open(this.path, { write: true, append: true, create: true, mode: 0o600 });
-    this.handle.write(Buffer.from(lines.join("")));
+    appendRecord(this.openLog(), Buffer.from(lines.join("")));
     for (const [i, change] of changes.entries()) this.apply(change, lines[i].length);
   }
 

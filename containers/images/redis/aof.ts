@@ -2,7 +2,10 @@
  * The append-only file, with every change. Since Redis 7 it is a folder with a base file and a file of later changes.
  * Source: aof.c.
  */
-import type { Handle, ProcessFiles } from "../../files/files.js";
+import { posix } from "node:path";
+import type { Handle } from "../../files/files.js";
+import type { Process } from "../../program.js";
+import { appendRecord, replaceFile } from "../write.js";
 
 /** The file is rewritten when it exceeds this size. Source: auto-aof-rewrite-min-size. */
 const REWRITE_THRESHOLD = 64 * 1024 * 1024;
@@ -16,11 +19,14 @@ interface AppendOnlyPath {
 
 export class AppendOnlyFile {
   private handle: Handle | undefined;
-  private sequence = 1;
+  /** Numbers the current base and incremental files. It is 0 until the first ones exist. */
+  private sequence = 0;
+  /** Changes that a failed write left behind. They are written ahead of the next change. */
+  private unwritten = "";
   private size = 0;
 
   constructor(
-    private readonly files: ProcessFiles,
+    private readonly process: Process,
     private readonly place: AppendOnlyPath,
   ) {}
 
@@ -29,11 +35,8 @@ export class AppendOnlyFile {
     return folder ? `${folder}/${name}${end}` : name;
   }
 
-  private get basePath(): string {
-    return this.pathWithSuffix(`.${this.sequence}.base.rdb`);
-  }
-  private get incrementalPath(): string {
-    return this.pathWithSuffix(`.${this.sequence}.incr.aof`);
+  private dataPaths(sequence = this.sequence): [base: string, incremental: string] {
+    return [this.pathWithSuffix(`.${sequence}.base.rdb`), this.pathWithSuffix(`.${sequence}.incr.aof`)];
   }
 
   get isOpen(): boolean {
@@ -48,61 +51,62 @@ export class AppendOnlyFile {
    * Reads the base snapshot followed by the logged commands. Returns undefined if there is no AOF. Throws SystemError.
    */
   read(): string | undefined {
-    const { files } = this;
+    const { files } = this.process;
     const index = this.pathWithSuffix(this.place.folder ? ".manifest" : "");
     if (files.kind(index) !== "file") return undefined;
     const text = Buffer.from(files.read(index)).toString("latin1");
     if (!this.place.folder) return text;
     this.sequence = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
-    const parts = [this.basePath, this.incrementalPath].filter((path) => files.kind(path) === "file");
+    const parts = this.dataPaths().filter((path) => files.kind(path) === "file");
     return parts.map((path) => Buffer.from(files.read(path)).toString("latin1")).join("");
   }
 
-  open(): void {
-    this.handle = this.files.open(this.place.folder ? this.incrementalPath : this.pathWithSuffix(""), {
-      write: true,
-      append: true,
-      create: true,
-      mode: 0o644,
-    });
-    this.size = this.handle.stat().size;
+  /** Opens the file for appending, and cuts off `incompleteLength` bytes of a partial last command. */
+  open(incompleteLength = 0): void {
+    const [, path] = this.dataPaths();
+    this.close();
+    this.handle = this.process.files.open(path, { write: true, append: true, create: true, mode: 0o644 });
+    this.size = this.handle.stat().size - incompleteLength;
+    if (incompleteLength > 0) this.handle.truncate(this.size);
   }
 
   /**
    * Rewrites the AOF with this snapshot as its base: a separate file since Redis 7, a preamble before. Returns the
-   * names of new files.
+   * names of new files. If a write fails, the old files stay in use.
    */
   rewrite(data: string): readonly string[] {
-    const { files, place } = this;
-    const bytes = Buffer.from(data, "latin1");
-    const old = this.isOpen ? [this.basePath, this.incrementalPath] : [];
-    this.close();
+    const { process, place } = this;
+    const { files } = process;
+    const sequence = this.sequence + 1;
+    const [basePath, incrementalPath] = this.dataPaths(sequence);
+    if (place.folder && !files.kind(place.folder)) files.makeFolder(place.folder, 0o755);
+    replaceFile(process, basePath, Buffer.from(data, "latin1"));
     if (!place.folder) {
-      files.write(this.pathWithSuffix(""), bytes);
       this.open();
       return [place.name];
     }
-    if (files.kind(place.folder) === undefined) files.makeFolder(place.folder, 0o755);
-    if (old.length > 0) this.sequence++;
-    files.write(this.basePath, bytes);
+    files.write(incrementalPath, "");
+    const [baseName, incrementalName] = [posix.basename(basePath), posix.basename(incrementalPath)];
+    const manifest = `file ${baseName} seq ${sequence} type b\nfile ${incrementalName} seq ${sequence} type i\n`;
+    replaceFile(process, this.pathWithSuffix(".manifest"), manifest);
+    const oldPaths = this.dataPaths();
+    this.sequence = sequence;
     this.open();
-    const [basePath, incrementalPath] = [this.basePath, this.incrementalPath].map((path) =>
-      path.slice(path.lastIndexOf("/") + 1),
-    );
-    files.write(
-      this.pathWithSuffix(".manifest"),
-      `file ${basePath} seq ${this.sequence} type b\nfile ${incrementalPath} seq ${this.sequence} type i\n`,
-    );
-    for (const path of old) if (files.kind(path)) files.remove(path);
-    return [basePath, incrementalPath];
+    for (const path of oldPaths) if (files.kind(path)) files.remove(path);
+    return [baseName, incrementalName];
   }
 
+  /** Appends a change if the file is open. Throws SystemError. */
   add(text: string): void {
-    this.handle?.write(Buffer.from(text, "latin1"));
-    this.size += text.length;
+    if (!this.handle) return;
+    this.unwritten += text;
+    appendRecord(this.handle, Buffer.from(this.unwritten, "latin1"));
+    this.size += this.unwritten.length;
+    this.unwritten = "";
   }
 
   close(): void {
+    this.unwritten = "";
     this.handle?.close();
     this.handle = undefined;
   }

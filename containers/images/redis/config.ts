@@ -39,6 +39,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   replicaof: "",
   requirepass: "",
   save: "3600 1 300 100 60 10000",
+  "stop-writes-on-bgsave-error": "yes",
   "tcp-keepalive": "300",
   timeout: "0",
 };

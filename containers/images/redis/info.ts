@@ -96,7 +96,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     rdb_saves: disk.saves,
     aof_enabled: Number(config.get("appendonly") === "yes"),
     aof_rewrite_in_progress: 0,
-    aof_last_write_status: "ok",
+    aof_last_write_status: disk.aofError ? "err" : "ok",
   }),
   Stats: ({ connections, commands }) => ({
     total_connections_received: connections,

@@ -1,6 +1,7 @@
 /** The files of a server: snapshots, and the append-only file. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
+import { replaceFile } from "../write.js";
 import { AppendOnlyFile } from "./aof.js";
 import { createLogger } from "./log.js";
 import { RedisError, RedisReader } from "./protocol.js";
@@ -8,13 +9,22 @@ import { parseRdb, RdbError, write } from "./rdb.js";
 import type { RedisServer } from "./server.js";
 
 const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
+/** The pause after a failed background save. Source: CONFIG_BGSAVE_RETRY_DELAY. */
+const SAVE_RETRY_MS = 5000;
+const SNAPSHOT_ERROR =
+  "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
 export class RedisDisk {
   /** The time of the last save in seconds, as LASTSAVE reports it. */
   savedAt: number;
   saves = 0;
   isSaving = false;
+  /** False from a failed background save until the next successful save. */
   lastSaveSucceeded = true;
+  /** Why the last write to the AOF failed. */
+  aofError: string | undefined;
+  private nextRetryAt = 0;
+  private checkpointedChanges = 0;
   private savedChanges = 0;
   private timer: { readonly at: number; readonly stop: () => void } | undefined;
   readonly aof: AppendOnlyFile;
@@ -23,7 +33,7 @@ export class RedisDisk {
     const { process, config, isSince } = server;
     this.savedAt = Math.floor(process.now() / 1000);
     const [folder, name] = [config.get("appenddirname"), config.get("appendfilename")];
-    this.aof = new AppendOnlyFile(process.files, { name, ...(isSince(7) ? { folder } : {}) });
+    this.aof = new AppendOnlyFile(process, { name, ...(isSince(7) ? { folder } : {}) });
   }
 
   /** Changes since the last snapshot. */
@@ -107,9 +117,11 @@ export class RedisDisk {
       return;
     }
     const end = found.startsWith("REDIS") ? this.loadSnapshot(found).end : 0;
-    for (const words of new RedisReader().push(Buffer.from(found.slice(end), "latin1")))
+    const reader = new RedisReader();
+    for (const words of reader.push(Buffer.from(found.slice(end), "latin1")))
       if (Array.isArray(words)) this.server.discard(this.server.run(loader, words.map(String)));
-    this.aof.open();
+    this.aof.open(reader.incompleteLength);
+    if (reader.incompleteLength > 0) log("#", "AOF loaded anyway because aof-load-truncated is enabled");
     log("*", "DB loaded from append only file: 0.000 seconds");
   }
 
@@ -130,13 +142,42 @@ export class RedisDisk {
   /** Appends a change to the AOF. A failed write does not undo the change. */
   appendToAof(text: string): void {
     try {
-      if (this.aof.isOpen) this.aof.add(text);
+      this.aof.add(text);
       if (this.aof.needsRewrite) this.startAof();
+      if (this.aofError) this.server.log("#", "AOF write error looks solved, Redis can write again.");
+      this.aofError = undefined;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      this.server.log("#", `Error writing to the AOF file: ${error.message}`);
+      if (!this.aofError) this.server.log("#", `Error writing to the AOF file: ${error.message}`);
+      this.aofError = error.message;
     }
     this.scheduleSave();
+  }
+
+  /**
+   * Throws MISCONF while changes cannot be persisted. Failed writes are retried here instead of periodically, so that
+   * an idle server has no timer. Source: server.c, writeCommandsDeniedByDiskError.
+   */
+  assertWritable(): void {
+    const { config, process } = this.server;
+    if (this.aofError) this.appendToAof("");
+    if (this.aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${this.aofError}`);
+    if (this.lastSaveSucceeded || config.get("save") === "" || config.get("stop-writes-on-bgsave-error") === "no")
+      return;
+    // The real image declares /data as a VOLUME, which stays writable under readOnlyRootFilesystem. mockube has no such
+    // volumes, so a real server would not have failed.
+    const dataMount = process.files.mounts().findLast(({ path }) => path === "/" || path === process.files.folder);
+    if (process.files.folder === "/data" && dataMount?.path === "/" && dataMount.readOnly) return;
+    const isRetryDue = this.nextSave !== undefined && process.now() >= Math.max(this.nextSave.at, this.nextRetryAt);
+    if (!isRetryDue || !this.save()) throw new RedisError(SNAPSHOT_ERROR);
+  }
+
+  /** Writes the snapshot that a shutdown would write, without affecting LASTSAVE or the `save` rules. */
+  checkpoint(): void {
+    const { process, config, changes } = this.server;
+    const hasUnsavedChanges = this.changes > 0 && changes !== this.checkpointedChanges;
+    if (!hasUnsavedChanges || this.aof.isOpen || config.get("save") === "") return;
+    if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changes;
   }
 
   /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
@@ -175,8 +216,8 @@ export class RedisDisk {
   /** Writes a snapshot. Logs an error and returns false if the folder is not writable. */
   save(): boolean {
     const { log, process } = this.server;
-    this.lastSaveSucceeded = this.writeSnapshot(process, this.snapshot());
-    if (!this.lastSaveSucceeded) return false;
+    if (!this.writeSnapshot(process, this.snapshot())) return false;
+    this.lastSaveSucceeded = true;
     log("*", "DB saved on disk");
     this.markSaved(this.server.changes);
     return true;
@@ -189,14 +230,15 @@ export class RedisDisk {
   }
 
   /** Replaces the old file once the new one is complete. */
-  private writeSnapshot({ files, pid }: Process, text: string): boolean {
+  private writeSnapshot(process: Process, text: string): boolean {
+    const { files, pid } = process;
     const temporary = `temp-${pid}.rdb`;
     try {
-      files.write(temporary, Buffer.from(text, "latin1"), { mode: 0o644 });
-      files.rename(temporary, this.path);
+      replaceFile(process, this.path, Buffer.from(text, "latin1"), temporary);
       return true;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
+      this.nextRetryAt = process.now() + SAVE_RETRY_MS;
       this.server.log(
         "#",
         `Failed opening the temp RDB file ${temporary} (in server root dir ${files.folder}) for saving: ${error.message}`,

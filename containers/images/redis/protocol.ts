@@ -80,6 +80,11 @@ export class RedisReader {
   /** Values that `next` has not returned yet. */
   readonly pendingReplies: RedisReply[] = [];
 
+  /** The number of bytes received since the last complete value. */
+  get incompleteLength(): number {
+    return this.size + this.bufferedLength;
+  }
+
   /** Reads the next value from a connection. Returns undefined at EOF. */
   async next(input: ProgramInput): Promise<RedisReply | undefined> {
     while (this.pendingReplies.length === 0) {

@@ -159,6 +159,7 @@ export class RedisServer {
     )
       throw new RedisError("NOAUTH Authentication required.");
     if (this.cluster && !session.isMaster) this.route(this.cluster, command, session, args);
+    if (!session.isMaster && (command.kind === "writes" || command.name === "PING")) this.disk.assertWritable();
     if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
       session.queue.push(words);
       return new StatusReply("QUEUED");
@@ -193,6 +194,8 @@ export class RedisServer {
     // commands from the master are passed on unchanged
     if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? words));
     this.blockedClients.retryAll();
+    // Do not acknowledge a change that has not reached the AOF.
+    if (!session.isMaster && this.disk.aofError) this.disk.assertWritable();
     return reply;
   }
 

@@ -103,6 +103,7 @@ export function fakeContainers({
     used: () => 0,
     create() {},
     hostPath: (folder, path) => `${folder}/${path}`,
+    checkpoint() {},
     forgetDisks() {},
     forgetProcesses() {},
     isOwn: () => false,
