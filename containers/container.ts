@@ -114,6 +114,9 @@ export type StandIn = (config: ContainerConfig) => Program;
  */
 export type OnSkipped = (missing: string | undefined) => void;
 
+/** Starts the `missing` text of a database whose init scripts lost rows. A list of tables and scripts follows. */
+export const INCOMPLETE_DATA_PREFIX = "loading the rows of ";
+
 export interface ContainerConfig {
   readonly standIn?: StandIn | undefined;
   /** The fully qualified name, such as `docker.io/library/nginx:1.27`. */

@@ -1,5 +1,5 @@
 import type { Program } from "../program.js";
-import type { ContainerVolume } from "./node.js";
+import type { ContainerVolume, FileOwner } from "./node.js";
 import type { FileObserver } from "./observer.js";
 
 export interface ProcessUser {
@@ -78,6 +78,8 @@ export interface ProcessFiles {
   umask: number;
   /** The process that `/proc/self` points to. */
   pid: number;
+  /** @internal The owner of the files that the process and its children create. Defaults to `user`. */
+  newFileOwner?: FileOwner | undefined;
   /** @internal */
   observer?: FileObserver | undefined;
   /** Changes the working directory. */

@@ -35,6 +35,7 @@ const describeAccess = (path: string, { path: mountPath, config }: MountedNode["
 export class FileTreeView implements ProcessFiles {
   umask = 0o022;
   pid = 0;
+  newFileOwner: FileOwner | undefined;
   observer: FileObserver | undefined;
   /** Cached, because every path lookup needs it. */
   private cachedCredentials: LookupCredentials | undefined;
@@ -233,6 +234,7 @@ export class FileTreeView implements ProcessFiles {
     const child = new FileTreeView(this.tree, user, this.folder);
     child.umask = this.umask;
     child.observer = this.observer;
+    if (user === this.user) child.newFileOwner = this.newFileOwner;
     return child;
   }
 
@@ -357,7 +359,8 @@ export class FileTreeView implements ProcessFiles {
 
   private ownerForNewEntry(folder: MountedFolder): FileOwner {
     const { mode, gid } = folder.node.stat();
-    return { uid: this.user.uid, gid: (mode & SETGID) !== 0 ? gid : this.user.gid };
+    const owner = this.newFileOwner ?? this.user;
+    return { uid: owner.uid, gid: (mode & SETGID) !== 0 ? gid : owner.gid };
   }
 
   private isInGroup(gid: number): boolean {

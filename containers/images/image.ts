@@ -1,4 +1,5 @@
 /** The description of a simulated image. */
+import type { ProcessFiles } from "../files/files.js";
 import type { FolderEntry } from "../files/layer.js";
 import type { Signal } from "../kernel/signals.js";
 import type { Program } from "../program.js";
@@ -15,6 +16,8 @@ export interface Image {
   /** The image's STOPSIGNAL. */
   readonly stopSignal?: Signal;
   readonly layer: FolderEntry;
+  /** Adapts a new container's files to the contents of its volumes, before its command starts. */
+  prepareFiles?(root: ProcessFiles): void;
   /** The base names of the image's server programs, which stay idle after startup. */
   readonly servers?: ReadonlySet<string>;
   /**

@@ -2,6 +2,7 @@ import { SystemError } from "../errors.js";
 import { folder } from "../files/layer.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
+import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
@@ -146,6 +147,8 @@ const mongod =
     }
   };
 
+const entrypoint = createEntrypoint("mongod", ({ files }) => assignDataOwner(files, "/data/db", "mongodb"));
+
 export const MONGO: ImageCatalogue = {
   "library/mongo": (tag) => {
     const version = resolveVersion(tag, RELEASES);
@@ -155,8 +158,9 @@ export const MONGO: ImageCatalogue = {
       ...(major < 6 ? { mongo: mongosh(version) } : {}),
       ...(major >= 5 ? { mongosh: mongosh(version) } : {}),
     };
-    const programs = { "docker-entrypoint.sh": createEntrypoint("mongod"), mongod: mongod(version), ...shells };
-    const layer = folder({ data: folder({ configdb: folder({}), db: folder({}) }) });
+    const programs = { "docker-entrypoint.sh": entrypoint, mongod: mongod(version), ...shells };
+    const dataFolder = folder({}, { uid: 999, gid: 999 });
+    const layer = folder({ data: folder({ configdb: dataFolder, db: dataFolder }) });
     const system = debianSystem("", { users: ["mongodb:x:999:999::/data/db:/bin/sh"], groups: ["mongodb:x:999:"] });
     return {
       entrypoint: ["docker-entrypoint.sh"],

@@ -1,6 +1,8 @@
 import { randomBytes } from "node:crypto";
+import type { ProcessFiles } from "../files/files.js";
 import { file, folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
+import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { isPortOpen } from "./listener.js";
@@ -9,6 +11,7 @@ import { logFormatOf } from "./mysql/messages.js";
 import { imageSetting, initialize, mysqld, runServer } from "./mysql/server.js";
 import { parsePort, readServerSettings } from "./mysql/settings.js";
 import { listScripts, runScripts } from "./sql/entrypoint.js";
+import { passesStartupRules, predatesStartupRules } from "./sql/startup-rules.js";
 import { isAtLeast, type SqlDialect } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
 import { resolveVersion } from "./versions.js";
@@ -45,7 +48,8 @@ const entrypoint =
     const [, ...words] = process.args;
     const command = words[0]?.startsWith("-") ? [server, ...words] : words;
     const isServer = command[0] === "mysqld" || command[0] === "mariadbd";
-    if (!isServer || command.some((word) => /^(?:-V|--version|--help|-\?)$/.test(word))) return process.become(command);
+    const wantsHelp = command.some((word) => /^(?:-V|--version|--help|-\?)$/.test(word));
+    if (!isServer || wantsHelp) return process.become(command);
     const logLine = (text: string, level = "Note"): Promise<void> =>
       process.stdout.write(
         `${new Date(process.now()).toISOString().slice(0, 19).replace("T", " ")}+00:00 [${level}] [Entrypoint]: ${text}\n`,
@@ -61,6 +65,7 @@ const entrypoint =
     }
     const settings = readServerSettings(process, command);
     const data = settings.get("datadir") as string;
+    assignDataOwner(files, data, "mysql");
     if (files.kind(`${data}/mysql`) === "directory") return process.become(command);
     const setting = (name: string) => imageSetting(process, dialect, name);
     const choices = [
@@ -77,6 +82,8 @@ const entrypoint =
         1,
       );
     }
+    const startup = { process, dialect, args: command, folder: data };
+    if (!(await passesStartupRules("setup", startup))) return 1;
     await logLine("Initializing database files");
     const run = { version, ms: process.now(), pid: TEMPORARY_SERVER_PID, port: 0 };
     const notEmptyErrors = ["--initialize specified but the data directory has files in it. Aborting.", "Aborting"];
@@ -84,7 +91,12 @@ const entrypoint =
       return writeAndReturn(stderr, logFormat.errors(run.ms, notEmptyErrors), 1);
     const isRandom = setting("RANDOM_ROOT_PASSWORD");
     const password = isRandom ? randomBytes(24).toString("base64") : (setting("ROOT_PASSWORD") ?? "");
-
+    if (!(await passesStartupRules("firstLogin", startup))) {
+      // The real entry point has created only the root account at this point.
+      for (const name of process.env.keys()) if (/^MYSQL_(?:DATABASE|USER)/.test(name)) process.env.delete(name);
+      initialize(process, dialect, data, password);
+      return 1;
+    }
     initialize(process, dialect, data, password);
     await stderr.write(logFormat.initialized(run));
     await logLine("Database files initialized");
@@ -98,7 +110,7 @@ const entrypoint =
     if (user && database) await logLine(`Giving user ${user} access to schema ${database}`);
     await stdout.write("\n");
     if (listScripts(process).length > 0) {
-      const client = ["mysql", "-uroot", "-hlocalhost", ...(database ? [database] : [])];
+      const client = [product.toLowerCase(), "-uroot", "-hlocalhost", ...(database ? [database] : [])];
       const env = new Map([...process.env, ["MYSQL_PWD", password]]);
       const code = await runServer(
         process,
@@ -121,13 +133,25 @@ const entrypoint =
 const healthcheck: Program = async (process) =>
   (await isPortOpen(process, parsePort(readServerSettings(process).get("port")))) ? 0 : 1;
 
+/** MariaDB's names for MySQL's programs. Since version 11, the image has only these. */
+const MARIADB_NAMES = { mysql: "mariadb", mysqladmin: "mariadb-admin", mysqld: "mariadbd" };
+
+/** Brings back the old names for a data directory of an earlier mockube release, whose pod may rely on them. */
+function restoreMysqlNames(root: ProcessFiles): void {
+  const customFolders = root.mounts().flatMap(({ path }) => (root.kind(`${path}/ibdata1`) ? path : []));
+  if (!["/var/lib/mysql", ...customFolders].some((path) => predatesStartupRules(root, path))) return;
+  for (const [oldName, name] of Object.entries(MARIADB_NAMES))
+    if (!root.kind(`/usr/bin/${oldName}`)) root.makeLink(`/usr/bin/${oldName}`, `/bin/${name}`);
+}
+
 function image(product: "MySQL" | "MariaDB", tag: string): Image {
   const dialect = { product, isPostgres: false, version: resolveVersion(tag, RELEASES[product]) };
   const isMariadb = product === "MariaDB";
+  const hasMysqlNames = !isMariadb || !isAtLeast(dialect.version, "11");
   const mysqlPrograms = { mysql: mysqlClient(dialect), mysqladmin: mysqladmin(dialect), mysqld: mysqld(dialect) };
   const programs = isMariadb
     ? {
-        ...mysqlPrograms,
+        ...(hasMysqlNames ? mysqlPrograms : {}),
         mariadb: mysqlPrograms.mysql,
         "mariadb-admin": mysqlPrograms.mysqladmin,
         mariadbd: mysqlPrograms.mysqld,
@@ -153,6 +177,7 @@ function image(product: "MySQL" | "MariaDB", tag: string): Image {
   return {
     entrypoint: ["docker-entrypoint.sh"],
     command: [server],
+    prepareFiles: hasMysqlNames ? undefined : restoreMysqlNames,
     env: { [`${product.toUpperCase()}_VERSION`]: dialect.version },
     layer: layers(system, installed(programs, "bin"), installed(scripts), layer),
   };

@@ -1,6 +1,7 @@
 import { folder } from "../files/layer.js";
 import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
+import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { ImageCatalogue } from "./image.js";
 import { isReady, psql } from "./postgres/client.js";
@@ -15,8 +16,9 @@ import {
   startupLog,
   TRUST,
 } from "./postgres/messages.js";
-import { dataFolderOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
+import { dataFolderOf, dialectOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
 import { listScripts, readEnvSetting, runScripts } from "./sql/entrypoint.js";
+import { passesStartupRules } from "./sql/startup-rules.js";
 import { isAtLeast } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
 import { resolveVersion } from "./versions.js";
@@ -74,8 +76,10 @@ async function setUp(
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
   )
     return writeAndReturn(stderr, NO_PASSWORD, 1);
-  const names = files.kind(data) === "directory" ? files.names(data) : [];
+  const names = files.may(data, "read") ? files.names(data) : [];
   if (names.length > 0) return writeAndReturn(stderr, notEmpty(data, names), 1);
+  if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: data })))
+    return 1;
   initialize(process, build, data);
   const at = process.now();
   await stdout.write(initdbOutput(data, build));
@@ -113,6 +117,7 @@ const entrypoint =
     const command = words[0]?.startsWith("-") ? ["postgres", ...words] : words;
     if (command[0] !== "postgres" || /^(?:-V|--version|--help)$/.test(command[1] ?? "")) return process.become(command);
     const data = dataFolderOf(process, command);
+    assignDataOwner(process.files, data, "postgres");
     const code = await (process.files.kind(`${data}/PG_VERSION`)
       ? writeAndReturn(process.stdout, FOUND)
       : setUp(process, build, command, data));
@@ -130,8 +135,6 @@ const postgres =
     return runServer(process, build, process.args);
   };
 
-const USER = { users: ["postgres:x:999:999::/var/lib/postgresql:/bin/bash"], groups: ["postgres:x:999:"] };
-
 export const POSTGRES: ImageCatalogue = {
   "library/postgres": (tag) => {
     const version = resolveVersion(tag, RELEASES);
@@ -143,12 +146,14 @@ export const POSTGRES: ImageCatalogue = {
       postgres: postgres(build),
       psql: psql(version),
     };
-    const owned = { mode: 0o777, uid: 999, gid: 999 };
+    const uid = build.isAlpine ? 70 : 999;
+    const account = { users: [`postgres:x:${uid}:${uid}::${HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
+    const owned = { mode: 0o777, uid, gid: uid };
     const layer = folder({
       "docker-entrypoint-initdb.d": folder({}),
       var: folder({ lib: folder({ postgresql: folder({ data: folder({}, owned) }, owned) }) }),
     });
-    const system = build.isAlpine ? alpineSystem("", USER, ["sh", "ash", "bash"]) : debianSystem(tag, USER);
+    const system = build.isAlpine ? alpineSystem("", account, ["sh", "ash", "bash"]) : debianSystem(tag, account);
     return {
       entrypoint: ["docker-entrypoint.sh"],
       command: ["postgres"],

@@ -4,6 +4,7 @@ import type { Signal } from "../kernel/signals.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
+import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
@@ -123,7 +124,11 @@ const redisServer =
     return serve(server, level);
   };
 
-const entrypoint = createEntrypoint("redis-server", (word) => word.startsWith("-") || word.endsWith(".conf"));
+const entrypoint = createEntrypoint(
+  "redis-server",
+  ({ files }) => assignDataOwner(files, "/data", "redis"),
+  (word) => word.startsWith("-") || word.endsWith(".conf"),
+);
 
 /**
  * Whether the arguments or a configuration file may make the server contact others, so that it is active without

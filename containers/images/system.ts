@@ -9,7 +9,7 @@ import {
   mergeFolders,
   nested,
 } from "../files/layer.js";
-import type { Program } from "../program.js";
+import type { Process, Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 
 /** Lines of `/etc/passwd` and `/etc/group`. */
@@ -63,10 +63,16 @@ export const installed = (
 
 /** The usual entry point script: if the first argument is a flag, it prepends the server's name. */
 export const createEntrypoint =
-  (server: string, isArgument = (word: string): boolean => word.startsWith("-")): Program =>
+  (
+    server: string,
+    prepareServer?: (process: Process) => void,
+    isArgument = (word: string): boolean => word.startsWith("-"),
+  ): Program =>
   (process) => {
     const [, ...words] = process.args;
-    return process.become(isArgument(words[0] ?? "") ? [server, ...words] : words);
+    const command = isArgument(words[0] ?? "") ? [server, ...words] : words;
+    if (command[0] === server) prepareServer?.(process);
+    return process.become(command);
   };
 
 /** Builds the base file system of an image. */

@@ -64,6 +64,10 @@ type Relay = Parameters<NetworkStack["relay"]>[0];
 const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
+const MAX_TCP_PORT = 65_535;
+
+/** Stands in for the Unix socket of a server. It is a port beyond TCP's range, which only the same pod can reach. */
+export const unixSocketPort = (tcpPort: number): number => MAX_TCP_PORT + tcpPort;
 
 /**
  * A client connection. `isSimulated` is set if the server accepts any port. `isPlaceholder` is set if the server stands
@@ -165,7 +169,9 @@ export class VirtualNetwork {
       connect: (to, port) => this.dial(to, port, address),
       ports: async () => {
         await this.options.wake?.(address);
-        const tcp = [...(this.listenersByAddress.get(address)?.keys() ?? [])].filter((port) => port !== "others");
+        const tcp = [...(this.listenersByAddress.get(address)?.keys() ?? [])].filter(
+          (port): port is number => port !== "others" && port <= MAX_TCP_PORT,
+        );
         return { tcp: tcp.sort((a, b) => a - b), udp: this.datagrams.listPorts(address) };
       },
       bind: (port, onMessage) => this.datagrams.bind(address, port, onMessage),
@@ -181,6 +187,10 @@ export class VirtualNetwork {
    * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT.
    */
   async dial(to: string, port: number, from: string): Promise<Connected> {
+    if (port > MAX_TCP_PORT) {
+      if (!isLoopback(to) || !this.listenersByAddress.get(from)?.has(port)) throw new SystemError("ECONNREFUSED");
+      return this.connect(from, port);
+    }
     const destination = { address: to, port };
     const serviceRoute = this.options.route?.(destination, from, "TCP");
     if (!serviceRoute && isLoopback(to)) return this.connect(from, port);

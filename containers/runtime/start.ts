@@ -60,6 +60,7 @@ export function startContainer(
   const folder = config.workingDir || image.workingDir || "/";
   // runc creates the working directory before it makes the root read-only
   makeFolders(writableRoot, folder);
+  image.prepareFiles?.(writableRoot);
   const files = root.fork(user);
   files.enter(folder);
   const env = buildEnvironment(config, image, home);

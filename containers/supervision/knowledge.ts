@@ -73,7 +73,11 @@ export class ContainerKnowledge {
 
   /** Whether the command is a file in a foreign volume (see `isForeign`), and so may be incomplete. */
   isForeignProgram(files: ProcessFiles, name: string): boolean {
-    return name.includes("/") && this.isForeign({ mount: this.findMount(posix.resolve(files.folder, name)) });
+    return name.includes("/") && this.isInForeignVolume(posix.resolve(files.folder, name));
+  }
+
+  isInForeignVolume(absolutePath: string): boolean {
+    return this.isForeign({ mount: this.findMount(absolutePath) });
   }
 
   mayHaveFile(files: ProcessFiles, access: FileAccess): boolean {

@@ -90,6 +90,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
   "run the real program with mockube run, or test it on a real cluster":
     "mockube run으로 실제 프로그램을 실행하거나 실제 클러스터에서 테스트하세요",
+  "the database in pod {0} has missing or outdated rows, because mockube skipped statements of its init scripts: {1}":
+    "mockube가 초기화 스크립트의 일부 구문을 건너뛰어 파드 {0}의 데이터베이스에 누락되었거나 갱신되지 않은 행이 있습니다: {1}",
+  "rewrite the statements that the log of the first start lists as skipped, and start with an empty volume":
+    "첫 시작 로그에 건너뛰었다고 표시된 구문을 고친 뒤 빈 볼륨으로 시작하세요",
   "this Helm test passed without really running": "이 Helm 테스트는 실제로 실행되지 않고 통과했습니다",
   "the data directory {0} of container {1} is not on its claim":
     "컨테이너 {1}의 데이터 디렉터리 {0}이(가) 클레임에 있지 않습니다",

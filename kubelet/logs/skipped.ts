@@ -4,6 +4,7 @@
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import path from "node:path";
+import { INCOMPLETE_DATA_PREFIX } from "../../containers/container.js";
 
 const SOURCES = [
   "image",
@@ -31,9 +32,13 @@ export interface Skip {
 /** Whether the container's own command was affected, and not only a probe or hook. */
 export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
 
+/** The tables that lack rows, if the skip is a database's report about its init scripts. */
+export const incompleteDataOf = ({ missing }: Skip): string | undefined =>
+  missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
+
 /** Limits for the record of one container. */
 const MAX_SKIPS_PER_SOURCE = 5;
-const MAX_NAME_LENGTH = 100;
+const MAX_NAME_LENGTH = 300;
 
 export interface SkippedCommands {
   add(uid: string, container: string, skip: Skip): void;
@@ -65,7 +70,7 @@ export function createSkippedCommands(folder: string, isFolderLost?: () => boole
       const line = formatSkip(skip);
       if (
         recorded.map(formatSkip).includes(line) ||
-        (skip.missing && recorded.length >= MAX_SKIPS_PER_SOURCE) ||
+        (skip.missing && !incompleteDataOf(skip) && recorded.length >= MAX_SKIPS_PER_SOURCE) ||
         isFolderLost?.()
       )
         return;

@@ -2,6 +2,7 @@
 
 import { isKind } from "../../../api/kinds/conventions.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
+import { incompleteDataOf } from "../../../kubelet/logs/skipped.js";
 import type { CheckContext, Rule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
@@ -28,6 +29,19 @@ const toNote = (skipped: SkippedContainer): RawFinding => ({
   message: describeSkip(skipped),
   fix: FIX,
 });
+
+function toFinding(skipped: SkippedContainer): RawFinding {
+  const tables = incompleteDataOf(skipped.skip);
+  if (!tables) return toNote(skipped);
+  return {
+    ...toNote(skipped),
+    severity: "warning",
+    code: "IncompleteData",
+    field: podSpecField(skipped.workload, skipped.field),
+    message: say`the database in pod ${skipped.pod} has missing or outdated rows, because mockube skipped statements of its init scripts: ${tables}`,
+    fix: say`rewrite the statements that the log of the first start lists as skipped, and start with an empty volume`,
+  };
+}
 
 const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
   ...toNote(skipped),
@@ -63,7 +77,7 @@ export const checkSkipped: Rule = (context, subject) => {
     : object.status?.phase === "Succeeded";
   const hasPassed = isHelmTest(object) && hasSucceeded;
   const test = hasPassed ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
-  return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toNote)];
+  return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toFinding)];
 };
 
 /** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";
 import { openInput } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
-import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
+import { dialSql, dialSqlSocket, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { readText } from "../sql/entrypoint.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
 import { columnWidths, pad, writeAll } from "../sql/output.js";
@@ -34,7 +34,8 @@ export async function connectMysql(
   const password = isAsked
     ? await askPassword(process, "Enter password: ")
     : (options.value("p") ?? env.get("MYSQL_PWD"));
-  const channel = await dialSql(process, host, port, Number(options.value("connect-timeout")) || undefined);
+  const timeout = Number(options.value("connect-timeout")) || undefined;
+  const channel = await (isSocket ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout));
   if (channel instanceof SqlChannel) {
     const reply = await channel.login({ user: options.value("u") ?? "root", password, database, isSocket });
     if (reply.error) channel.close();

@@ -1,20 +1,23 @@
 /** mysqld: its data directory, its accounts and its variables. */
 import { randomUUID } from "node:crypto";
+import { unixSocketPort } from "../../kernel/network.js";
+import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { lockFile } from "../lock.js";
 import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
-import { readEnvSetting, readText } from "../sql/entrypoint.js";
+import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { type SqlFlavor, SqlServer } from "../sql/server.js";
+import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { isLike } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fullVersion, logFormatOf, versionLine } from "./messages.js";
 import { MysqlReplica } from "./replication.js";
-import { MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
+import { listIgnoredSettings, MYSQL_PORT, MYSQL_SOCKET, parsePort, readServerSettings } from "./settings.js";
 import { sendBinlog } from "./source.js";
 import { checkDatabase, executeMysql } from "./statements.js";
 import { defaultSqlMode, parseSetting, readPersisted } from "./variables.js";
@@ -54,6 +57,7 @@ export function initialize(process: Process, dialect: SqlDialect, folder: string
   const seed = {
     release: `${dialect.product} ${dialect.version}`,
     catalog,
+    enforcesStartupRules: !predatesStartupRules(process.files, folder),
     logged: [...(database ? [`database:${database}`] : []), ...users.map(userKey)],
   };
   makeFolders(process.files, `${folder}/mysql`, 0o750);
@@ -183,6 +187,7 @@ export async function runServer(
   const run = () => ({ version: dialect.version, pid: process.pid, port, ms: process.now() });
   const abort = (text: string): Promise<number> =>
     writeAndReturn(stderr, logFormat.errors(process.now(), [text, "Aborting"]), 1);
+  if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   makeFolders(files, folder, 0o750);
   // Source: InnoDB's os_file_create, which tries for 100 s, and Aria's ma_control_file_open
   const isMariadb = dialect.product === "MariaDB";
@@ -208,9 +213,11 @@ export async function runServer(
   // there are no Unix sockets, so this file tells local clients the port
   if (port !== MYSQL_PORT && files.may("/var/run/mysqld", "write")) files.write(MYSQL_SOCKET, String(port));
   const onPortInUse = (): Promise<number> => writeAndReturn(stderr, logFormat.portTaken(run()), 1);
-  return server.listen(port, onPortInUse, async () => {
+  return server.listen(initializing ? unixSocketPort(port) : port, onPortInUse, async () => {
     if (initializing) return initializing(server);
     const stopped = trapStopSignals(process);
+    await warnOfIgnored(process, listIgnoredSettings(process, settings));
+    await reportIncompleteData(process, seed);
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );
@@ -228,7 +235,5 @@ export const mysqld =
     if (args.includes("-V") || args.includes("--version")) return writeAndReturn(stdout, versionLine(path, dialect));
     const mode = args.find((arg) => /^(?:-\?|--help|--initialize|--validate-config)/.test(arg));
     if (mode) return writeAndReturn(stderr, `mysqld: ${mode} is not simulated by mockube\n`, 1);
-    for (const arg of args.filter((option) => /^--(?:init[-_]file|skip-grant-tables)/.test(option)))
-      await stderr.write(`mysqld: ${arg} is not simulated by mockube, and is ignored\n`);
     return runServer(process, dialect, args);
   };

@@ -1,35 +1,52 @@
 /** The option files of MySQL's programs. */
 import type { Process } from "../../program.js";
 import { type CommandOptions, parseOptionSpec, readOptions } from "../../shell/options.js";
-import { readText } from "../sql/entrypoint.js";
+import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
 import { listFiles } from "../write.js";
 
 export const MYSQL_PORT = 3306;
 export const MYSQL_SOCKET = "/var/run/mysqld/mysqld.sock";
 
-/** Returns the options of some groups as `--name=value`, followed by the command line, which overrides them. */
-function withOptionFiles(process: Process, groups: readonly string[], args = process.args): string[] {
-  const { files, env } = process;
-  const [, kind, named] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
-  const included = ["mariadb.conf.d", "conf.d", "mysql.conf.d"].flatMap((name) =>
-    listFiles(files, `/etc/mysql/${name}`),
-  );
-  const fallback = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included.filter((path) => path.endsWith(".cnf"))];
-  const paths = kind && kind !== "defaults-extra-file" ? [named] : [...fallback, named, `${env.get("HOME")}/.my.cnf`];
-  const options: string[] = [];
-  for (const path of paths.filter(
-    (candidate) => candidate && files.kind(candidate) === "file" && files.may(candidate, "read"),
-  )) {
-    let group = "mysqld";
-    for (const line of readText(process, path).split("\n")) {
+/** The folders in /etc/mysql that the variants of the images include. */
+const INCLUDED_FOLDERS = ["mariadb.conf.d", "conf.d", "mysql.conf.d"];
+
+const listOptionFiles = ({ files }: Process, folder: string): string[] =>
+  listFiles(files, folder).filter((path) => path.endsWith(".cnf"));
+
+/** Returns the options of some groups in a file and its includes, as `--name=value`. */
+function readOptionFile(process: Process, path: string, groups: readonly string[], seen = new Set<string>()): string[] {
+  if (seen.has(path) || process.files.kind(path) !== "file" || !process.files.may(path, "read")) return [];
+  seen.add(path);
+  let group = "mysqld";
+  return readText(process, path)
+    .split("\n")
+    .flatMap((line) => {
+      const [directive, target] = line.trim().split(/\s+/);
+      if (directive.startsWith("!include") && target) {
+        const paths = directive === "!includedir" ? listOptionFiles(process, target) : [target];
+        return paths.flatMap((included) => readOptionFile(process, included, groups, seen));
+      }
       const [, heading, name, value] =
         /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/.exec(line.trim()) ?? [];
       group = heading ?? group;
-      if (name && groups.includes(group))
-        options.push(value === undefined ? `--${name}` : `--${name}=${value.trim().replace(/^(["'])(.*)\1$/, "$2")}`);
-    }
-  }
-  return [args[0], ...options, ...args.slice(kind ? 2 : 1)];
+      if (!name || !groups.includes(group)) return [];
+      return value === undefined ? `--${name}` : `--${name}=${value.trim().replace(/^(["'])(.*)\1$/, "$2")}`;
+    });
+}
+
+/** Returns the options from all option files, followed by the command line, which overrides them. */
+function withOptionFiles(
+  process: Process,
+  groups: readonly string[],
+  args = process.args,
+  folders = INCLUDED_FOLDERS,
+): string[] {
+  const [, flag, namedFile] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
+  const included = folders.flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`));
+  const allPaths = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included, namedFile, `${process.env.get("HOME")}/.my.cnf`];
+  const paths = flag && flag !== "defaults-extra-file" ? [namedFile] : allPaths;
+  const options = paths.filter(Boolean).flatMap((path) => readOptionFile(process, path, groups));
+  return [args[0], ...options, ...args.slice(flag ? 2 : 1)];
 }
 
 /** Parses a client's options. Unknown options in option files are ignored, because other clients share those files. */
@@ -41,15 +58,42 @@ export function readClientOptions(process: Process, group: string, known: string
 
 /** Reads the server's settings, keyed by variable name. An option without a value gets "1". */
 export function readServerSettings(process: Process, args = process.args): Map<string, string> {
-  const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd"], args);
+  const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd", "galera"], args);
   const settings = new Map([["datadir", "/var/lib/mysql"]]);
   for (const [i, word] of words.entries()) {
     const long = word.replace(/^-P$/, "--port").replace(/^-P(?=\d+$)/, "--port=");
-    const [, name, value] = /^--(?:loose-)?([\w-]+)(?:=(.*))?$/s.exec(long) ?? [];
+    const [, name, value] = /^--(?:loose[-_])?([\w-]+)(?:=(.*))?$/s.exec(long) ?? [];
     const next = words[i + 1]?.startsWith("-") ? undefined : words[i + 1];
     if (name) settings.set(name.replaceAll("-", "_"), value ?? next ?? "1");
   }
   return settings;
+}
+
+/** Lists the options that MySQL must know to start: those that every variant of the image reads, except loose ones. */
+export function readRequiredOptions(process: Process, args: readonly string[]): { name: string; text: string }[] {
+  return withOptionFiles(process, ["mysqld", "server"], args, ["conf.d"])
+    .filter((text) => /^--(?!loose)/.test(text))
+    .map((text) => ({ name: text.slice(2).split("=")[0].replaceAll("-", "_"), text }));
+}
+
+/** Match `name=value` for settings that take effect, or that describe what the simulated server does anyway. */
+const SIMULATED_SETTINGS = [
+  /^(?:datadir|port|ignore_db_dir|innodb_lock_wait_timeout|(?:super_)?read_only|skip_name_resolve)=/,
+  /^(?:server_id|(?:skip_|disable_)?log_bin|gtid_mode|enforce_gtid_consistency)=/,
+  /^(?:skip_(?:slave|replica)_start|log_(?:slave|replica)_updates)=/,
+  /^(?:binlog_format=row|character_set_server=utf8mb4|bind_address=(?:\*|0\.0\.0\.0)|user=mysql)$/i,
+];
+const IGNORED_VARIABLES =
+  /^(?:MYSQL_(?:ONETIME_PASSWORD|TCP_PORT)|MARIADB_(?:MASTER_HOST|REPLICATION_USER|PASSWORD_HASH|USER_HOST|MYSQL_LOCALHOST_USER))(?:_FILE)?$/;
+
+/** Names the settings and variables that the real image would act on, and the simulated one does not. */
+export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>): string[] {
+  const isSimulated = (name: string): boolean =>
+    SIMULATED_SETTINGS.some((pattern) => pattern.test(`${name}=${settings.get(name)}`));
+  return [
+    ...[...settings.keys()].filter((name) => !isSimulated(name)),
+    ...listIgnoredVariables(process, IGNORED_VARIABLES),
+  ];
 }
 
 export const parsePort = (text: string | undefined): number => Number(text) || MYSQL_PORT;

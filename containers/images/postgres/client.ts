@@ -4,7 +4,7 @@ import { type CommandOptions, readOptions } from "../../shell/options.js";
 import { openInput } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
 import { readUsers } from "../../shell/users.js";
-import { dialSql, SqlChannel, type SqlReply } from "../sql/channel.js";
+import { dialSql, dialSqlSocket, SqlChannel, type SqlReply } from "../sql/channel.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
 import { columnWidths, pad, writeAll } from "../sql/output.js";
 import { writeAndReturn } from "../write.js";
@@ -49,7 +49,7 @@ function resolveTarget({ env, files }: Process, options: CommandOptions): Postgr
 }
 
 const dial = (process: Process, { host, port, timeout }: PostgresTarget) =>
-  dialSql(process, host[0] === "/" ? "localhost" : host, port, timeout);
+  host.startsWith("/") ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout);
 
 /** Connects and logs in. Returns an error message on failure. */
 async function connect(

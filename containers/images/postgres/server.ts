@@ -1,5 +1,6 @@
 /** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
-import { isLoopback } from "../../kernel/network.js";
+import { isLoopback, unixSocketPort } from "../../kernel/network.js";
+import { warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import { lockFile } from "../lock.js";
 import { findOptionValue } from "../option.js";
@@ -14,15 +15,18 @@ import {
   userKey,
 } from "../sql/accounts.js";
 import { GREETING, type SqlReply, tableReply } from "../sql/channel.js";
-import { readEnvSetting, readText } from "../sql/entrypoint.js";
+import { readEnvSetting, readText, reportIncompleteData } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import type { SqlContext } from "../sql/expressions.js";
 import { type SqlFlavor, SqlServer } from "../sql/server.js";
+import { passesStartupRules, predatesStartupRules } from "../sql/startup-rules.js";
 import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
+import type { SqlDialect } from "../sql/tokens.js";
 import { formatType } from "../sql/types.js";
 import { makeFolders, writeAndReturn } from "../write.js";
 import { fatal, fullVersion, type PostgresBuild, portTaken, shutdownLog, startupLog } from "./messages.js";
+import { DEFAULT_HBA_RULES, listIgnoredSettings, readPostgresSettings } from "./settings.js";
 import { executePostgresSet } from "./variables.js";
 
 export const POSTGRES_PORT = 5432;
@@ -31,13 +35,20 @@ export const POSTGRES_SOCKETS = "/var/run/postgresql";
 /** The version of the data directory's format: `9.6`, `16`. */
 const formatOf = ({ version }: PostgresBuild): string => version.replace(/\.\d+$/, "");
 
+export const dialectOf = ({ version }: PostgresBuild): SqlDialect => ({
+  product: "PostgreSQL",
+  isPostgres: true,
+  version,
+});
+
 export const dataFolderOf = ({ env }: Process, args: readonly string[]): string =>
   findOptionValue(args, "D", "data-directory") ?? env.get("PGDATA") ?? "/var/lib/postgresql/data";
 
 /** Creates the superuser and the database that the environment asks for. */
 export function initialize(process: Process, build: PostgresBuild, folder: string): SqlSeed {
   const { files, env } = process;
-  const password = readEnvSetting(process, "POSTGRES_PASSWORD") ?? "";
+  // initdb reads only the first line of its password file.
+  const [password] = (readEnvSetting(process, "POSTGRES_PASSWORD") ?? "").split(/\r?\n/);
   const user = createUser(readEnvSetting(process, "POSTGRES_USER") ?? "postgres", "%", password, SUPERUSER);
   const databases = ["postgres", "template0", "template1", readEnvSetting(process, "POSTGRES_DB") ?? user.name];
   const catalog = Object.fromEntries([
@@ -45,10 +56,13 @@ export function initialize(process: Process, build: PostgresBuild, folder: strin
     ...databases.map((name) => [`database:${name}`, { name, owner: user.name }]),
   ]);
   const method = env.get("POSTGRES_HOST_AUTH_METHOD") || (password ? "scram-sha-256" : "trust");
-  const seed = { release: `PostgreSQL ${build.version}`, catalog };
+  const seed = {
+    release: `PostgreSQL ${build.version}`,
+    catalog,
+    enforcesStartupRules: !predatesStartupRules(files, folder),
+  };
   makeFolders(files, folder, 0o700);
-  const rules = `local all all trust\nhost all all 127.0.0.1/32 trust\nhost all all all ${method}\n`;
-  files.write(`${folder}/pg_hba.conf`, rules, { mode: 0o600 });
+  files.write(`${folder}/pg_hba.conf`, `${DEFAULT_HBA_RULES}${method}\n`, { mode: 0o600 });
   files.write(`${folder}/postgresql.conf`, "listen_addresses = '*'\nmax_connections = 100\n", { mode: 0o600 });
   writeSeed(process, folder, seed);
   files.write(`${folder}/PG_VERSION`, `${formatOf(build)}\n`, { mode: 0o600 });
@@ -149,14 +163,8 @@ export async function runServer(
 ): Promise<number> {
   const { files, stderr, pid } = process;
   const folder = dataFolderOf(process, args);
-  const settings = new Map(
-    args.flatMap((arg) =>
-      /^(?:-c|--)?[\w.-]+=/.test(arg) ? [arg.replace(/^-[c-]/, "").split(/=(.*)/s, 2) as [string, string]] : [],
-    ),
-  );
-  const port = Number(
-    findOptionValue(args, "p", "port") ?? settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT,
-  );
+  const dialect = dialectOf(build);
+  if (!(await passesStartupRules("server", { process, dialect, args, folder }))) return 1;
   const abort = (text: string, level: string, more: string) =>
     writeAndReturn(stderr, fatal(process.now(), pid, text, level, more), 1);
   const format = files.kind(`${folder}/PG_VERSION`)
@@ -173,7 +181,8 @@ export async function runServer(
     const hint = `Is another postmaster (PID 1) running in data directory "${folder}"?`;
     return abort('lock file "postmaster.pid" already exists', "HINT", hint);
   }
-  const dialect = { product: "PostgreSQL", isPostgres: true, version: build.version } as const;
+  const settings = readPostgresSettings(process, args, folder);
+  const port = Number(settings.get("port") ?? process.env.get("PGPORT") ?? POSTGRES_PORT);
   const server = new SqlServer(process, dialect, FLAVOR, folder, seed);
   const shown = {
     server_version: build.version,
@@ -185,9 +194,11 @@ export async function runServer(
   for (const [name, value] of Object.entries(shown)) server.variables.set(`@@${name}`, value);
   server.variables.set("version()", fullVersion(build)).set("pg_is_in_recovery()", "f");
   const isTaken = (): Promise<number> => writeAndReturn(stderr, portTaken(process.now(), pid, build, port), 1);
-  return server.listen(port, isTaken, async () => {
+  return server.listen(initializing ? unixSocketPort(port) : port, isTaken, async () => {
     if (initializing) return initializing(server);
     const next = trapStopSignals(process);
+    await warnOfIgnored(process, listIgnoredSettings(process, settings, folder));
+    await reportIncompleteData(process, seed);
     const addresses = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
     await stderr.write(
       startupLog(process.now(), pid, build, [...addresses, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),

@@ -4,6 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
+import { unixSocketPort } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { takeLine } from "../../shell/streams.js";
@@ -142,4 +143,10 @@ export async function dialSql(
       if (failure.isTimeout) await process.sleep(seconds * 1000);
     }
   return failure;
+}
+
+/** Connects to a local server. Only an entry point's temporary server has a socket; others are reached over TCP. */
+export async function dialSqlSocket(process: Process, port: number): Promise<SqlChannel | SqlDialFailure> {
+  const channel = await dialSql(process, "127.0.0.1", unixSocketPort(port));
+  return channel instanceof SqlChannel ? channel : dialSql(process, "localhost", port);
 }

@@ -1,10 +1,13 @@
 /** Code shared by the entry points of the database images. Sources: github.com/docker-library/mysql, /postgres. */
+import { INCOMPLETE_DATA_PREFIX } from "../../container.js";
 import { UNSIMULATED_CODE } from "../../kernel/unsimulated.js";
 import type { Process, ProcessStart } from "../../program.js";
 import { CommandError } from "../../shell/options.js";
 import { Supervisor } from "../../supervision/supervisor.js";
 import { listFiles } from "../write.js";
+import { SqlInitialization } from "./initialization.js";
 import type { SqlServer } from "./server.js";
+import { readSeed, type SqlSeed, writeSeed } from "./store.js";
 
 export const readText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
@@ -16,6 +19,22 @@ export function readEnvSetting(process: Process, ...names: readonly string[]): s
     if (value || path) return value || readText(process, path as string).replace(/\n+$/, "");
   }
   return undefined;
+}
+
+/** Lists the variables that are set and match a pattern, and TZ unless it is UTC. */
+export function listIgnoredVariables({ env }: Process, pattern: RegExp): string[] {
+  const names = [...env.keys()].filter((name) => env.get(name) && pattern.test(name));
+  return /^(?:Etc\/)?UTC$/.test(env.get("TZ") || "UTC") ? names : [...names, "TZ"];
+}
+
+const MAX_REPORTED_TABLES = 5;
+
+/** Tells the log and `mockube check` about rows that the init scripts lost. Call it at every start of the server. */
+export async function reportIncompleteData(process: Process, { incompleteData = [] }: SqlSeed): Promise<void> {
+  if (incompleteData.length === 0) return;
+  await process.stderr.write(`mockube skipped ${INCOMPLETE_DATA_PREFIX}${incompleteData.join(", ")}\n`);
+  const ellipsis = incompleteData.length > MAX_REPORTED_TABLES ? ", …" : "";
+  process.skip(INCOMPLETE_DATA_PREFIX + incompleteData.slice(0, MAX_REPORTED_TABLES).join(", ") + ellipsis);
 }
 
 export const listScripts = ({ files }: Process): string[] => listFiles(files, "/docker-entrypoint-initdb.d");
@@ -46,7 +65,7 @@ export async function runScripts(
   log: (text: string) => Promise<void>,
 ): Promise<number> {
   const { process } = server;
-  const state = { hasSkipped: false };
+  const state = new SqlInitialization();
   server.initialization = state;
   const onGap = (): void => {
     state.hasSkipped = true;
@@ -65,9 +84,12 @@ export async function runScripts(
     if (code !== undefined && !state.hasSkipped) return code;
     if (!process.skip(path)) return UNSIMULATED_CODE;
     state.hasSkipped = true;
+    state.incompleteData.add(path);
     await process.stderr.write(
       `mockube skipped the rest of ${path}: it needs something that is not simulated by mockube\n`,
     );
   }
+  const seed = readSeed(process, server.folder);
+  if (seed) writeSeed(process, server.folder, { ...seed, incompleteData: [...state.incompleteData] });
   return 0;
 }

@@ -18,6 +18,7 @@ export interface SqlInput {
 
 const MYSQL_COMMAND = /^\s*((?:exit|quit|status|help|use|source|delimiter)\b[^;]*|delimiter\s+\S+);?\s*$/i;
 const PSQL_COMMAND = /^\s*(exit|quit)\s*$/;
+const COPY_FROM_STDIN = /^\\?copy\s.*\sfrom\s+stdin\b/is;
 
 class StatementSplitter {
   /** The start of a statement that has not ended yet. */
@@ -27,20 +28,30 @@ class StatementSplitter {
   private delimiter = ";";
   private first = 0;
   private line = 0;
+  /** The lines up to `\.` are the rows of a COPY. It is not simulated, but they must not be run as statements. */
+  private isInCopyData = false;
 
-  constructor(private readonly isPostgres: boolean) {}
+  constructor(
+    private readonly isPostgres: boolean,
+    private readonly isScript = false,
+  ) {}
 
   flush(command?: string): SqlInput {
     const sql = this.pending.trim();
     [this.pending, this.open] = ["", ""];
     if (sql.length > MAX_STATEMENT)
       throw new CommandError(`mockube limits a statement to ${MAX_STATEMENT / 2 ** 20} MiB`);
+    this.isInCopyData = this.isPostgres && this.isScript && COPY_FROM_STDIN.test(command ?? sql);
     return { sql, command, lines: [sql ? this.first : this.line, this.line] };
   }
 
   *feed(raw: string): Generator<SqlInput> {
     const line = raw.replace(/^\uFEFF|\r$/g, "");
     this.line++;
+    if (this.isInCopyData) {
+      this.isInCopyData = line !== "\\.";
+      return;
+    }
     const [, word] = (this.pending === "" && (this.isPostgres ? PSQL_COMMAND : MYSQL_COMMAND).exec(line)) || [];
     if (word && /^delimiter\b/i.test(word)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
     else if (word) yield this.flush(word.trim());
@@ -72,7 +83,7 @@ export async function* readScript(
   script: string | ProgramInput,
   isPostgres: boolean,
 ): AsyncGenerator<SqlInput> {
-  const splitter = new StatementSplitter(isPostgres);
+  const splitter = new StatementSplitter(isPostgres, true);
   if (typeof script === "string") for (const line of script.split("\n")) yield* splitter.feed(line);
   else for await (const { line } of readTextLines(process, script)) yield* splitter.feed(line);
   yield splitter.flush();

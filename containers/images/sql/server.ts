@@ -9,6 +9,7 @@ import { SqlBinlog } from "./binlog.js";
 import { SqlChannel, type SqlLogin, type SqlReply } from "./channel.js";
 import { MAX_STATEMENT } from "./connection.js";
 import { SqlError } from "./errors.js";
+import type { SqlInitialization } from "./initialization.js";
 import { SqlSession } from "./session.js";
 import { type SqlSeed, SqlStore } from "./store.js";
 import type { SqlDialect, SqlTokens } from "./tokens.js";
@@ -31,11 +32,8 @@ export class SqlServer {
   readonly binlog: SqlBinlog;
   /** Global variables and constant functions, keyed as `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
-  /**
-   * Set while the entry point runs its init scripts. Unsimulated statements are then skipped with a warning. So are all
-   * later errors, which may be caused by the skipped statement and would not occur on a real cluster.
-   */
-  initialization: { hasSkipped: boolean } | undefined;
+  /** Set while the entry point runs its init scripts. */
+  initialization: SqlInitialization | undefined;
   private readonly startedAt: number;
   private readonly workers = new Set<Child>();
 
@@ -91,11 +89,10 @@ export class SqlServer {
     const host = login.isSocket && isLoopback(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
     let session: SqlSession;
     try {
-      if (this.initialization && !isLoopback(host)) throw new SqlError("other", "the database system is starting up");
       await this.store.load();
       session = new SqlSession(this, process, this.flavor.authenticate(this, login, host), host, login.database);
     } catch (error) {
-      return channel.send(this.failure(error, false));
+      return channel.send(this.failure(error));
     }
     const uptime = Math.floor((process.now() - this.startedAt) / 1000);
     const server = { version: this.variables.get("version()"), isSuperuser: isGranted(session.user, "ALL"), uptime };
@@ -106,7 +103,7 @@ export class SqlServer {
         if (!request) return;
         if (request.sql === undefined) await this.flavor.serve?.(session, channel, request);
         else {
-          const reply = await session.execute(request.sql).catch((error) => this.failure(error));
+          const reply = await this.execute(session, request.sql).catch((error) => this.failure(error));
           await channel.send({ ...reply, database: session.database, transaction: session.transaction });
         }
         await process.turn();
@@ -116,15 +113,21 @@ export class SqlServer {
     }
   }
 
-  private failure(cause: unknown, maySkip = true): SqlReply {
-    if (cause instanceof ProcessEnded) throw cause;
-    const isTooDeep = cause instanceof RangeError && cause.message.includes("stack");
-    if (isTooDeep) return this.failure(new SqlError("limit", "the nesting of a statement"), maySkip);
-    const error = cause instanceof SqlError ? cause : new SqlError("other", (cause as Error).message);
-    const failure = error.describe(this.dialect.isPostgres);
-    const { initialization } = this;
-    if (!maySkip || !initialization || !(initialization.hasSkipped || error.isNotSimulated)) return { error: failure };
-    initialization.hasSkipped = true;
-    return { notice: `mockube skipped a statement: ${failure.message}` };
+  private execute(session: SqlSession, sql: string): Promise<SqlReply> {
+    const run = (): Promise<SqlReply> => session.execute(sql).catch((cause) => Promise.reject(toSqlError(cause)));
+    return this.initialization ? this.initialization.execute(session, sql, run) : run();
   }
+
+  private failure(cause: unknown): SqlReply {
+    return { error: toSqlError(cause).describe(this.dialect.isPostgres) };
+  }
+}
+
+function toSqlError(cause: unknown): SqlError {
+  if (cause instanceof ProcessEnded) throw cause;
+  if (cause instanceof SqlError) return cause;
+  const isTooDeep = cause instanceof RangeError && cause.message.includes("stack");
+  return isTooDeep
+    ? new SqlError("limit", "the nesting of a statement")
+    : new SqlError("other", (cause as Error).message);
 }

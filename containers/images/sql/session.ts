@@ -128,7 +128,8 @@ export class SqlSession {
     } catch (error) {
       // after some errors, SQLite has rolled back the whole transaction
       const isLost = this.hasWritten && !server.store.writer.isInTransaction;
-      if (this.transaction && (isPostgres || isLost)) this.finish("failed");
+      const isAborted = isPostgres && !server.initialization?.skips(error);
+      if (this.transaction && (isAborted || isLost)) this.finish("failed");
       throw this.explainSqlMode(error);
     } finally {
       if (this.transaction === undefined) this.finish();

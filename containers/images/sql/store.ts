@@ -22,6 +22,10 @@ export interface SqlSeed {
   readonly catalog: Readonly<Record<string, unknown>>;
   /** The keys of the entries that replicas should get as well. */
   readonly logged?: readonly string[];
+  /** Unset in the data directories of earlier mockube releases. */
+  readonly enforcesStartupRules?: boolean;
+  /** What the init scripts did not load completely. */
+  readonly incompleteData?: readonly string[];
 }
 
 /** Looks up entries with keys such as `table:shop.orders`. */
@@ -31,7 +35,7 @@ export interface SqlCatalog {
   list<T>(prefix: string): T[];
 }
 
-export const readSeed = ({ files }: Process, folder: string): SqlSeed | undefined =>
+export const readSeed = ({ files }: Pick<Process, "files">, folder: string): SqlSeed | undefined =>
   files.kind(`${folder}/${SEED_FILE}`) && JSON.parse(Buffer.from(files.read(`${folder}/${SEED_FILE}`)).toString());
 
 export const writeSeed = (process: Process, folder: string, seed: SqlSeed): void =>

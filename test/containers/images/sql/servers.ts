@@ -11,6 +11,7 @@ export interface ServerOptions {
   readonly volume?: string;
   readonly address?: string;
   readonly path?: string;
+  readonly uid?: number;
   readonly env?: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
   /** A script that runs before the entry point. */
@@ -27,15 +28,17 @@ export function databases(options = {}) {
     const isPostgres = image.startsWith("postgres");
     count++;
     const address = rest.address ?? `10.244.1.${count}`;
+    const [product] = image.split(":");
     const folder = join(state, "volumes", volume ?? `own-${count}`);
     const { container, out, error } = start({
       image: `docker.io/library/${image}`,
       address,
+      uid: rest.uid,
       env: { ...PASSWORDS, ...env },
       command: [
         "sh",
         "-c",
-        `${before}\nexec docker-entrypoint.sh ${isPostgres ? "postgres" : "mysqld"} ${args.join(" ")}`,
+        `${before}\nexec docker-entrypoint.sh ${isPostgres ? "postgres" : `${product}d`} ${args.join(" ")}`,
       ],
       mounts: [
         {
@@ -54,7 +57,7 @@ export function databases(options = {}) {
       const { out, error } = await execute(container, command);
       return (out + error).trimEnd();
     };
-    const client = isPostgres ? ["psql", "-U", "postgres", "-qtAc"] : ["env", "MYSQL_PWD=secret", "mysql", "-Ne"];
+    const client = isPostgres ? ["psql", "-U", "postgres", "-qtAc"] : ["env", "MYSQL_PWD=secret", product, "-Ne"];
     return {
       ...{ container, address, folder, stop },
       log: () => out.text + error.text,

@@ -45,8 +45,9 @@ describe.each([
   });
 
   it("gets the init scripts once, without the statements that are not simulated", async () => {
+    const socket = image.startsWith("mysql") ? "localhost" : "/var/run/postgresql";
     const before = `${SCRIPTS}; echo 'CREATE TABLE t (a INT); CREATE VIEW v AS SELECT 1; SELECT * FROM v;' > 1.sql
-      echo 'INSERT INTO t VALUES (1);' | gzip > 2.sql.gz; echo "${client("localhost", "secret")} 'INSERT INTO t VALUES (2)'" > 3.sh`;
+      echo 'INSERT INTO t VALUES (1);' | gzip > 2.sql.gz; echo "${client(socket, "secret")} 'INSERT INTO t VALUES (2)'" > 3.sh`;
     const { server } = databases();
     const first = await server(image, { volume: "data", env: SHOP, before });
     await expect.poll(first.log).toMatch(/init process (?:done|complete)/);

@@ -1,0 +1,26 @@
+/** The ownership of data directories, which the entry points of database images give to the server's account. */
+import { posix } from "node:path";
+import type { ProcessFiles } from "../files/files.js";
+import { readUsers } from "../shell/users.js";
+import { makeFolders } from "./write.js";
+
+function changeOwnerRecursively(files: ProcessFiles, path: string, uid: number): void {
+  const stat = files.lstat(path);
+  if (stat.kind === "link" || !files.may(path, "write")) return;
+  if (stat.uid !== uid) files.setOwner(path, uid, stat.gid);
+  if (stat.kind !== "directory") return;
+  for (const name of files.names(path)) changeOwnerRecursively(files, `${path}/${name}`, uid);
+}
+
+/**
+ * Stands in for `chown` and `gosu` in an entry point that runs as root: the account gets the data directory, and all
+ * files that the process creates from now on. Unlike after `gosu`, the process keeps root's permissions.
+ */
+export function assignDataOwner(files: ProcessFiles, folder: string, accountName: string): void {
+  const account = readUsers(files).find(({ name }) => name === accountName);
+  if (files.user.uid !== 0 || !account) return;
+  makeFolders(files, posix.dirname(folder));
+  if (files.kind(folder)) changeOwnerRecursively(files, files.real(folder), account.id);
+  const [, , , gid] = account.fields;
+  files.newFileOwner = { uid: account.id, gid: Number(gid) };
+}

@@ -1,0 +1,49 @@
+/** The settings of a PostgreSQL server, from its configuration file and its command line. */
+import type { Process } from "../../program.js";
+import { findOptionValue } from "../option.js";
+import { listIgnoredVariables, readText } from "../sql/entrypoint.js";
+
+/** Matches `name=value` for settings that take effect, or that describe what the simulated server does anyway. */
+const SIMULATED_SETTING = /^(?:port=.*|listen_addresses=(?:\*|0\.0\.0\.0)|max_connections=100|timezone=(?:Etc\/)?UTC)$/;
+const IGNORED_VARIABLES = /^(?:POSTGRES_INITDB_\w+|PGDATESTYLE|PGOPTIONS|PGTZ|LANG|LC_ALL|LC_COLLATE)$/;
+/** The start of pg_hba.conf. Only the authentication method at its end is configurable. */
+export const DEFAULT_HBA_RULES = "local all all trust\nhost all all 127.0.0.1/32 trust\nhost all all all ";
+const SIMULATED_AUTH_METHODS = ["trust", "password", "md5", "scram-sha-256"];
+
+const readOptionalFile = (process: Process, path: string): string =>
+  process.files.kind(path) === "file" && process.files.may(path, "read") ? readText(process, path) : "";
+
+function parseConfigFile(text: string): [name: string, value: string][] {
+  const assignments = text.matchAll(/^[ \t]*([\w.]+)[ \t=]+(?:'([^'\n]*)'|([^\s#]+))/gm);
+  return [...assignments].map(([, name, quoted, plain]) => [name.toLowerCase(), quoted ?? plain]);
+}
+
+export function readPostgresSettings(process: Process, args: readonly string[], folder: string): Map<string, string> {
+  const fromArgs = new Map<string, string>();
+  for (const arg of args) {
+    const [, name, value] = /^(?:-c ?|--)?([\w.-]+)=(.*)$/s.exec(arg) ?? [];
+    if (name) fromArgs.set(name.toLowerCase().replaceAll("-", "_"), value);
+  }
+  const port = findOptionValue(args, "p", "port");
+  if (port) fromArgs.set("port", port);
+  const config = readOptionalFile(process, fromArgs.get("config_file") ?? `${folder}/postgresql.conf`);
+  const overrides = readOptionalFile(process, `${folder}/postgresql.auto.conf`);
+  return new Map([["listen_addresses", "localhost"], ...parseConfigFile(`${config}\n${overrides}`), ...fromArgs]);
+}
+
+/** Names the settings, flags, variables and files that a real server would act on, and the simulated one does not. */
+export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>, folder: string): string[] {
+  const { files, args } = process;
+  const isSimulated = (name: string, value: string): boolean => {
+    if (name === "config_file") return files.may(value, "read");
+    return name === "data_directory" ? value === folder : SIMULATED_SETTING.test(`${name}=${value}`);
+  };
+  const authMethod = readOptionalFile(process, `${folder}/pg_hba.conf`).replace(DEFAULT_HBA_RULES, "").trim();
+  return [
+    ...[...settings].flatMap(([name, value]) => (isSimulated(name, value) ? [] : name)),
+    ...args.filter((arg) => /^-[^-cDp]/.test(arg)),
+    ...listIgnoredVariables(process, IGNORED_VARIABLES),
+    ...["standby.signal", "recovery.signal", "recovery.conf"].filter((name) => files.kind(`${folder}/${name}`)),
+    ...(SIMULATED_AUTH_METHODS.includes(authMethod) ? [] : ["custom rules in pg_hba.conf"]),
+  ];
+}

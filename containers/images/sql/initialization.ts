@@ -1,0 +1,123 @@
+/**
+ * Skips the statements of init scripts that are not simulated, and those that would do something else than on a real
+ * server as a result. Patterns recognize them, because a skipped statement often cannot be parsed.
+ */
+import type { SqlReply } from "./channel.js";
+import { fail, SqlError } from "./errors.js";
+import type { SqlSession } from "./session.js";
+import { tokenize } from "./tokens.js";
+
+/** The patterns match the output of `outline`. The first group is a table, unless the comment says otherwise. */
+const CHANGES_ROWS =
+  /^(?:with .*? )?(?:insert|replace|merge|update|delete|truncate|(?:\\ )?copy(?= \S+ (?:\( [^)]*\) )?from)|load .*? into)(?: (?:ignore|into|from|only|table|low_priority))* (\S+)/;
+const CREATES_FROM_QUERY = /^create (?:\w+ )*?table (?:if not exists )?(\S+) .*\bselect\b/;
+const DEFINES_TABLE = /^(?:create|alter|drop) (?:\w+ ){0,2}?table (?:if not exists |if exists |only )*(\S+)/;
+/** After these statements, a name refers to another table, or to other columns. */
+const REPLACES_TABLE =
+  /^(?:create (?:\w+ ){0,2}?table(?! if )|rename table|alter table(?= .* (?:rename|first|after)\b)) (\S+)/;
+/** The group is the first schema of the path, apart from the user's own. */
+const SETS_SEARCH_PATH =
+  /^(?:set (?:session |local )?search_path (?:=|to)|set schema|select \S*set_config \( search_path ,) (?:\$user ?, ?)?(\w*)/;
+/** The group is the database or role whose later sessions get another schema. */
+const SETS_DEFAULT_SEARCH_PATH =
+  /^alter (?:database|role|user) (\S+) set search_path (?:=|to) (?!(?:\$user ?, ?)?public\b)/;
+/** The group is a user variable. */
+const ASSIGNS_VARIABLE = /(?:^set|into|,(?= @ \w+ =)|(?= @ \w+ :=)) (@ \w+)/g;
+const USES_SESSION_VALUE = /@ \w+|last_insert_id/g;
+const MAX_OUTLINE_TOKENS = 500;
+
+/** Returns the start of a statement in lower case, without comments and quotes, and with one space between tokens. */
+function outline(sql: string, isPostgres: boolean): string {
+  const words: string[] = [];
+  for (const { kind, text } of tokenize(sql, isPostgres)) {
+    if (kind !== "comment" && text !== ";") words.push(text.slice(0, 64).replace(/["'`]/g, ""));
+    if (words.length === MAX_OUTLINE_TOKENS) break;
+  }
+  return words.join(" ").replaceAll(" . ", ".").toLowerCase();
+}
+
+function qualifyTable({ database }: SqlSession, table: string): string {
+  const name = table.replace(/^public\./, "");
+  return name.includes(".") || !database ? name : `${database.toLowerCase()}.${name}`;
+}
+
+/** The part of a session's state that differs from a real server's. */
+interface SessionDivergence {
+  isInOtherSchema: boolean;
+  /** The depth of psql's `\if` blocks, whose conditions are unknown. */
+  openConditions: number;
+  /** User variables and `last_insert_id`. */
+  readonly staleValues: Set<string>;
+}
+
+export class SqlInitialization {
+  hasSkipped = false;
+  /** The tables with skipped changes to their rows, and the scripts that did not run to their end. */
+  readonly incompleteData = new Set<string>();
+  private readonly replacedTables = new Set<string>();
+  /** The databases and roles whose default `search_path` was not set. */
+  private readonly namesWithOtherSchema = new Set<string>();
+  private readonly divergences = new WeakMap<SqlSession, SessionDivergence>();
+
+  /** After the first skipped statement, all errors are skipped too, because it may have caused them. */
+  skips(error: unknown): error is SqlError {
+    return error instanceof SqlError && (this.hasSkipped || error.isNotSimulated);
+  }
+
+  /** Runs a statement with `run`, or skips it. */
+  async execute(session: SqlSession, sql: string, run: () => Promise<SqlReply>): Promise<SqlReply> {
+    const { isPostgres } = session.server.dialect;
+    const statement = outline(sql, isPostgres);
+    const divergence = this.divergenceOf(session);
+    const schema = SETS_SEARCH_PATH.exec(statement)?.[1];
+    if (schema !== undefined) divergence.isInOtherSchema = schema !== "public" && schema !== "default";
+    if (/^reset (?:search_path|all)$/.test(statement)) divergence.isInOtherSchema = false;
+    const assignedValues = [...statement.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
+    if (/^(?:insert|replace) /.test(statement)) assignedValues.push("last_insert_id");
+    try {
+      this.assertUnaffected(session, statement);
+      const reply = await run();
+      for (const name of assignedValues) divergence.staleValues.delete(name);
+      return reply;
+    } catch (error) {
+      if (!this.skips(error)) throw error;
+      for (const name of assignedValues) divergence.staleValues.add(name);
+      this.recordSkip(session, statement);
+      return { notice: `mockube skipped a statement: ${error.describe(isPostgres).message}` };
+    }
+  }
+
+  private divergenceOf(session: SqlSession): SessionDivergence {
+    const names = [session.user.name, session.database ?? ""];
+    const isInOtherSchema = names.some((name) => this.namesWithOtherSchema.has(name.toLowerCase()));
+    const divergence = this.divergences.get(session) ?? { isInOtherSchema, openConditions: 0, staleValues: new Set() };
+    this.divergences.set(session, divergence);
+    return divergence;
+  }
+
+  /** Throws if an earlier skip would make the statement write to the wrong table, or write a wrong value. */
+  private assertUnaffected(session: SqlSession, statement: string): void {
+    const { isInOtherSchema, openConditions, staleValues } = this.divergenceOf(session);
+    if (openConditions > 0) fail("other", "it depends on a skipped \\if");
+    const usedValues = statement.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
+    if (usedValues?.some((name) => staleValues.has(name))) fail("other", "it needs a value from a skipped statement");
+    const table = (CHANGES_ROWS.exec(statement) ?? DEFINES_TABLE.exec(statement))?.[1];
+    if (!table) return;
+    if (isInOtherSchema && !table.includes(".")) fail("other", `the search_path for ${table} was not set`);
+    if (this.replacedTables.has(qualifyTable(session, table))) fail("other", `the definition of ${table} was skipped`);
+  }
+
+  private recordSkip(session: SqlSession, statement: string): void {
+    this.hasSkipped = true;
+    const divergence = this.divergenceOf(session);
+    if (statement.startsWith("\\ if ")) divergence.openConditions++;
+    if (statement === "\\ endif") divergence.openConditions--;
+    if (statement.startsWith("use ")) session.database = undefined;
+    const changedTable = (CHANGES_ROWS.exec(statement) ?? CREATES_FROM_QUERY.exec(statement))?.[1];
+    if (changedTable) this.incompleteData.add(qualifyTable(session, changedTable));
+    const replacedTable = REPLACES_TABLE.exec(statement)?.[1];
+    if (replacedTable && !divergence.isInOtherSchema) this.replacedTables.add(qualifyTable(session, replacedTable));
+    const databaseOrRole = SETS_DEFAULT_SEARCH_PATH.exec(statement)?.[1];
+    if (databaseOrRole) this.namesWithOtherSchema.add(databaseOrRole);
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Configuration mistakes that stop the real database images. Sources: docker-entrypoint.sh of docker-library/mysql and
+ * docker-library/postgres, and the messages of the servers.
+ */
+import type { ProcessFiles } from "../../files/files.js";
+import type { Process } from "../../program.js";
+import { readRequiredOptions } from "../mysql/settings.js";
+import { readSeed } from "./store.js";
+import { isAtLeast, type SqlDialect } from "./tokens.js";
+
+/**
+ * - `setup`: before the entry point initializes a data directory.
+ * - `firstLogin`: when it first uses the root password. The directory is initialized by then, so a restart succeeds.
+ * - `server`: whenever the server starts.
+ */
+type StartupStage = "setup" | "firstLogin" | "server";
+
+export interface SqlStartup {
+  readonly process: Process;
+  readonly dialect: SqlDialect;
+  /** The server's command line. */
+  readonly args: readonly string[];
+  readonly folder: string;
+}
+
+interface StartupRule {
+  readonly product: SqlDialect["product"];
+  readonly stages: readonly StartupStage[];
+  /** Returns the real error message if the mistake was made. */
+  check(startup: SqlStartup): string | false | undefined;
+}
+
+/** Commonly used server options, by the MySQL release that removed them. */
+const REMOVED_OPTIONS = {
+  "8.0": [
+    "ignore_db_dir",
+    "innodb_file_format",
+    "innodb_large_prefix",
+    "query_cache_limit",
+    "query_cache_size",
+    "query_cache_type",
+  ],
+  "8.3": ["master_info_repository", "relay_log_info_repository", "skip_host_cache"],
+  "8.4": ["default_authentication_plugin", "expire_logs_days"],
+  "9.0": ["mysql_native_password"],
+};
+
+function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | undefined {
+  const removed = Object.entries(REMOVED_OPTIONS).flatMap(([release, names]) =>
+    isAtLeast(dialect.version, release) ? names : [],
+  );
+  const option = readRequiredOptions(process, args).find(({ name }) => removed.includes(name));
+  if (!option) return undefined;
+  return option.text.includes("=")
+    ? `[ERROR] [MY-000067] [Server] unknown variable '${option.text.slice(2)}'.`
+    : `[ERROR] [MY-000068] [Server] unknown option '${option.text}'.`;
+}
+
+/** Whether an image has a change to the entry point, given the first release with it of each series, oldest first. */
+function hasEntrypointChange({ version }: SqlDialect, firstReleases: readonly string[]): boolean {
+  const firstOfSeries = firstReleases.find((release) => version.startsWith(release.replace(/\d+$/, "")));
+  return isAtLeast(version, firstOfSeries ?? firstReleases[0]);
+}
+
+function isOwnedByAnotherUser({ process: { files, trace }, folder }: SqlStartup): boolean {
+  // A skipped program in an init container might have changed the owner.
+  if (trace?.supervisor.options.knowledge.isInForeignVolume(folder)) return false;
+  return files.user.uid !== 0 && files.kind(folder) !== undefined && files.stat(folder).uid !== files.user.uid;
+}
+
+const RULES: readonly StartupRule[] = [
+  { product: "MySQL", stages: ["setup", "server"], check: checkRemovedOptions },
+  {
+    product: "MySQL",
+    stages: ["setup"],
+    check: ({ process, dialect }) =>
+      hasEntrypointChange(dialect, ["5.6.51", "5.7.33", "8.0.23"]) &&
+      process.env.get("MYSQL_USER") === "root" &&
+      '[ERROR] [Entrypoint]: MYSQL_USER="root", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user',
+  },
+  {
+    // The entry point quotes the password in an option file, where the closing quote ends up on its own line.
+    product: "MySQL",
+    stages: ["firstLogin"],
+    check: ({ process: { env }, dialect }) =>
+      hasEntrypointChange(dialect, ["5.6.46", "5.7.28", "8.0.18"]) &&
+      !env.get("MYSQL_RANDOM_ROOT_PASSWORD") &&
+      env.get("MYSQL_ROOT_PASSWORD")?.endsWith("\n") &&
+      `mysql: [ERROR] unknown option '--"'.`,
+  },
+  {
+    // The image lacks these programs, so no stage has to fail. They exist only next to an old data directory.
+    product: "MariaDB",
+    stages: [],
+    check: ({ dialect }) => isAtLeast(dialect.version, "11") && "the real image has no mysql, mysqladmin or mysqld",
+  },
+  {
+    product: "PostgreSQL",
+    stages: ["server"],
+    check: ({ process: { files } }) =>
+      (files.newFileOwner ?? files.user).uid === 0 && '"root" execution of the PostgreSQL server is not permitted.',
+  },
+  {
+    product: "PostgreSQL",
+    stages: ["setup"],
+    check: (startup) =>
+      isOwnedByAnotherUser(startup) &&
+      `initdb: error: could not change permissions of directory "${startup.folder}": Operation not permitted`,
+  },
+  {
+    product: "PostgreSQL",
+    stages: ["server"],
+    check: (startup) =>
+      isOwnedByAnotherUser(startup) && `FATAL:  data directory "${startup.folder}" has wrong ownership`,
+  },
+];
+
+/** Whether a data directory was initialized by a mockube release without these rules. Its pods must keep starting. */
+export function predatesStartupRules(files: ProcessFiles, folder: string): boolean {
+  const isInitialized = files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`);
+  return isInitialized !== undefined && !readSeed({ files }, folder)?.enforcesStartupRules;
+}
+
+const formatToleratedError = (error: string): string =>
+  `mockube: warning: ignored because an earlier mockube release created the data directory: ${error}\n`;
+
+/** Logs the mistakes of a stage, and returns whether startup may continue. */
+export async function passesStartupRules(stage: StartupStage, startup: SqlStartup): Promise<boolean> {
+  const { process, dialect, folder } = startup;
+  // An old directory has passed the setup stages unchecked, so it gets their warnings too.
+  const onlyWarns = predatesStartupRules(process.files, folder);
+  const errors = RULES.filter(
+    (rule) => rule.product === dialect.product && (onlyWarns || rule.stages.includes(stage)),
+  ).flatMap((rule) => rule.check(startup) || []);
+  for (const error of errors) await process.stderr.write(onlyWarns ? formatToleratedError(error) : `${error}\n`);
+  return onlyWarns || errors.length === 0;
+}
