@@ -2,212 +2,188 @@
 import type { Process, Program } from "../../program.js";
 import { type CommandOptions, readOptions } from "../../shell/options.js";
 import { openInput } from "../../shell/streams.js";
-import { textWidth } from "../../shell/terminal/width.js";
-import { readUsers } from "../../shell/users.js";
-import { dialSql, dialSqlSocket, SqlChannel, type SqlReply } from "../sql/channel.js";
+import { SqlChannel, type SqlReply } from "../sql/channel.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
-import { columnWidths, pad, writeAll } from "../sql/output.js";
+import { writeAll } from "../sql/output.js";
 import { writeAndReturn } from "../write.js";
-import { POSTGRES_PORT, POSTGRES_SOCKETS } from "./server.js";
+import {
+  connect,
+  dial,
+  isPasswordMissing,
+  type PostgresConnection,
+  type PostgresTarget,
+  resolveTarget,
+} from "./connection.js";
+import { formatAligned, formatCommandTag, formatError, formatUnaligned } from "./format.js";
 
 const CONNECTION_OPTIONS = "h,host: p,port: U,username: d,dbname: q,quiet V,version";
 const PSQL_OPTIONS = `${CONNECTION_OPTIONS} c,command: f,file: v,set,variable: l,list t,tuples-only A,no-align F,field-separator: w,no-password W,password X,no-psqlrc n,no-readline`;
 
-interface PostgresTarget {
-  readonly host: string;
-  readonly port: number;
-  readonly user: string;
-  readonly password: string | undefined;
-  readonly database: string;
-  readonly timeout: number | undefined;
-}
+/** psql's exit codes. `scriptError` means that ON_ERROR_STOP ended a script. */
+const EXIT = { ok: 0, error: 1, connectionError: 2, scriptError: 3 };
+const MAX_INCLUDE_DEPTH = 20;
+const QUIT_COMMANDS = ["\\q", "\\quit", "exit", "quit"];
+const TRANSACTION_MARKS = { open: "*", failed: "!", none: "" };
 
-/** Parses a database name, which can also be a URL or a connection string such as `host=db user=app`. */
-function parseConnection(name: string): Record<string, string | undefined> {
-  if (/^postgres(?:ql)?:\/\//.test(name)) {
-    const { hostname, port, username, password, pathname } = new URL(name);
-    const parts = { host: hostname, port, user: username, password, dbname: pathname.slice(1) };
-    return Object.fromEntries(Object.entries(parts).map(([key, value]) => [key, decodeURIComponent(value)]));
-  }
-  const pairs = [...name.matchAll(/(\w+)\s*=\s*(?:'([^']*)'|(\S*))/g)].map(([, key, a, b]) => [key, a ?? b]);
-  return pairs.length > 0 ? Object.fromEntries(pairs) : { dbname: name };
-}
-
-function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
-  const operands = [...options.rest];
-  const given = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
-  const account = readUsers(files).find(({ fields }) => Number(fields[2]) === files.user.uid)?.name;
-  const user = given.user || options.value("U") || operands[0] || env.get("PGUSER") || account || "postgres";
-  return {
-    host: given.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,
-    port: Number(given.port || options.value("p") || env.get("PGPORT") || POSTGRES_PORT),
-    user,
-    database: given.dbname || (options.has("l") ? "postgres" : user),
-    password: given.password || env.get("PGPASSWORD"),
-    timeout: Number(given.connect_timeout ?? env.get("PGCONNECT_TIMEOUT")) || undefined,
-  };
-}
-
-const dial = (process: Process, { host, port, timeout }: PostgresTarget) =>
-  host.startsWith("/") ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout);
-
-/** Connects and logs in. Returns an error message on failure. */
-async function connect(
-  process: Process,
-  target: PostgresTarget,
-): Promise<(SqlReply & { channel: SqlChannel }) | string> {
-  const { host, port, user, password, database } = target;
-  const isSocket = host[0] === "/";
-  const channel = await dial(process, target);
-  const address = channel instanceof SqlChannel ? channel.connection.address : channel.address;
-  if (!address) return `could not translate host name "${host}" to address: Name or service not known\n`;
-  const where = isSocket
-    ? `on socket "${host}/.s.PGSQL.${port}"`
-    : `at "${host}"${address === host ? "" : ` (${address})`}, port ${port}`;
-  const failed = (reason: string): string => `connection to server ${where} failed: ${reason}\n`;
-  if (!(channel instanceof SqlChannel))
-    return failed(
-      isSocket
-        ? "No such file or directory\n\tIs the server running locally and accepting connections on that socket?"
-        : `Connection ${channel.isTimeout ? "timed out" : "refused"}\n\tIs the server running on that host and accepting TCP/IP connections?`,
-    );
-  const reply = await channel.login({ user, password, database, isSocket });
-  if (!reply.error) return { ...reply, channel };
-  channel.close();
-  if (!password && process.files.kind(process.env.get("PGPASSFILE") ?? `${process.env.get("HOME")}/.pgpass`))
-    await process.stderr.write("psql: the password file is not simulated by mockube; set PGPASSWORD instead\n");
-  return failed(reply.error.message.replace(/^(?!fe_)/, "FATAL:  "));
-}
-
-const centered = (text: string, width: number): string => " ".repeat(Math.max(0, width - textWidth(text)) >> 1) + text;
-
+/**
+ * A psql session. The methods that run something return an exit code. Their `location`, such as `psql:init.sql:3: `,
+ * precedes error messages.
+ */
 class Psql {
-  session!: SqlReply & { channel: SqlChannel };
-  transaction: SqlReply["transaction"];
+  private connection!: PostgresConnection;
+  private target!: PostgresTarget;
+  private transaction: SqlReply["transaction"];
   private stopsOnError: boolean;
 
   constructor(
     private readonly process: Process,
     private readonly options: CommandOptions,
-    public target: PostgresTarget,
   ) {
     this.stopsOnError = options.values("v").some((assignment) => /^ON_ERROR_STOP=(?:1|on|true)$/i.test(assignment));
   }
 
-  /** Logs in, prompting for the password if `shouldPrompt` is set. Returns an error message on failure. */
-  async login(target: PostgresTarget, shouldPrompt = false): Promise<string | undefined> {
-    const password = shouldPrompt
+  /** Replaces the current connection. Returns an error message on failure. */
+  async login(target: PostgresTarget, promptsForPassword = false): Promise<string | undefined> {
+    const password = promptsForPassword
       ? await askPassword(this.process, `Password for user ${target.user}: `)
       : target.password;
-    const session = await connect(this.process, { ...target, password });
-    if (typeof session === "string")
-      return session.includes("fe_sendauth") && !shouldPrompt && !this.options.has("w")
-        ? this.login(target, true)
-        : session;
-    this.session?.channel.close();
-    [this.session, this.target, this.transaction] = [session, { ...target, password }, undefined];
+    const result = await connect(this.process, { ...target, password });
+    if (typeof result === "string") {
+      const mayPrompt = !promptsForPassword && !this.options.has("w");
+      return mayPrompt && isPasswordMissing(result) ? this.login(target, true) : result;
+    }
+    this.close();
+    this.connection = result;
+    this.target = { ...target, password };
+    this.transaction = undefined;
     return undefined;
   }
 
-  private *format({ columns = [], rows = [], title, footer }: SqlReply): Generator<string> {
-    const isTuplesOnly = this.options.has("t");
-    const names = columns.map(({ name }) => name);
-    const count = `(${rows.length} row${rows.length === 1 ? "" : "s"})`;
-    const ending = isTuplesOnly ? "" : (footer ?? [count]).map((line) => `${line}\n`).join("");
-    if (this.options.has("A")) {
-      for (const row of isTuplesOnly ? rows : [...(title ? [[title]] : []), names, ...rows])
-        yield `${row.join(this.options.value("F") ?? "|")}\n`;
-      return yield ending;
-    }
-    const widths = columnWidths([names, ...rows], "");
-    const rule = widths.map((width) => "-".repeat(width + 2)).join("+");
-    if (title && !isTuplesOnly) yield `${centered(title, rule.length)}\n`;
-    if (!isTuplesOnly)
-      yield ` ${names.map((name, i) => pad(centered(name, widths[i]), widths[i])).join(" | ")} \n${rule}\n`;
-    for (const row of rows)
-      yield ` ${row.map((cell, i) => pad(cell ?? "", i === row.length - 1 && !columns[i].isNumber ? 0 : widths[i], columns[i].isNumber)).join(" | ")}\n`;
-    yield `${ending}\n`;
+  close(): void {
+    this.connection?.channel.close();
   }
 
-  /** Runs a statement, and prints its result. Returns 1 after an error, and 2 if the connection is lost. */
-  async query(sql: string, prefix = "", isSilent = false): Promise<number> {
-    const { stdout, stderr } = this.process;
-    const reply = await this.session.channel.query(sql, true);
-    if (!reply)
-      return writeAndReturn(stderr, "server closed the connection unexpectedly\nconnection to server was lost\n", 2);
+  /** Formats a prompt such as `shop=#`. */
+  prompt(pendingSql: string, openQuote: string): string {
+    const inputMark = openQuote.at(-1) ?? (pendingSql ? "-" : "=");
+    const roleMark = this.connection.isSuperuser ? "#" : ">";
+    return `${this.target.database}${inputMark}${TRANSACTION_MARKS[this.transaction ?? "none"]}${roleMark} `;
+  }
+
+  private async printStatus(text: string): Promise<void> {
+    if (!this.options.has("q")) await this.process.stdout.write(`${text}\n`);
+  }
+
+  private printRows(reply: SqlReply): Promise<void> {
+    const { options, process } = this;
+    const isTuplesOnly = options.has("t");
+    const lines = options.has("A")
+      ? formatUnaligned(reply, isTuplesOnly, options.value("F"))
+      : formatAligned(reply, isTuplesOnly);
+    return writeAll(process.stdout, lines);
+  }
+
+  /** Sends a statement or backslash command to the server, and prints the reply. */
+  private async query(sql: string, { location = "", printsTag = true } = {}): Promise<number> {
+    const { stderr } = this.process;
+    const reply = await this.connection.channel.query(sql, true);
+    if (!reply) {
+      await stderr.write("server closed the connection unexpectedly\nconnection to server was lost\n");
+      return EXIT.connectionError;
+    }
     const { error, notice, tag, count, columns } = reply;
-    const isCommand = sql[0] === "\\";
+    const isBackslashCommand = sql.startsWith("\\");
     this.transaction = reply.transaction;
-    if (notice) await stderr.write(`${prefix}${isCommand ? "" : "NOTICE:  "}${notice}\n`);
+    if (notice) await stderr.write(`${location}${isBackslashCommand ? "" : "NOTICE:  "}${notice}\n`);
     if (error) {
-      const text = isCommand
-        ? error.message
-        : `ERROR:  ${error.message.replace(/$/m, () => formatErrorPosition(sql, error.at))}`;
-      return writeAndReturn(stderr, `${prefix}${text}\n`, 1);
+      const message = isBackslashCommand ? error.message : formatError(sql, error);
+      return writeAndReturn(stderr, `${location}${message}\n`, EXIT.error);
     }
-    if (columns) await writeAll(stdout, this.format(reply));
-    if (tag && tag !== "SELECT" && !isSilent && !this.options.has("q"))
-      await stdout.write(`${tag}${tag === "INSERT" ? " 0" : ""}${count === undefined ? "" : ` ${count}`}\n`);
-    return 0;
+    if (columns) await this.printRows(reply);
+    if (printsTag && tag && tag !== "SELECT") await this.printStatus(formatCommandTag(tag, count));
+    return EXIT.ok;
   }
 
-  private async command(line: string, prefix: string, depth: number): Promise<number> {
+  private async reconnect(args: readonly string[], location: string): Promise<number> {
     const { process, target } = this;
-    const [word, ...args] = line.replace(/;$/, "").split(/\s+/);
-    const printUnlessQuiet = (text: string) => writeAndReturn(process.stdout, this.options.has("q") ? "" : `${text}\n`);
-    if (word === "\\c" || word === "\\connect") {
-      const [database = target.database, user = target.user] = args.map((arg) => arg.replaceAll('"', ""));
-      const problem = await this.login({ ...target, database, user });
-      return problem
-        ? writeAndReturn(process.stderr, `${prefix}\\connect: ${problem}`, isInteractive(process) ? 1 : 2)
-        : printUnlessQuiet(`You are now connected to database "${database}" as user "${user}".`);
+    const [database = target.database, user = target.user] = args.map((arg) => arg.replaceAll('"', ""));
+    const error = await this.login({ ...target, database, user });
+    if (error) {
+      await process.stderr.write(`${location}\\connect: ${error}`);
+      // A script must not continue in the wrong database.
+      return isInteractive(process) ? EXIT.error : EXIT.connectionError;
     }
-    if (word === "\\echo") return writeAndReturn(process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
-    if (word === "\\i" && depth < 20)
-      return this.run(readScript(process, openInput(process, args[0]), true), args[0], depth + 1);
-    if (word !== "\\set" || args[0] !== "ON_ERROR_STOP")
-      return word === "\\g" ? 0 : this.query([word, ...args].join(" "), prefix);
-    this.stopsOnError = !/^(?:off|0|false)$/.test(args[1]);
-    return 0;
+    await this.printStatus(`You are now connected to database "${database}" as user "${user}".`);
+    return EXIT.ok;
   }
 
-  /** Runs statements and backslash commands, and returns psql's exit code. */
-  async run(inputs: AsyncIterable<SqlInput>, file?: string, depth = 0): Promise<number> {
-    for await (const { sql, command, lines } of inputs) {
-      if (/^(?:\\q|\\quit|exit|quit)$/.test(command ?? "")) return 0;
-      const prefix = file ? `psql:${file}:${lines[1]}: ` : "";
-      // only \g sends an unterminated statement; with other commands, psql keeps waiting for the semicolon
-      const isSent = sql !== "" && (command === undefined || command === "\\g");
-      let code = 0;
-      if (isSent) code = await this.query(command ? sql : `${sql};`, prefix);
-      else if (command) code = await this.command(command, prefix, depth);
-      if (code === 2 || (code !== 0 && this.stopsOnError)) return code === 2 ? 2 : 3;
+  private async runBackslashCommand(line: string, location = "", includeDepth = 0): Promise<number> {
+    const [name, ...args] = line.replace(/;$/, "").split(/\s+/);
+    if (name === "\\g" || name === "\\q") return EXIT.ok;
+    if (name === "\\c" || name === "\\connect") return this.reconnect(args, location);
+    if (name === "\\echo") return writeAndReturn(this.process.stdout, `${args.join(" ").replaceAll("'", "")}\n`);
+    if (name === "\\i" && includeDepth < MAX_INCLUDE_DEPTH) return this.runFile(args[0], includeDepth + 1);
+    if (name === "\\set" && args[0] === "ON_ERROR_STOP") {
+      this.stopsOnError = !["off", "0", "false"].includes(args[1]);
+      return EXIT.ok;
     }
-    return 0;
+    // The server answers the commands that describe objects, and refuses all others.
+    return this.query([name, ...args].join(" "), { location });
+  }
+
+  private runFile(path: string, includeDepth = 0): Promise<number> {
+    const inputs = readScript(this.process, openInput(this.process, path), true);
+    return this.runInputs(inputs, path === "-" ? "<stdin>" : path, includeDepth);
+  }
+
+  async runInputs(inputs: AsyncIterable<SqlInput>, fileName?: string, includeDepth = 0): Promise<number> {
+    for await (const { sql, command, lines } of inputs) {
+      if (command && QUIT_COMMANDS.includes(command)) break;
+      const [, lastLine] = lines;
+      const location = fileName ? `psql:${fileName}:${lastLine}: ` : "";
+      let code = EXIT.ok;
+      // \g is the only command that sends a statement without a semicolon.
+      if (sql && command === "\\g") code = await this.query(sql, { location });
+      else if (command) code = await this.runBackslashCommand(command, location, includeDepth);
+      else if (sql) code = await this.query(`${sql};`, { location });
+      if (code === EXIT.connectionError) return code;
+      if (code !== EXIT.ok && this.stopsOnError) return EXIT.scriptError;
+    }
+    return EXIT.ok;
   }
 
   /** Runs the argument of `-c`, whose statements form one transaction. */
-  async runText(text: string): Promise<number> {
-    if (text[0] === "\\") return text === "\\q" ? 0 : this.command(text, "", 0);
+  private async runCommandOption(text: string): Promise<number> {
+    if (text.startsWith("\\")) return this.runBackslashCommand(text);
     const statements: string[] = [];
-    for await (const { sql } of readScript(this.process, text, true)) if (sql) statements.push(sql);
-    const isImplicit = statements.length > 1 && !this.transaction && !this.session.channel.isForeign;
-    if (isImplicit) await this.query("BEGIN", "", true);
-    let code = 0;
-    for (const sql of statements) code ||= await this.query(text.includes(`${sql};`) ? `${sql};` : sql);
-    return (isImplicit && (await this.query("COMMIT", "", true))) || code;
+    for await (const { sql } of readScript(this.process, text, true)) {
+      // Keep the semicolon, because error messages quote the statement as it was typed.
+      if (sql) statements.push(text.includes(`${sql};`) ? `${sql};` : sql);
+    }
+    const needsTransaction = statements.length > 1 && !this.transaction && !this.connection.channel.isForeign;
+    if (needsTransaction) await this.query("BEGIN", { printsTag: false });
+    let code = EXIT.ok;
+    for (const sql of statements) if (code === EXIT.ok) code = await this.query(sql);
+    const commitCode = needsTransaction ? await this.query("COMMIT", { printsTag: false }) : EXIT.ok;
+    return commitCode === EXIT.ok ? code : commitCode;
   }
-}
 
-/** Formats the two lines that point at an error's position. libpq shows at most 60 characters. */
-function formatErrorPosition(sql: string, at: number | undefined): string {
-  if (at === undefined) return "";
-  const before = sql.slice(0, at).split("\n");
-  const [line, column] = [sql.split("\n")[before.length - 1], before[before.length - 1].length];
-  const end = Math.min(line.length, Math.max(60, column + 10));
-  const start = Math.max(0, end - 60);
-  const head = `LINE ${before.length}: ${start > 0 ? "..." : ""}`;
-  return `\n${head}${line.slice(start, end)}${end < line.length ? "..." : ""}\n${"^".padStart(head.length + column - start + 1)}`;
+  /** Runs `-l` or each `-c`, and then each `-f` unless something has failed. */
+  async runOptions(): Promise<number> {
+    const { options, process } = this;
+    const commands = options.has("l") ? ["\\l"] : options.values("c");
+    let exitCode = EXIT.ok;
+    for (const command of commands) {
+      const code = await this.runCommandOption(command);
+      if (code !== EXIT.ok) exitCode = code;
+    }
+    for (const path of options.values("f")) {
+      if (path !== "-" && !process.files.kind(path))
+        return writeAndReturn(process.stderr, `psql: error: ${path}: No such file or directory\n`, EXIT.error);
+      if (exitCode === EXIT.ok) exitCode = await this.runFile(path);
+    }
+    return exitCode;
+  }
 }
 
 export const psql =
@@ -215,26 +191,16 @@ export const psql =
   async (process) => {
     const options = readOptions(process.args, PSQL_OPTIONS);
     if (options.has("V")) return writeAndReturn(process.stdout, `psql (PostgreSQL) ${version}\n`);
-    const client = new Psql(process, options, resolveTarget(process, options));
-    const problem = await client.login(client.target, options.has("W"));
-    if (problem) return writeAndReturn(process.stderr, `psql: error: ${problem}`, 2);
+    const client = new Psql(process, options);
+    const error = await client.login(resolveTarget(process, options), options.has("W"));
+    if (error) return writeAndReturn(process.stderr, `psql: error: ${error}`, EXIT.connectionError);
     try {
-      let code = 0;
-      for (const text of options.has("l") ? ["\\l"] : options.values("c")) code = (await client.runText(text)) || code;
-      for (const file of options.values("f")) {
-        if (file !== "-" && !process.files.kind(file))
-          return await writeAndReturn(process.stderr, `psql: error: ${file}: No such file or directory\n`, 1);
-        code ||= await client.run(readScript(process, openInput(process, file), true), file === "-" ? "<stdin>" : file);
-      }
-      if (["c", "f", "l"].some(options.has)) return code;
-      if (!isInteractive(process)) return await client.run(readScript(process, process.stdin, true));
+      if (["c", "f", "l"].some(options.has)) return await client.runOptions();
+      if (!isInteractive(process)) return await client.runInputs(readScript(process, process.stdin, true));
       await process.stdout.write(`psql (${version}, simulated by mockube)\n\n`);
-      const marks = { open: "*", failed: "!", none: "" };
-      const prompt = (pending: string, open: string): string =>
-        `${client.target.database}${open.slice(-1) || (pending ? "-" : "=")}${marks[client.transaction ?? "none"]}${client.session.server?.isSuperuser ? "#" : ">"} `;
-      return await client.run(readTerminal(process, true, prompt));
+      return await client.runInputs(readTerminal(process, true, client.prompt.bind(client)));
     } finally {
-      client.session.channel.close();
+      client.close();
     }
   };
 

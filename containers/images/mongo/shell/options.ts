@@ -7,58 +7,83 @@ export interface MongoshOptions {
   /** Whether the target is a replica set, in which case the shell connects to its primary. */
   readonly isSet: boolean;
   readonly db: string;
+  /** The code given with `--eval`. */
   readonly scripts: readonly string[];
   readonly files: readonly string[];
   /** `hosts` has one name, whose SRV records name the servers. */
   readonly isSrv: boolean;
   /** The options that have no effect. */
   readonly ignored: readonly string[];
+  /** Set if the shell should only print this information. */
   readonly asks?: "version" | "help";
 }
 
-const WITH_VALUE =
+const FLAGS_WITH_VALUE =
   /^(?:-[hupf]|--(?:host|port|eval|username|password|authenticationDatabase|authenticationMechanism|file|tls[A-Za-z]*(?:File|Password)|apiVersion))$/;
 
-const ACCEPTED = /^(?:-[hf]|--(?:host|port|eval|file|quiet|norc|version|help))$/;
+const SIMULATED_FLAGS = /^(?:-[hf]|--(?:host|port|eval|file|quiet|norc|version|help))$/;
+
+const CONNECTION_STRING =
+  /^mongodb(?<srv>\+srv)?:\/\/(?<credentials>[^@/]*@)?(?<hosts>[^/?]*)(?:\/(?<db>[^?]*))?(?:\?(?<query>.*))?$/;
+/** Matches `host:port/db`. A dot or colon distinguishes a host from a database name. */
+const HOST_AND_DATABASE = /^(?<hosts>[^/]*[.:][^/]*)(?:\/(?<db>.*))?$/;
+/** Matches the value of `--host`, such as `rs0/mongo-0,mongo-1`. */
+const HOST_FLAG = /^(?:(?<replicaSet>[^/]*)\/)?(?<hosts>.*)$/;
+
+/** Separates flags from operands. A flag can be repeated, so each has a list of values. */
+function splitArguments(args: readonly string[]): { flags: Map<string, string[]>; operands: string[] } {
+  const flags = new Map<string, string[]>();
+  const operands: string[] = [];
+  const remaining = args.slice(1).values();
+  for (const arg of remaining) {
+    if (!arg.startsWith("-")) {
+      operands.push(arg);
+      continue;
+    }
+    const [, name = arg, inlineValue] = /^(--[^=]+)=(.*)$/s.exec(arg) ?? [];
+    const takesNextArgument = inlineValue === undefined && FLAGS_WITH_VALUE.test(name);
+    const value = takesNextArgument ? remaining.next().value : inlineValue;
+    flags.set(name, [...(flags.get(name) ?? []), value ?? ""]);
+  }
+  return { flags, operands };
+}
+
+/** Formats a host as `name:port`. Its own port takes precedence over `--port`. */
+function withPort(host: string, portFlag: string | undefined): string {
+  const usesFlag = portFlag !== undefined && !host.includes(":");
+  return splitHost(usesFlag ? `${host}:${portFlag}` : host).join(":");
+}
 
 export function readMongoshOptions(args: readonly string[]): MongoshOptions {
-  const values = new Map<string, string[]>();
-  const words: string[] = [];
-  for (let i = 1; i < args.length; i++) {
-    const [, name, value] = /^(--[^=]+)=(.*)$/s.exec(args[i]) ?? [undefined, args[i], undefined];
-    if (!name.startsWith("-")) words.push(args[i]);
-    else values.set(name, [...(values.get(name) ?? []), value ?? (WITH_VALUE.test(name) ? (args[++i] ?? "") : "")]);
-  }
-  const last = (...names: readonly string[]): string | undefined =>
-    names.flatMap((name) => values.get(name) ?? []).at(-1);
-  const files = [
-    ...words.filter((word) => word.endsWith(".js")),
-    ...["-f", "--file"].flatMap((name) => values.get(name) ?? []),
-  ];
-  const address = words.find((word) => !word.endsWith(".js")) ?? "";
-  const [, list, path, query = ""] =
-    /^mongodb(?:\+srv)?:\/\/(?:[^@/]*@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/.exec(address) ?? [];
-  const [, place = "", name] = /^(?:([^/]*[.:][^/]*)(?:\/(.*))?)$/.exec(address) ?? [undefined, "", address];
-  const [, set, host = ""] = /^(?:([^/]*)\/)?(.*)$/.exec(last("--host", "-h") ?? "") ?? [];
-  const port = last("--port");
-  const hosts = (list ?? (host || place || "127.0.0.1"))
-    .split(",")
-    .map((address) =>
-      splitHost(port !== undefined && !address.includes(":") ? `${address}:${port}` : address).join(":"),
-    );
-  const isSrv = address.startsWith("mongodb+srv://");
-  const ignored = [...values.keys()].filter((name) => !ACCEPTED.test(name));
-  if (/^[^/]*\/\/[^/]*@/.test(address)) ignored.push("the user and password");
-  // mongodb+srv:// turns TLS on by default
-  if (isSrv ? !/\b(?:tls|ssl)=false/.test(query) : /\b(?:tls|ssl)=true/.test(query)) ignored.push("TLS");
+  const { flags, operands } = splitArguments(args);
+  const valuesOf = (...names: readonly string[]): string[] => names.flatMap((name) => flags.get(name) ?? []);
+  const isScriptFile = (operand: string): boolean => operand.endsWith(".js");
+
+  // The address is a connection string, a host with an optional database, or only a database.
+  const address = operands.find((operand) => !isScriptFile(operand)) ?? "";
+  const url = CONNECTION_STRING.exec(address)?.groups;
+  const target = url ?? HOST_AND_DATABASE.exec(address)?.groups ?? { hosts: "", db: address };
+  const hostFlag = HOST_FLAG.exec(valuesOf("--host", "-h").at(-1) ?? "")?.groups;
+  const hostList = url?.hosts ?? (hostFlag?.hosts || target.hosts || "127.0.0.1");
+  const hosts = hostList.split(",").map((host) => withPort(host, valuesOf("--port").at(-1)));
+
+  const query = url?.query ?? "";
+  const isSrv = url?.srv !== undefined;
+  const namesReplicaSet = /(?:^|&)replicaSet=/.test(query) || hostFlag?.replicaSet !== undefined;
+  // mongodb+srv:// turns TLS on by default.
+  const usesTls = isSrv ? !/\b(?:tls|ssl)=false/.test(query) : /\b(?:tls|ssl)=true/.test(query);
+
+  const ignored = [...flags.keys()].filter((name) => !SIMULATED_FLAGS.test(name));
+  if (url?.credentials) ignored.push("the user and password");
+  if (usesTls) ignored.push("TLS");
   return {
     hosts,
     isSrv,
     ignored,
-    isSet: isSrv || /(?:^|&)replicaSet=/.test(query) || set !== undefined || hosts.length > 1,
-    db: (list === undefined ? name : path) || "test",
-    scripts: values.get("--eval") ?? [],
-    files,
-    ...(values.has("--version") ? { asks: "version" } : values.has("--help") ? { asks: "help" } : {}),
+    isSet: isSrv || namesReplicaSet || hosts.length > 1,
+    db: target.db || "test",
+    scripts: valuesOf("--eval"),
+    files: [...operands.filter(isScriptFile), ...valuesOf("-f", "--file")],
+    asks: (["version", "help"] as const).find((name) => flags.has(`--${name}`)),
   };
 }

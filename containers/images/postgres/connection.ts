@@ -1,0 +1,95 @@
+/** The job of libpq: finding the server from options and environment variables, and logging in. */
+import type { Process } from "../../program.js";
+import type { CommandOptions } from "../../shell/options.js";
+import { readUsers } from "../../shell/users.js";
+import { dialSql, dialSqlSocket, SqlChannel, type SqlDialFailure } from "../sql/channel.js";
+import { POSTGRES_PORT, POSTGRES_SOCKETS } from "./server.js";
+
+export interface PostgresConnection {
+  readonly channel: SqlChannel;
+  readonly isSuperuser: boolean;
+}
+
+export interface PostgresTarget {
+  /** A host name, or the directory of a Unix socket. */
+  readonly host: string;
+  readonly port: number;
+  readonly user: string;
+  readonly password: string | undefined;
+  readonly database: string;
+  /** The connection timeout in seconds. */
+  readonly timeout: number | undefined;
+}
+
+/** Parses a database name, which can also be a URL or a connection string such as `host=db user=app`. */
+function parseConnection(name: string): Record<string, string | undefined> {
+  if (/^postgres(?:ql)?:\/\//.test(name)) {
+    const { hostname, port, username, password, pathname } = new URL(name);
+    const parts = { host: hostname, port, user: username, password, dbname: pathname.slice(1) };
+    return Object.fromEntries(Object.entries(parts).map(([key, value]) => [key, decodeURIComponent(value)]));
+  }
+  const pairs = [...name.matchAll(/(\w+)\s*=\s*(?:'([^']*)'|(\S*))/g)].map(([, key, quoted, plain]) => [
+    key,
+    quoted ?? plain,
+  ]);
+  return pairs.length > 0 ? Object.fromEntries(pairs) : { dbname: name };
+}
+
+/** A connection string takes precedence over options, and options over environment variables. */
+export function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
+  const operands = [...options.rest];
+  const parameters = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
+  const account = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
+  const user = parameters.user || options.value("U") || operands[0] || env.get("PGUSER") || account || "postgres";
+  return {
+    host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,
+    port: Number(parameters.port || options.value("p") || env.get("PGPORT") || POSTGRES_PORT),
+    user,
+    database: parameters.dbname || (options.has("l") ? "postgres" : user),
+    password: parameters.password || env.get("PGPASSWORD"),
+    timeout: Number(parameters.connect_timeout ?? env.get("PGCONNECT_TIMEOUT")) || undefined,
+  };
+}
+
+const isSocketDirectory = (host: string): boolean => host.startsWith("/");
+
+export const dial = (
+  process: Process,
+  { host, port, timeout }: PostgresTarget,
+): Promise<SqlChannel | SqlDialFailure> =>
+  isSocketDirectory(host) ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout);
+
+function formatConnectionError({ host, port }: PostgresTarget, address: string, reason: string): string {
+  const resolved = address === host ? "" : ` (${address})`;
+  const location = isSocketDirectory(host)
+    ? `on socket "${host}/.s.PGSQL.${port}"`
+    : `at "${host}"${resolved}, port ${port}`;
+  return `connection to server ${location} failed: ${reason}\n`;
+}
+
+function formatDialFailure(target: PostgresTarget, { address, isTimeout }: SqlDialFailure): string {
+  if (!address) return `could not translate host name "${target.host}" to address: Name or service not known\n`;
+  const tcpError = isTimeout ? "Connection timed out" : "Connection refused";
+  const reason = isSocketDirectory(target.host)
+    ? "No such file or directory\n\tIs the server running locally and accepting connections on that socket?"
+    : `${tcpError}\n\tIs the server running on that host and accepting TCP/IP connections?`;
+  return formatConnectionError(target, address, reason);
+}
+
+/** Recognizes the one login error that libpq raises itself, instead of the server. */
+export const isPasswordMissing = (message: string): boolean => message.includes("fe_sendauth");
+
+/** Connects and logs in. Returns an error message on failure. */
+export async function connect(process: Process, target: PostgresTarget): Promise<PostgresConnection | string> {
+  const { host, user, password, database } = target;
+  const channel = await dial(process, target);
+  if (!(channel instanceof SqlChannel)) return formatDialFailure(target, channel);
+  const { error, server } = await channel.login({ user, password, database, isSocket: isSocketDirectory(host) });
+  if (!error) return { channel, isSuperuser: server?.isSuperuser === true };
+  channel.close();
+  const passwordFile = process.env.get("PGPASSFILE") ?? `${process.env.get("HOME")}/.pgpass`;
+  if (!password && process.files.kind(passwordFile))
+    await process.stderr.write("psql: the password file is not simulated by mockube; set PGPASSWORD instead\n");
+  const reason = isPasswordMissing(error.message) ? error.message : `FATAL:  ${error.message}`;
+  return formatConnectionError(target, channel.connection.address, reason);
+}
