@@ -177,6 +177,8 @@ describe("redis: persistence", () => {
     expect(await ask(container, "CONFIG SET appendonly yes")).toContain("Unable to turn on AOF");
     expect(await ask(container, "SAVE")).toBe("ERR");
     expect(await ask(container, "BGSAVE")).toBe("Background saving started");
+    expect(await ask(container, "SET a 1")).toMatch(/^MISCONF /);
+    await ask(container, "CONFIG SET stop-writes-on-bgsave-error no");
     expect(await ask(container, "SET a 1")).toBe("OK");
     expect(out.text).toContain(
       "# Failed opening the temp RDB file temp-1.rdb (in server root dir /data) for saving: Read-only file system\n",
