@@ -67,7 +67,7 @@ export function releaseMemoryWhenIdle(): void {
   }, SAMPLE_INTERVAL_MS).unref();
 }
 
-/** Detects full garbage collections: only these free an object that has survived earlier ones. */
+/** Detects full garbage collections, because only those run finalizers for old objects. */
 const collected = new FinalizationRegistry<() => void>((callback) => callback());
 const whenCollected = (callback: () => void): void => collected.register({}, callback);
 

@@ -96,7 +96,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   controlPort: number | undefined;
   /** The port of etcd's API, if it is on. */
   etcd: EtcdPort | undefined;
-  /** The ports for Ingresses, if they are on. */
+  /** The Ingress ports, if Ingress serving is enabled. */
   ingress: IngressPorts | undefined;
   /** Stops the controllers and the kubelets; undefined before they start. */
   componentShutdown: ShutdownStack | undefined;

@@ -27,8 +27,8 @@ export interface KubeletOptions extends SimulationOptions {
   /** Milliseconds between a node's Lease renewals (10 s as upstream). */
   readonly leaseRenewMs?: number;
   /**
-   * The shortest time of a graceful stop, also at pace `instant`; 0 by default. Without it `kubectl delete` can wait
-   * for ever: it misses the deletion when a StatefulSet creates a pod of the same name within milliseconds.
+   * The minimum duration of a graceful stop at any pace. Default: 0. If a StatefulSet recreates a pod within
+   * milliseconds, `kubectl delete` can miss the deletion and wait forever.
    */
   readonly shortestStopMs?: number;
   /** Runs programs in containers. Without it the end of a container is predicted from its command. */

@@ -1,4 +1,4 @@
-/** Keeps one value for each node, which is made when it is first needed. */
+/** Lazily creates and caches one value per node. */
 export class PerNode<T> {
   private readonly values = new Map<string, T>();
 

@@ -16,8 +16,7 @@ export interface ContainerEnding {
 /** The predicted behaviour of a container, determined when it starts. */
 export interface ContainerPrediction {
   /**
-   * Undefined if the end is not known: an init container then succeeds after a while, other containers run until they
-   * are stopped.
+   * The predicted exit. If undefined, an init container succeeds after a delay, and other containers run until stopped.
    */
   readonly run?: ContainerEnding;
   /** Exit code after SIGTERM. */

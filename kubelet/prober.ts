@@ -1,6 +1,6 @@
 /**
- * Runs the probes that an annotation makes fail, and those that a running program answers. All other probes always
- * pass, and cost nothing.
+ * Runs probes against simulated programs, and applies probe failures requested by annotations. All other probes pass
+ * without running.
  */
 import { milliseconds } from "../api/machinery/int64.js";
 import type { ProbeFailureWindow } from "./behaviour.js";

@@ -38,7 +38,7 @@ export interface TableColumn {
 
 /** Data that printing a row may need. */
 export interface PrintContext {
-  /** Milliseconds since the epoch, from the cluster's clock: ages count from here. */
+  /** The cluster's current time in epoch milliseconds, used to compute ages. */
   readonly now: number;
   /** All objects of the table, if it shows a list. */
   readonly list?: readonly ApiObject[];
@@ -221,7 +221,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
   conversionFault?(object: T): string | undefined;
   /**
-   * Annotations that are fields of upstream's internal type: responses with metadata only do not show them. Source:
+   * Annotations that carry fields of upstream's internal type. Metadata-only responses omit them. Source:
    * conversion.go.
    */
   readonly hiddenAnnotations?: readonly string[];

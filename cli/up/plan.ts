@@ -51,7 +51,7 @@ const recordable = (values: FlagValues): FlagValues =>
 
 /** A named cluster saves its options when it is created, and again whenever it is started with a config file. */
 export function planUp({ commandLine, config, state, name, exists, previous }: UpRequest): UpPlan {
-  // a snapshot only creates a cluster, and the same file must also resume it
+  // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
   const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));
   const specified = overrideFlags(fromFile, commandLine);
   const saved = name === undefined || config ? undefined : previous?.saved;

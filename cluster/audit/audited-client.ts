@@ -55,7 +55,7 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       recording.started(verb === "create" ? 201 : 200);
       return result;
     } catch (error) {
-      // the cluster has stopped; an HTTP request would get no response either
+      // The cluster has stopped, so record no response.
       if (error instanceof StorageError && error.code === "closed") throw error;
       if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
       recording.started(error instanceof ApiError ? error.code : 500);

@@ -188,7 +188,7 @@ export class RunSession {
 
   private async answerDnsQuery(id: number, query: Buffer): Promise<void> {
     const response = await this.network?.ask(query).catch(() => undefined);
-    // the process connects as soon as it knows the address
+    // Send the ports first, because the process connects as soon as it receives the DNS answer.
     this.sendPorts();
     this.send({ type: "answer", id, message: response && Buffer.from(response).toString("base64") });
   }

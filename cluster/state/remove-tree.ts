@@ -12,7 +12,7 @@ export async function removeTree(tree: string): Promise<void> {
 
 /** Makes a directory tree writable, because only root can empty read-only directories. */
 async function makeWritable(directory: string): Promise<void> {
-  // the removal that follows reports what is still in the way
+  // Ignore errors here, because the subsequent removal reports them.
   await chmod(directory, 0o700).catch(() => {});
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   for (const entry of entries) if (entry.isDirectory()) await makeWritable(path.join(directory, entry.name));

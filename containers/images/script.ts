@@ -16,7 +16,7 @@ export interface Script {
   readonly hasSideEffects: boolean;
 }
 
-/** Commands that run the command after them. */
+/** Wrapper commands that execute their arguments. */
 const PREFIXES = new Set(["env", "exec", "nohup", "setsid"]);
 const NOWHERE = /^\/dev\/(?:null|stdout|stderr)$/;
 

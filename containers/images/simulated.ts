@@ -73,7 +73,7 @@ interface PlaceholderOptions {
   readonly isSilent?: boolean;
 }
 
-/** Creates the program that stands in for a container's command when mockube cannot run it. */
+/** Creates the placeholder program for a container whose command mockube cannot run. */
 export const createPlaceholder =
   ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {

@@ -9,8 +9,8 @@ interface Correction {
 }
 
 /**
- * Caches the roles against which an aggregated role was found up to date. Forks share these objects, so they skip the
- * check at startup.
+ * Caches the list of roles for which each aggregated role is known to be up to date. Forks share the role objects, and
+ * so skip the check at startup.
  */
 const upToDate = new WeakMap<ClusterRole, readonly ClusterRole[]>();
 const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>

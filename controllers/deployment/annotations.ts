@@ -44,7 +44,7 @@ export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
 /** The second highest revision, which is the default target of a rollback; 0 if there is none. */
 export const lastRevision = (sets: readonly ReplicaSet[]): Int64 => revisionsOf(sets)[1] ?? 0;
 
-/** A count kept in an annotation; undefined when absent or out of range. */
+/** Parses an integer annotation. Returns undefined if it is missing or out of range. */
 export function getIntAnnotation(set: ReplicaSet, name: string): number | undefined {
   const text = set.metadata.annotations?.[name];
   if (text === undefined || !/^\d+$/.test(text)) return undefined;

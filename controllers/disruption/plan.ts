@@ -116,7 +116,10 @@ export function failedStatus(budget: PodDisruptionBudget, message: string, now: 
   };
 }
 
-/** Milliseconds until the pod's DisruptionTarget condition is stale; undefined when it has none, or may keep it. */
+/**
+ * Returns the milliseconds until the pod's DisruptionTarget condition expires, or undefined if there is nothing to
+ * expire.
+ */
 export function getDisruptionTimeout(pod: Pod, now: number): number | undefined {
   if (pod.metadata.deletionTimestamp || isPodTerminal(pod)) return undefined;
   const condition = podCondition(pod, "DisruptionTarget");

@@ -16,7 +16,9 @@ const TEMPLATE: TypeRef = { k: "struct", name: "io.k8s.api.core.v1.PodTemplateSp
 const isZero = (value: unknown): boolean =>
   typeof value === "object" ? Object.keys(value ?? {}).length === 0 : !value;
 
-/** A copy of the value with only what its Go type can hold: no unknown fields, and no zero values except in pointers. */
+/**
+ * Normalizes a value as a round trip through its Go type would, dropping unknown fields and non-pointer zero values.
+ */
 function normalize(value: unknown, type: TypeRef): unknown {
   switch (type.k) {
     case "scalar":

@@ -85,7 +85,7 @@ function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number):
   return (nodeSelector !== undefined && !nodeSelectorMatches(nodeSelector, node)) || hasFailed(claim, now);
 }
 
-/** The allocations for the claims when the node fits, or why it does not. */
+/** Allocates devices on a node for a pod's claims, or returns the reason why that is impossible. */
 export function chooseDevices(
   { info, devices, extended, budget }: DeviceDemand,
   node: NodeInfo,

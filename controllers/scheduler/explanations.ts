@@ -67,7 +67,7 @@ export function explainUnschedulable(
 }
 
 /**
- * Why no node has a volume for a claim that waits for this pod. The claim's own controller does not know the reason.
+ * Explains why no node can provide a volume for a WaitForFirstConsumer claim. Only the scheduler has this information.
  */
 function explainUnboundClaim(
   claim: PersistentVolumeClaim,

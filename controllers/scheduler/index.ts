@@ -1,6 +1,6 @@
 /**
- * kube-scheduler with its default profile. filters.ts decides which nodes fit, scores.ts which is best, plan.ts what
- * the scheduler reports.
+ * kube-scheduler with its default profile. filters.ts finds feasible nodes, scores.ts ranks them, and plan.ts combines
+ * both into a decision.
  */
 import type { Controller } from "../../client/component/types.js";
 import { Scheduler } from "./reconcile.js";

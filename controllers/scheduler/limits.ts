@@ -35,7 +35,7 @@ const COUNTED_PLUGINS: ReadonlySet<string> = new Set([
   "kubernetes.io/portworx-volume",
 ]);
 
-/** The in-tree plugin of a source, and the identity of its volume; azure-file and vsphere never count. */
+/** Returns a volume source's in-tree plugin and volume ID. Attach limits never apply to azure-file and vsphere. */
 function inTreeVolume(
   source: core.PersistentVolumeSpec | core.Volume,
 ): readonly [plugin: string, id: string] | undefined {

@@ -153,7 +153,7 @@ export class ClusterInfo {
   /** The node of each counted pod. */
   private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
   private readonly claimUsers = new Map<string, number>();
-  /** Pods with anti-affinity: a new pod without affinity must be checked only against these. */
+  /** The pods that have anti-affinity. A new pod without affinity rules needs checking only against these pods. */
   readonly withAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
   readonly preferences = new PlacedPreferences();
   private readonly matching = new MatchingPods();

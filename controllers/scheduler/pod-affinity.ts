@@ -44,7 +44,7 @@ export interface AffinityState {
   readonly antiAffinityCounts: ReadonlyMap<string, number>;
   /** The topology pairs in which existing pods' anti-affinity rejects the incoming pod. */
   readonly existing: ReadonlyMap<string, number>;
-  /** The pod matches its own affinity, so it may be the first of its group. */
+  /** Whether the pod matches its own affinity terms, which lets it be scheduled before any matching pod exists. */
   readonly selfMatch: boolean;
 }
 

@@ -6,7 +6,7 @@ import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/r
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { parseTime } from "../../client/helpers/time.js";
 
-/** How long a driver may take, in milliseconds: the default of the DynamicResources plugin. */
+/** The time limit for a device to become ready, which is the DynamicResources plugin's default. */
 export const READY_WITHIN_MS = 600_000;
 
 const waitingResults = ({ status }: ResourceClaim): readonly DeviceRequestAllocationResult[] =>

@@ -199,7 +199,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     }),
     classes.handle({ canWait: true, add: onClass, update: onClass }),
     attributesClasses.handle({
-      // Claims may name the class before it exists. Upstream handles them at its next start.
+      // Requeue claims that referenced the class before it existed. Upstream does so only when it restarts.
       add: (attributesClass) => {
         for (const claim of claims.byIndex(CLAIMS_TO_MODIFY, attributesClass.metadata.name ?? "")) {
           queues.provision.add(keyOf(claim));

@@ -55,7 +55,7 @@ export interface VolumeWriter {
   bindVolume(volume: PersistentVolume, claim: PersistentVolumeClaim): Promise<PersistentVolume>;
   /** Sets volumeName and annotations of the claim. */
   bindClaim(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<PersistentVolumeClaim>;
-  /** Removes the claimRef when the controller made it, or only its uid when the user did. */
+  /** Removes a claimRef that the controller set. For a claimRef that the user set, removes only the UID. */
   unbindVolume(volume: PersistentVolume): Promise<PersistentVolume>;
 }
 

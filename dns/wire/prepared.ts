@@ -27,7 +27,9 @@ interface RecordPosition {
   readonly pointsToRecord: boolean;
 }
 
-/** The offset after the name at `at`, and whether it points to anything but the question. */
+/**
+ * Skips the name at `offset`. Returns its end, and whether it has a compression pointer to anywhere but the question.
+ */
 function skipName(bytes: Buffer, offset: number): readonly [end: number, tied: boolean] {
   for (let i = offset; ; ) {
     const length = bytes[i];

@@ -1,7 +1,4 @@
-/**
- * The driver for simulated GPUs: publishes a ResourceSlice for each node that has some, and the class that pods ask
- * for.
- */
+/** The DRA driver for simulated GPUs. It publishes a DeviceClass, and a ResourceSlice for each node with GPUs. */
 
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import { NODES, type Node } from "../../client/api.js";

@@ -46,7 +46,7 @@ export interface Stopping {
 }
 
 export class ContainerProgram {
-  /** The container runs its own command, so that probes and hooks reach it. False for a placeholder. */
+  /** Whether the container runs its real command rather than a placeholder. Probes and hooks run only if it does. */
   runsCommand: boolean;
   readonly placeholder: Skip | undefined;
   stopping: Stopping | undefined;
@@ -216,7 +216,7 @@ export class ContainerProgram {
     return this.isRunning && this.container?.handlesSignal("TERM") === false;
   }
 
-  /** Sends SIGTERM. Resolves when the program has ended, or at once where it ignores the signal. */
+  /** Sends SIGTERM. Resolves when the program exits, or immediately if it ignores the signal. */
   async terminate(): Promise<void> {
     if (!this.container || this.hasExited) return;
     const { ignoresSigterm } = this;

@@ -44,7 +44,7 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
   /** Issues service account tokens. If absent, pods get no tokens. */
   readonly token?: IssueToken;
-  /** `token` caches and renews the tokens itself, so it is asked at every read. */
+  /** Set if `token` caches and renews tokens itself, so that the kubelet must not cache them. */
   readonly renewsTokens?: boolean;
   /**
    * Whether the remote files that the pod needs have arrived. If not, `wake` is called once they have. Default: true.
@@ -84,7 +84,7 @@ export interface SimulationOptions {
   readonly containerMode?: ContainerMode | undefined;
   /** Whether a Secret lacks the data that a skipped program would have stored in it. */
   readonly isSecretUnknown?: ((namespace: string, name: string) => boolean) | undefined;
-  /** Called when something in a container is not really run. */
+  /** Called when a command in a container is skipped because it is not simulated. */
   readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
 }
 
@@ -92,7 +92,7 @@ export interface SimulationOptions {
 export interface ProgramOptions extends SimulationOptions {
   readonly containers: Containers;
   readonly logs: LogStorage;
-  /** The program that runs in a new container in place of its image's; undefined for most containers. */
+  /** Returns a program that replaces the image's program in a new container, if any. */
   standInFor?(pod: Pod, container: Container): StandIn | undefined;
 }
 

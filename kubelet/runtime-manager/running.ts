@@ -9,7 +9,7 @@ import { allContainers, type ContainerRuntime, stopContainer } from "./runtime.j
 import { currentInit, earliest } from "./start-order.js";
 import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
 
-/** How long it takes until a probe that always passes has passed. */
+/** Returns the delay until the first success of a probe that always passes. */
 const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
   const probeSpec = container.spec[probe];
   if (!probeSpec) return NO_DELAY;

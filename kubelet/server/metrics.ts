@@ -150,7 +150,7 @@ export function cadvisorMetrics(host: KubeletHost): string {
 export function kubeletMetrics(host: KubeletHost): string {
   const { pods } = buildSummary(host);
   const running = pods.reduce((sum, { containers }) => sum + containers.length, 0);
-  // several pods can use the same volume
+  // Deduplicate, because several pods can share a volume.
   const volumes = new Map(
     pods.flatMap(({ volume = [] }) => volume.map((stats) => [`${stats.pvcRef.namespace}/${stats.pvcRef.name}`, stats])),
   );

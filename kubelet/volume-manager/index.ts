@@ -39,7 +39,7 @@ interface VolumeManagerOptions {
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
   readonly certificates?: CertificateProjections | undefined;
-  /** Finds what containers have created at a path of a node's disk. */
+  /** Returns the type of the file at a path on a node's disk. */
   onDisk(node: string, path: string): "directory" | "file" | "link" | undefined;
   /** Creates a path on a node's disk, if that is possible. */
   createOnDisk?(node: string, path: string, kind: "directory" | "file"): void;

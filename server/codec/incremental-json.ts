@@ -5,7 +5,9 @@
  */
 import { setOwnProperty } from "../../api/machinery/exact.js";
 
-/** A value in the previous text. The next text's value at the same position overwrites it. */
+/**
+ * A cached value from the previous JSON document, which is replaced by the value at the same position in the next one.
+ */
 class ParsedValueNode {
   value: unknown;
   /** The length in bytes. */

@@ -27,8 +27,8 @@ const hostPort = ({ host, port }: { readonly host: string; readonly port: number
 const proxyText = ({ protocol, host }: URL): string => `${protocol}//${host}`;
 
 /**
- * Whether the proxy forwards a request instead of opening a tunnel: it does so for requests without TLS, which must
- * name the whole URL.
+ * Whether a request is forwarded by the proxy rather than tunneled. Plain HTTP requests are forwarded, and must use an
+ * absolute URL.
  */
 export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTarget, "protocol">): boolean =>
   proxy !== undefined && protocol === "http:" && !isSocks(proxy);

@@ -23,7 +23,7 @@ interface FaultType {
   readonly request?: {
     /** The allowed values of a string option. */
     readonly values?: readonly string[];
-    /** The verbs that it can hit. Default: all. */
+    /** The verbs that this fault type can affect. Default: all. */
     readonly verbs?: readonly RequestVerb[];
     /** Whether it can be combined with `delay` and `committed`. */
     readonly deferrable?: boolean;

@@ -15,7 +15,7 @@ export class TooManyRequests extends Error {
   }
 }
 
-/** The flow of a request within its level: requests of different flows take turns. */
+/** Identifies a request's flow. Flows in one priority level are served fairly. */
 export interface RequestFlow {
   readonly schema: string;
   readonly distinguisher: string;

@@ -56,7 +56,7 @@ export interface AppOptions {
   readonly aggregator: Aggregator;
   /** API Priority and Fairness. Without it, requests are never queued. */
   readonly flows?: FlowControl;
-  /** Records requests in the audit log; absent: there is none. */
+  /** Records requests, if audit logging is enabled. */
   readonly audit?: Pick<AuditBroadcaster, "isEmpty" | "record">;
   /** Counts requests, for /metrics. */
   readonly serverMetrics?: Pick<ServerMetrics, "instrumentAuthorizer" | "requests">;
@@ -182,7 +182,8 @@ async function handleRequest(
   reply.header("audit-id", id).header("cache-control", "no-cache, private");
   const { audit } = context.options;
   if (audit?.isEmpty === false) request.audit = startAudit(audit, id, request, reply);
-  // Go sends no Connection header, as keep-alive is the default; a connection that asked for an upgrade is closed
+  // Omit the Connection header, as Go does for keep-alive. Upgrade requests keep it, because their connection is
+  // closed.
   if (!getUpgradeConnection(request.raw)) reply.raw.removeHeader("connection");
   const authorizedRequest = await authenticateAndAuthorize(context, request, reply);
   // release the seat if the client disconnects before its body has arrived

@@ -100,7 +100,8 @@ export function callStep(
   const [a, b] = args as [CelStep, CelStep];
   if (name === "_==_" || name === "_!=_") return equalityStep(name === "_==_", a, b, cost);
   if (Object.hasOwn(BINARY, name)) return binaryStep(name, a, b, cost);
-  // A value that is not a bool counts as true: another operator may still absorb an error.
+  // Treat errors and other non-boolean values as true, so that a comprehension continues and a later element can decide
+  // the result.
   if (name === "@not_strictly_false")
     return (frame) => {
       const value = a(frame);

@@ -38,10 +38,7 @@ const KEY_ID = "2.5.29.14";
 const KEY_USAGE = "2.5.29.15";
 const CONSTRAINTS = "2.5.29.19";
 const PURPOSES = "2.5.29.37";
-/**
- * Further extensions that Go understands: alternative names, name constraints, revocation, policies. None of them
- * affects the user's name.
- */
+/** The OIDs of the certificate extensions that Go recognizes. None affects the authenticated user name. */
 const KNOWN_EXTENSIONS = new Set([
   KEY_ID,
   KEY_USAGE,

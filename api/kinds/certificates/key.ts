@@ -1,4 +1,4 @@
-/** Public keys as Go reads them. Source: crypto/x509 parsePublicKey. */
+/** Parses public keys with Go's rules. Source: crypto/x509 parsePublicKey. */
 import { createPublicKey, type KeyObject } from "node:crypto";
 import { DerError, DerReader } from "./der.js";
 import { bitString, NULL, oid, sequence, unsigned } from "./write.js";

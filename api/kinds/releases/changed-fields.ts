@@ -7,7 +7,7 @@ const CHANGED_FIELDS: Readonly<Record<string, readonly [Feature, Partial<FieldFa
     "KeyedNodeAllocatableClaimStatuses",
     { listType: "map", listMapKeys: ["resourceClaimName"] },
   ],
-  // removed with this change, so it must not count as an always present field
+  // This feature removes the field, so it must no longer be serialized when empty.
   "io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus.resources": [
     "KeyedNodeAllocatableClaimStatuses",
     { omitempty: true },

@@ -234,7 +234,7 @@ export function validateObjectMeta(
 }
 
 /**
- * Validates metadata on update: immutable fields, and the form of changed ones. Source:
+ * Validates a metadata update, checking that immutable fields are unchanged and changed fields are well-formed. Source:
  * ValidateObjectMetaAccessorUpdate.
  */
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
@@ -276,7 +276,7 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
   ];
 }
 
-/** Finalizer names that need no prefix: corev1's own and the two of garbage collection. */
+/** The built-in finalizers, which need no domain prefix. */
 const STANDARD_FINALIZERS = ["kubernetes", "orphan", "foregroundDeletion"];
 
 /** Source: pkg/apis/core/validation validateKubeFinalizerName: a name without a prefix must be a standard one. */
@@ -406,7 +406,7 @@ export function validateLabelSelectorRequirement(
   return errors;
 }
 
-/** Whether a stored selector already has invalid label values: then updates may keep them. */
+/** Whether a stored selector has invalid label values. Updates may keep such values. */
 export function selectorHasInvalidLabelValue(selector: LabelSelector | null | undefined): boolean {
   return (selector?.matchExpressions ?? []).some((requirement) =>
     (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),

@@ -11,7 +11,7 @@ import { describeUnreadyObjects } from "./unready-objects.js";
 
 /** The options of `cluster.diagnose`. */
 export interface DiagnoseOptions {
-  /** The message of the test's error. What it already says is left out of the report. */
+  /** The test's error message. Details that it already contains are omitted from the report. */
   readonly failure?: string;
 }
 

@@ -1,4 +1,4 @@
-/** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
+/** Maps the gRPC methods of `mockube.v1.Control` to HTTP routes, and their fields to query parameters. */
 import type { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../api/grpc/json.js";
 import { stringifyLossless } from "../../../api/machinery/exact.js";

@@ -24,7 +24,7 @@ export function copyPodDataToTemp(folder: string): string {
   try {
     copyPodData(folder, copy);
   } catch (error) {
-    // what cannot be removed now is removed when the process ends
+    // Cleanup is best effort: leftovers are removed when the process exits.
     removeFolder(copy).catch(() => {});
     throw error;
   }

@@ -25,7 +25,7 @@ export async function readPath(inputPath: string): Promise<ManifestObject[]> {
 
 async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<string>): Promise<string[]> {
   if (!(await stat(inputPath)).isDirectory()) return [inputPath];
-  // links can form a loop
+  // Guard against symlink cycles.
   const real = await realpath(inputPath);
   if (ancestors.has(real)) return [];
   const entries = (await readdir(inputPath)).filter((name) => !name.startsWith(".")).sort();

@@ -12,7 +12,7 @@ import { formatOptionValue, isNonEmptyString, isObject, joinWithOr } from "../ru
 export type ConfigPath = readonly string[];
 type ReportConfigProblem = (path: ConfigPath, message: string) => void;
 
-/** The keys for what the library and kind call by another name. */
+/** Maps option names of the library and of kind to the equivalent config file keys, for suggestions. */
 const KEY_SUGGESTIONS = new Map<string, FlagKey>([
   ["admission", "enableAdmissionPlugins"],
   ["apiServerPort", "port"],

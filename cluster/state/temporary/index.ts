@@ -19,7 +19,7 @@ function removeAll(): void {
     try {
       rmSync(folder, REMOVAL);
     } catch {
-      // the next start tries again
+      // Leftover folders are removed at the next start.
     }
   }
   folders.clear();

@@ -16,8 +16,7 @@ interface SkippingOptions {
 }
 
 /**
- * How long in real time the work of a due timer may take before the next timer runs: a webhook may be slow, and other
- * timers wait.
+ * The real time to wait for one timer's work before firing the next, so that a slow webhook cannot block other timers.
  */
 const TIMER_WORK_TIMEOUT_MS = 100;
 

@@ -175,7 +175,7 @@ export class Shell {
     return specialParameter(this, name);
   }
 
-  /** The running functions, the innermost first; bash also counts files and the script. */
+  /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
   calls: readonly string[] = [];
 
   /** Prints an error with the script name and line. */

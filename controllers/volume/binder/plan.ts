@@ -236,8 +236,8 @@ export function migrationAnnotations(
 }
 
 /**
- * The finalizers that a provisioned volume needs for its reclaim policy; undefined when they are right. Source:
- * modifyDeletionFinalizers.
+ * Computes the finalizers for a provisioned volume's reclaim policy, or returns undefined if they need no change.
+ * Source: modifyDeletionFinalizers.
  */
 export function deletionFinalizers(volume: PersistentVolume): string[] | undefined {
   const provisioner = annotation(volume, PROVISIONED_BY);

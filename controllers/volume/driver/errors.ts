@@ -28,7 +28,7 @@ const INFEASIBLE: ReadonlySet<GrpcCode> = new Set<GrpcCode>(["InvalidArgument", 
 export class DriverError extends Error {
   constructor(
     readonly code: GrpcCode,
-    /** The driver's own text. */
+    /** The driver's error message. */
     readonly description: string,
   ) {
     super(`rpc error: code = ${code} desc = ${description}`);

@@ -134,7 +134,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
         nodeExpansion: !options.skipsNodeExpansion && volume.spec.volumeMode !== "Block",
       };
     },
-    // Volumes with a device must be attached; others are reached over the network.
+    // Block devices must be attached to a node, but network file systems need not be.
     attaches: options.fsType !== "",
     ...(mutable && {
       modify(volume, parameters) {

@@ -56,8 +56,7 @@ const isModifyCondition = (condition: PersistentVolumeClaimCondition): boolean =
   isModifying(condition) || condition.type === "ModifyVolumeError";
 
 /**
- * Replaces conditions of the same type; their transition time is the last change of status or reason. Source:
- * MergePVCConditions.
+ * Merges conditions by type. The transition time changes only if the status or reason does. Source: MergePVCConditions.
  */
 function mergeConditions(
   old: readonly PersistentVolumeClaimCondition[] = [],

@@ -1,4 +1,7 @@
-/** Copies the folders that pods write to. Users may put anything there, and `fs.cpSync` refuses or loses some of it. */
+/**
+ * Copies volume folders. `fs.cpSync` is unsuitable, because it rejects or drops some kinds of files that pods can
+ * create.
+ */
 import {
   type BigIntStats,
   chmodSync,

@@ -27,7 +27,7 @@ export function sourceKeys(claim: PersistentVolumeClaim): string[] {
   return [sourceKey(source.kind, `${claim.metadata.namespace}/${source.name}`)];
 }
 
-/** Whether another controller fills the volume: provisioners know only claims and snapshots as sources. */
+/** Whether a volume populator handles the claim, because its data source is neither a claim nor a snapshot. */
 export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
   const kind = dataSourceOf(claim)?.kind;
   return kind !== undefined && kind !== "PersistentVolumeClaim" && kind !== "VolumeSnapshot";

@@ -24,7 +24,7 @@ export interface RewriteRule {
   rewrite(question: RewriteQuestion): Rewritten | undefined;
 }
 
-/** The replaced name without the trailing dot; the same name if there is no match. */
+/** Rewrites a name, or returns it unchanged if the rule does not match. Neither has a trailing dot. */
 function rewriteName(name: string, replace: Replace): string {
   const text = replace(`${name}.`);
   return text === undefined ? name : withoutTrailingDot(text);

@@ -1,5 +1,5 @@
 /**
- * Parses files of variables that a container writes for others of its pod: lines of `NAME='value'`. Source:
+ * Parses the `NAME='value'` files with which one container provides environment variables to others in its pod. Source:
  * pkg/kubelet/util/env ParseEnv.
  */
 

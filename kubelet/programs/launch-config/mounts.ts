@@ -61,8 +61,8 @@ function managedFiles(start: ContainerStart, names: PodHostname): Mount[] {
 }
 
 /**
- * The folders of a node's programs, with the images that they come from. Busybox has programs that Debian's image
- * lacks, such as `ps`.
+ * The program folders of a simulated node, each with its source image and path. Busybox supplies programs that Debian's
+ * image lacks, such as `ps`.
  */
 const PROGRAMS = [
   ["bin", "debian", "usr/bin"],

@@ -36,7 +36,7 @@ function aliasShare(reads: number): number {
   return reads >= high ? 0.1 : 0.99 - (0.89 * (reads - low)) / (high - low);
 }
 
-/** The maximum length of text that comes from aliases. Upstream counts only nodes, and is limited by the memory. */
+/** The limit on the total text that aliases may expand to. Upstream limits only the number of nodes. */
 const MAX_ALIASED = 16 * 1024 * 1024;
 
 export class YamlValues {

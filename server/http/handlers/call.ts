@@ -62,7 +62,7 @@ export class ResourceCall implements ResourceRequest {
   readonly query: URLSearchParams;
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
-  /** HEAD counts as GET. */
+  /** The HTTP method, with HEAD mapped to GET. */
   readonly method: string;
   readonly target: RequestTarget;
   private readonly warnings: Warnings;

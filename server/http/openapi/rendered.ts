@@ -17,7 +17,7 @@ export interface RenderedDocument {
 
 const hashOf = (json: Buffer): string => createHash("sha512").update(json).digest("hex").toUpperCase();
 const compress = (encoded: Buffer): Promise<Buffer> => promisify(gzip)(encoded, { level: 1 });
-// parsed again instead of kept: the trees are many times larger than their text
+// Reparse on demand, because a parsed document takes many times the memory of its JSON.
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
 /** Renders and caches a document. If its hash is precomputed, rendering waits for the first read. */

@@ -14,9 +14,9 @@ interface PruneWalk {
 }
 
 /**
- * Drops unknown fields, in place, and nulls that are neither allowed nor replaced by a default. Returns the paths of
- * unknown fields as strict field validation lists them. Source: apiextensions-apiserver pkg/apiserver/schema/pruning,
- * PruneNonNullableNullsWithoutDefaults of schema/defaulting.
+ * Removes unknown fields and disallowed nulls in place. Returns the paths of the unknown fields, for strict field
+ * validation. Source: apiextensions-apiserver pkg/apiserver/schema/pruning, PruneNonNullableNullsWithoutDefaults of
+ * schema/defaulting.
  */
 export function prune(object: ApiObject, schema: Structural | undefined): string[] {
   const walk: PruneWalk = { path: [], unknown: [] };
@@ -89,7 +89,7 @@ function pruneValue(
     else if (resource && RESOURCE_FIELDS.has(key)) continue;
     else if (childSchema) {
       if (typeof item !== "object" || item === null) continue;
-      // `additionalProperties: true` allows any value, but drops the fields in it
+      // `additionalProperties: true` keeps the key, but the value's own fields are still pruned.
       const next = childSchema === true ? undefined : childSchema;
       path.push(key);
       pruneValue(

@@ -140,8 +140,8 @@ class Evaluation {
   ): void {
     const before = (key: string): unknown => (isMap(old) && has(old, key) ? old[key] : undefined);
     const fieldHistory = (key: string): ValueHistory => {
-      // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a
-      // change.
+      // Ignore apiVersion and kind when detecting changes, because both objects have been converted to the same
+      // version.
       if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
       return childHistory(history, value, (own) => own.field(value, key));
     };

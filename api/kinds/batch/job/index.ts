@@ -50,7 +50,7 @@ export const job: Kind<Job> = {
     "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set propagationPolicy=Orphan to suppress this warning",
   selectable: { "status.successful": (object) => String(object.status?.succeeded ?? 0) },
   unselectable: (field) => `field label ${quote(field)} not supported for Job`,
-  // upstream applies the defaults again, with the stored template, when it reads the object back
+  // Reapply the label defaults from the stored template, as upstream does when it reads the object from storage.
   status: statusView({ prepareForUpdate: defaultJobLabels, validateUpdate: validateJobStatusUpdate }),
   printer: jobPrinter,
 };

@@ -1,6 +1,6 @@
 /**
- * Binding of core/v1: posted, never stored. It assigns a pod to a node, as the pod's own subresource `binding` does.
- * Source: pkg/registry/core/pod/storage LegacyBindingREST.
+ * The core/v1 Binding, which is never stored. Creating one assigns a pod to a node, like the `pods/binding`
+ * subresource. Source: pkg/registry/core/pod/storage LegacyBindingREST.
  */
 
 import { builtInKind } from "../../builtin.js";

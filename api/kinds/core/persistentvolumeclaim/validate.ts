@@ -49,7 +49,7 @@ function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolum
   );
 }
 
-/** Whether a claim without a class gets one: the default class may be set later. */
+/** Whether an update assigns a StorageClass to a claim that had none, as retroactive defaulting does. */
 function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const newClass = object.spec?.storageClassName ?? null;

@@ -143,7 +143,7 @@ export const replicationController: Kind<ReplicationController> = {
   defaultPropagation: "orphan",
   selectable: { "status.replicas": (object) => String(object.status?.replicas ?? 0) },
   status: statusView({
-    // upstream applies the defaults again, with the stored template, when it reads the object back
+    // Reapply the label defaults from the stored template, as upstream does when it reads the object from storage.
     prepareForUpdate: defaultLabels,
     validateUpdate: (object, old) => [
       ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

@@ -69,7 +69,7 @@ const deviceID = ({ driver = "", pool = "", device = "", shareID = "" }: DeviceN
 const allocatedDevices = (allocation: AllocationResult | undefined): Set<string> =>
   new Set((allocation?.devices?.results ?? []).map(deviceID));
 
-/** Drops the statuses of devices that this update deallocates, so that clients need not know these statuses. */
+/** Drops the statuses of the devices that this update deallocates, so that the client does not have to. */
 export function dropDeallocatedDevices(object: ResourceClaim, old: ResourceClaim): void {
   const status = object.status;
   if (!status?.devices) return;

@@ -27,7 +27,7 @@ export function splitFields(
   return parts;
 }
 
-/** `$0` and its fields. Each is calculated from the other when it is read. */
+/** `$0` and its fields. After one changes, the other is recomputed on the next read. */
 export class RecordFields {
   private text = "";
   private fields: AwkValue[] | undefined = [];

@@ -48,7 +48,7 @@ function isEmail(text: string): boolean {
   return match !== null && (literal === undefined || parseIPSloppy(literal)?.leadingZeros === false);
 }
 
-/** Units as Scala writes them; names that end in `.*` may have any ending. */
+/** Scala-style duration units, such as `s`, `sec` and `seconds`. */
 const DURATION_UNIT = /^(?:ns|nano.*|us|\u00b5s|micro.*|ms|milli.*|s|sec.*|m|min.*|h|hr|hour.*|d|day.*|w|wk|week.*)$/;
 
 function isDuration(text: string): boolean {
