@@ -17,7 +17,11 @@ const outputOptions = (isPostgres: boolean): string[] => (isPostgres ? ["-XtA", 
 export class SqlCommandClient {
   private readonly lines: AsyncIterator<string>;
 
-  constructor(private readonly input: Writable, output: Readable, private readonly isPostgres: boolean) {
+  constructor(
+    private readonly input: Writable,
+    output: Readable,
+    private readonly isPostgres: boolean,
+  ) {
     this.lines = createInterface({ input: output })[Symbol.asyncIterator]();
   }
 
@@ -26,7 +30,8 @@ export class SqlCommandClient {
     const lines: string[] = [];
     for (;;) {
       const { value: line, done } = await this.lines.next();
-      if (done || /^ERROR 20(?:06|13)/.test(line)) throw new Error(`Lost the connection at ${sql}\n${lines.join("\n")}`);
+      if (done || /^ERROR 20(?:06|13)/.test(line))
+        throw new Error(`Lost the connection at ${sql}\n${lines.join("\n")}`);
       if (line === END_MARKER) break;
       if (!/^(?:NOTICE|WARNING):/.test(line)) lines.push(line);
     }

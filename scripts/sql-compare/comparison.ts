@@ -4,7 +4,14 @@ import type { GeneratedStatement } from "./queries.js";
 import { TABLE_NAMES } from "./statements.js";
 
 export interface StatementVerdict {
-  readonly kind: "same" | "both fail" | "refused" | "documented" | "different rows" | "only mockube fails" | "only the real server fails";
+  readonly kind:
+    | "same"
+    | "both fail"
+    | "refused"
+    | "documented"
+    | "different rows"
+    | "only mockube fails"
+    | "only the real server fails";
   readonly simulated: StatementOutput;
   readonly real?: StatementOutput;
   /** The servers may now hold different data, so the scenario cannot continue. */
@@ -16,7 +23,11 @@ export class ScenarioComparison {
   private readonly tablesWithGaps = new Set<string>();
   private isInTransaction = false;
 
-  constructor(private readonly simulated: SqlCommandClient, private readonly real: SqlCommandClient, private readonly isPostgres: boolean) {}
+  constructor(
+    private readonly simulated: SqlCommandClient,
+    private readonly real: SqlCommandClient,
+    private readonly isPostgres: boolean,
+  ) {}
 
   async compare(statement: GeneratedStatement): Promise<StatementVerdict> {
     const { sql } = statement;
@@ -34,7 +45,8 @@ export class ScenarioComparison {
     // mockube stays in strict mode with IGNORE
     if (isIgnoring && simulated.error) return { kind: "documented", simulated };
     const verdict = this.classify(statement, simulated, await this.real.run(sql));
-    if (sql.startsWith("SELECT")) return { ...verdict, hasDiverged: this.isInTransaction && verdict.kind.startsWith("only") };
+    if (sql.startsWith("SELECT"))
+      return { ...verdict, hasDiverged: this.isInTransaction && verdict.kind.startsWith("only") };
     const difference = await this.compareTables();
     if (target && this.tablesWithGaps.has(target) && (await this.isExplainedByIds(sql, verdict, difference)))
       return { ...verdict, kind: "documented", hasDiverged: true };
@@ -43,10 +55,15 @@ export class ScenarioComparison {
   }
 
   /** Whether an INSERT generated IDs, and only they differ or made it fail on one server. */
-  private async isExplainedByIds(sql: string, verdict: StatementVerdict, difference?: StatementVerdict): Promise<boolean> {
+  private async isExplainedByIds(
+    sql: string,
+    verdict: StatementVerdict,
+    difference?: StatementVerdict,
+  ): Promise<boolean> {
     const generatesIds = !/INTO \w+ \(id\b/.test(sql) || /\((?:DEFAULT|NULL|0),/.test(sql);
     if (!generatesIds) return false;
-    if (verdict.kind.startsWith("only")) return /_pkey|PRIMARY|'id'|_id_check/.test(verdict.simulated.error ?? verdict.real?.error ?? "");
+    if (verdict.kind.startsWith("only"))
+      return /_pkey|PRIMARY|'id'|_id_check/.test(verdict.simulated.error ?? verdict.real?.error ?? "");
     return difference !== undefined && !(await this.compareTables((row) => row.replace(/^-?\d+/, "")));
   }
 

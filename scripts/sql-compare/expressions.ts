@@ -16,7 +16,16 @@ export interface GeneratedTable {
 }
 
 const NUMBERS: readonly TypeFamily[] = ["integer", "decimal", "float"];
-const COMMON_FAMILIES: readonly TypeFamily[] = [...NUMBERS, "integer", "decimal", "text", "text", "boolean", "date", "timestamp"];
+const COMMON_FAMILIES: readonly TypeFamily[] = [
+  ...NUMBERS,
+  "integer",
+  "decimal",
+  "text",
+  "text",
+  "boolean",
+  "date",
+  "timestamp",
+];
 const RARE_FAMILIES: Readonly<Record<string, readonly TypeFamily[]>> = {
   mysql: ["time", "json", "enum"],
   mariadb: ["time", "json", "enum", "uuid"],
@@ -32,7 +41,10 @@ export class ExpressionGenerator {
   readonly tables: GeneratedTable[] = [];
   readonly isPostgres: boolean;
 
-  constructor(readonly random: SeededChoices, readonly product: string) {
+  constructor(
+    readonly random: SeededChoices,
+    readonly product: string,
+  ) {
     this.isPostgres = product === "postgres";
   }
 

@@ -37,7 +37,8 @@ export const FAMILIES = {
     forms: ARITHMETIC,
   },
   float: {
-    types: "DOUBLE PRECISION ; FLOAT ; REAL ; FLOAT8 ; FLOAT(10) ; FLOAT(40) ; my:DOUBLE ; my:FLOAT(9,2) ; my:DOUBLE(12,3)",
+    types:
+      "DOUBLE PRECISION ; FLOAT ; REAL ; FLOAT8 ; FLOAT(10) ; FLOAT(40) ; my:DOUBLE ; my:FLOAT(9,2) ; my:DOUBLE(12,3)",
     mysqlCasts: "DOUBLE ; FLOAT",
     literals: "1e0 ; 1e-1 ; 2.5e0 ; 1.5e2 ; 0.1 ; 19.99 ; 3",
     edges: "0e0 ; -5e-1 ; 1e15 ; 1e-5 ; 1.5e-20 ; 1e30 ; 1e308 ; 16777217 ; 1234567.891 ; '1e2' ; 'NaN'",

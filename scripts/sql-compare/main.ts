@@ -68,4 +68,9 @@ if (isPostgres) await real.run("\\c postgres");
 await real.run(`DROP DATABASE ${database}`);
 real.close();
 simulated.close();
-console.log(`${options.image}, seed ${options.seed}: ${[...counts].sort().map(([kind, count]) => `${count} ${kind}`).join(", ")}`);
+console.log(
+  `${options.image}, seed ${options.seed}: ${[...counts]
+    .sort()
+    .map(([kind, count]) => `${count} ${kind}`)
+    .join(", ")}`,
+);

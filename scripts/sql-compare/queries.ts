@@ -17,7 +17,11 @@ export function whereClause(generator: ExpressionGenerator, columns: readonly Ge
   return random.maybe(percent, ` WHERE ${generator.expression("boolean", columns, random.integer(1, 2))}`);
 }
 
-function randomValue(generator: ExpressionGenerator, columns: readonly GeneratedColumn[], maxDepth: number): GeneratedColumn {
+function randomValue(
+  generator: ExpressionGenerator,
+  columns: readonly GeneratedColumn[],
+  maxDepth: number,
+): GeneratedColumn {
   const family = generator.family(columns);
   return { name: generator.expression(family, columns, generator.random.integer(0, maxDepth)), family };
 }
@@ -100,4 +104,6 @@ function constantQuery(generator: ExpressionGenerator): GeneratedStatement {
 }
 
 export const generateQuery = (generator: ExpressionGenerator): GeneratedStatement =>
-  generator.random.pick([plainQuery, plainQuery, plainQuery, groupedQuery, groupedQuery, unionQuery, constantQuery])(generator);
+  generator.random.pick([plainQuery, plainQuery, plainQuery, groupedQuery, groupedQuery, unionQuery, constantQuery])(
+    generator,
+  );

@@ -8,7 +8,9 @@ export class SeededChoices {
 
   /** An integer from `min` to `max`, inclusive. */
   integer(min: number, max: number): number {
-    const hash = createHash("sha256").update(`${this.seed} ${this.draws++}`).digest();
+    const hash = createHash("sha256")
+      .update(`${this.seed} ${this.draws++}`)
+      .digest();
     return min + (hash.readUInt32BE() % (max - min + 1));
   }
 

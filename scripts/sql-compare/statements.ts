@@ -23,7 +23,9 @@ function createTable(generator: ExpressionGenerator, name: string): GeneratedSta
   const { random, tables } = generator;
   const generatesIds = random.chance(40);
   const columns = random.list(3, 6, (index) => ({ name: `c${index}`, family: generator.family() }));
-  const id = generatesIds ? `${generator.choose(GENERATED_IDS)} PRIMARY KEY` : generator.choose("INT PRIMARY KEY ; INT NOT NULL UNIQUE");
+  const id = generatesIds
+    ? `${generator.choose(GENERATED_IDS)} PRIMARY KEY`
+    : generator.choose("INT PRIMARY KEY ; INT NOT NULL UNIQUE");
   const parts = [`id ${id}`, ...columns.map((column) => columnDefinition(generator, column))];
   if (random.chance(tables.length > 0 ? 35 : 5)) {
     const actions = ["DELETE", "UPDATE"].map((event) => random.maybe(60, ` ON ${event} ${random.pick(ACTIONS)}`));
@@ -40,7 +42,10 @@ function createTable(generator: ExpressionGenerator, name: string): GeneratedSta
 
 function returning(generator: ExpressionGenerator, { columns }: GeneratedTable): string {
   const value = generator.expression(generator.family(columns), columns, 1);
-  return generator.random.maybe(generator.product === "mysql" ? 1 : 15, ` RETURNING ${generator.random.pick(["*", value])}`);
+  return generator.random.maybe(
+    generator.product === "mysql" ? 1 : 15,
+    ` RETURNING ${generator.random.pick(["*", value])}`,
+  );
 }
 
 function insert(generator: ExpressionGenerator, table: GeneratedTable): GeneratedStatement {
@@ -65,7 +70,8 @@ function insertSelected(generator: ExpressionGenerator, table: GeneratedTable): 
   const visible = qualify("x", source.columns);
   const columns = table.columns.filter(({ name }) => (name === "id" ? !table.generatesIds : random.chance(60)));
   const values = columns.map(({ name, family }) =>
-    name === "id" ? `x.id + ${random.integer(1, 60)}` : generator.expression(family, visible, random.pick([0, 0, 1])));
+    name === "id" ? `x.id + ${random.integer(1, 60)}` : generator.expression(family, visible, random.pick([0, 0, 1])),
+  );
   const query = `SELECT ${values.join(", ")} FROM ${source.name} x${whereClause(generator, visible, 30)}`;
   return { sql: `INSERT INTO ${table.name} (${columns.map(({ name }) => name)}) ${query} ORDER BY x.id LIMIT 5` };
 }
@@ -93,8 +99,14 @@ function alter(generator: ExpressionGenerator, { name, columns }: GeneratedTable
   const added = { name: `c${random.integer(5, 20)}`, family: generator.family() };
   const existing = random.pick(columns.slice(1)) ?? added;
   return random.pick<GeneratedStatement>([
-    { sql: `ALTER TABLE ${name} ADD COLUMN ${columnDefinition(generator, added)}`, onSuccess: () => columns.push(added) },
-    { sql: `ALTER TABLE ${name} DROP COLUMN ${existing.name}`, onSuccess: () => columns.splice(columns.indexOf(existing), 1) },
+    {
+      sql: `ALTER TABLE ${name} ADD COLUMN ${columnDefinition(generator, added)}`,
+      onSuccess: () => columns.push(added),
+    },
+    {
+      sql: `ALTER TABLE ${name} DROP COLUMN ${existing.name}`,
+      onSuccess: () => columns.splice(columns.indexOf(existing), 1),
+    },
     { sql: `CREATE ${random.maybe(40, "UNIQUE ")}INDEX i${random.integer(1, 5)} ON ${name} (${existing.name})` },
     { sql: generator.choose(`TRUNCATE TABLE ${name} ; my:ALTER TABLE ${name} AUTO_INCREMENT = 30`) },
   ]);
@@ -103,7 +115,18 @@ function alter(generator: ExpressionGenerator, { name, columns }: GeneratedTable
 function randomStatement(generator: ExpressionGenerator, queryPercent: number): GeneratedStatement {
   const { random } = generator;
   if (random.chance(queryPercent)) return generateQuery(generator);
-  const generate = random.pick([insert, insert, insert, insertSelected, update, update, update, update, deleteRows, alter]);
+  const generate = random.pick([
+    insert,
+    insert,
+    insert,
+    insertSelected,
+    update,
+    update,
+    update,
+    update,
+    deleteRows,
+    alter,
+  ]);
   return generate(generator, random.pick(generator.tables));
 }
 

@@ -1,13 +1,14 @@
 /** MySQL's SET statement. A variable takes effect, is ignored with a warning, or is refused. */
 import { isGranted } from "../sql/accounts.js";
 import type { SqlReply } from "../sql/channel.js";
+import { asText } from "../sql/coercion.js";
 import { readText } from "../sql/entrypoint.js";
 import { fail } from "../sql/errors.js";
 import { expression, type SqlContext } from "../sql/expressions.js";
 import type { SqlServer } from "../sql/server.js";
 import type { SqlSession } from "../sql/session.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
-import type { SqlScalar } from "../sql/types.js";
+import { isTemporal, type SqlScalar } from "../sql/types.js";
 import { replaceFile } from "../write.js";
 
 const GLOBAL_VARIABLES = /^(?:read_only|super_read_only|server_id)$/;
@@ -45,9 +46,9 @@ export function parseSetting(text: string): SqlScalar {
 export const readPersisted = ({ process, folder }: SqlServer): Record<string, SqlScalar> =>
   process.files.kind(`${folder}/mysqld-auto.cnf`) ? JSON.parse(readText(process, `${folder}/mysqld-auto.cnf`)) : {};
 
-function evaluate(session: SqlSession, context: SqlContext): SqlScalar {
+function evaluate(session: SqlSession, sql: string): SqlScalar {
   const { store } = session.server;
-  const statements = [`SELECT ${expression(context).sql}`];
+  const statements = [`SELECT ${sql}`];
   const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
   const [[[value]]] = (store.isLockedBy(session) ? store.writer : store.reader).run(event).results;
   session.process.allocate(String(value).length);
@@ -94,12 +95,14 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
   const name = tokens.name().toLowerCase();
   tokens.expect("=", ":=");
   if (prefix === "@") {
-    session.variables.set(`@${name}`, evaluate(session, context));
+    const value = expression(context);
+    session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
+    session.variables.set(`kind of @${name}`, value.type.kind);
     return [];
   }
   const isBareWord =
     /^(?:ON|OFF)$/.test(tokens.key()) || (/^(?:char|coll)/.test(name) && tokens.peek().kind === "word");
-  const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, context)));
+  const value = parseSetting(isBareWord ? tokens.name() : String(evaluate(session, expression(context).sql)));
   if (SWITCHES.test(name) && value !== 0 && value !== 1) fail("badSetting", name, String(value));
   if (!/GLOBAL|PERSIST/.test(prefix)) return setSession(session, name, value);
   setGlobal(session, name, value, prefix.includes("PERSIST"));

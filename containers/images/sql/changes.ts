@@ -1,9 +1,9 @@
 /** Translates INSERT, UPDATE and DELETE. */
+import { assignable, stored } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
 import { expression, type SqlContext, type SqlValue } from "./expressions.js";
-import { readAlias, readColumns, readCondition, translateQuery } from "./queries.js";
+import { readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
 import {
-  assignable,
   findColumn,
   findTable,
   readTableName,
@@ -12,10 +12,10 @@ import {
   type SqlTable,
   sourceOf,
   sqliteName,
-  stored,
 } from "./tables.js";
-import { quoteName } from "./tokens.js";
-import { formatValue, type SqlScalar } from "./types.js";
+import { quoteName, quoteText } from "./tokens.js";
+import { type SqlScalar, typeText } from "./types.js";
+import { formatValue } from "./values.js";
 
 interface InsertTarget {
   readonly columns: readonly SqlColumn[];
@@ -23,27 +23,46 @@ interface InsertTarget {
   readonly isListed: boolean;
 }
 
-const addToScope = ({ scope }: SqlContext, table: SqlTable, alias = table.name): number =>
-  scope.sources.push({ ...sourceOf(table), alias, sql: sqliteName(table) });
+function addToScope({ scope }: SqlContext, table: SqlTable, alias = table.name): void {
+  scope.target = sqliteName(table);
+  scope.sources.push({ ...sourceOf(table), alias, sql: scope.target });
+}
 
-function defaultOf({ isPostgres }: SqlContext, column: SqlColumn): string {
-  if (!isPostgres && column.isRequired && !column.default && !column.isAutoIncrement) fail("noDefault", column.name);
-  return column.default?.sql ?? "NULL";
+function defaultOf({ isPostgres, tokens }: SqlContext, column: SqlColumn): string {
+  if (column.default) return column.default.sql;
+  if (isPostgres || !column.isRequired || column.isAutoIncrement) return "NULL";
+  if (column.type.values) return quoteText(column.type.values[0]);
+  // MySQL fails only if the statement writes a row.
+  return tokens.dialect.product === "MariaDB"
+    ? fail("noDefault", column.name)
+    : `no_default(${quoteText(column.name)})`;
 }
 
 /** Reads an expression. Returns undefined for DEFAULT. */
 const readValue = (context: SqlContext): SqlValue | undefined =>
   context.tokens.take("DEFAULT") ? undefined : expression(context);
 
-const valueOrDefault = (context: SqlContext, column: SqlColumn, value?: SqlValue): string =>
-  value ? assignable(context, value, column) : defaultOf(context, column);
+function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue): string {
+  if (!value) return defaultOf(context, column);
+  const sql = assignable(context, value, column);
+  const isNullNow =
+    context.tokens.dialect.product === "MariaDB" && column.type.name === "timestamp" && column.isRequired;
+  return isNullNow ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
+}
 
 /** Returns the SET clause, and the condition under which it changes a row. */
 function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string] {
   const { tokens, scope, isPostgres } = context;
   const values = new Map<SqlColumn, string>();
   tokens.list(() => {
+    if (!isPostgres && tokens.key(1) === ".") {
+      const qualifier = tokens.name();
+      tokens.next();
+      if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
+    }
     const column = findColumn(context, table, tokens.name());
+    if (values.has(column))
+      fail(isPostgres ? "other" : "notSimulated", `multiple assignments to same column "${column.name}"`);
     tokens.expect("=");
     scope.used.length = 0;
     const sql = valueOrDefault(context, column, readValue(context));
@@ -59,12 +78,24 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
   return [`SET ${[...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`)}`, changes.join(" OR ")];
 }
 
-function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: string): SqlPlan {
+/** Whether translated SQL has a subquery on the table. */
+const readsTable = (sql: string, table: SqlTable): boolean => sql.includes(`${sqliteName(table)} AS `);
+
+function autoIncrementOf({ database, name, columns }: SqlTable, rowCount?: number): SqlPlan["autoIncrement"] {
+  return columns.some((column) => column.isAutoIncrement) ? { table: `${database}.${name}`, rowCount } : undefined;
+}
+
+function withReturning(context: SqlContext, tag: string, table: SqlTable, sql: string, records?: number): SqlPlan {
   const columns = context.tokens.take("RETURNING") ? readColumns(context) : undefined;
+  if (columns && context.tokens.dialect.product === "MySQL") fail("syntax", "RETURNING", "MySQL", 1);
+  if (columns?.some((column) => readsTable(column.sql, table)))
+    fail("notSimulated", "a subquery on the changed table in RETURNING");
   return {
     tag,
     table,
     columns,
+    records,
+    autoIncrement: autoIncrementOf(table, records),
     statements: [columns ? `${sql} RETURNING ${columns.map((column) => column.sql)}` : sql],
   };
 }
@@ -92,13 +123,13 @@ function readRows(context: SqlContext, target: InsertTarget): string[] {
 function readSelectedRows(context: SqlContext, target: InsertTarget): string {
   const { tokens } = context;
   const query = tokens.key() === "(" ? tokens.parenthesized(() => translateQuery(context)) : translateQuery(context);
-  const selected = query.columns.map(({ type }, i) => ({ sql: `value${i}`, type }));
-  const values = completeRow(context, target, selected, 1).map((sql, i) => `${sql} AS column${i + 1}`);
-  return `WITH selected(${selected.map(({ sql }) => sql)}) AS MATERIALIZED (${query.sql}) SELECT ${values} FROM selected`;
+  const values = completeRow(context, target, untypedValues(query), 1).map((sql, i) => `${sql} AS column${i + 1}`);
+  return `WITH selected AS MATERIALIZED (${query.sql}) SELECT ${values} FROM selected`;
 }
 
 export function translateInsert(context: SqlContext): SqlPlan {
   const { tokens } = context;
+  context.scope.isStrict = true;
   const ignores = !context.isPostgres && tokens.take("IGNORE");
   tokens.expect("INTO");
   const table = findTable(context, readTableName(context), "INSERT");
@@ -107,36 +138,50 @@ export function translateInsert(context: SqlContext): SqlPlan {
   if (new Set(listed).size < listed.length) fail("other", "a column is specified more than once");
   const rows = tokens.take("VALUES", "VALUE") ? readRows(context, { columns: listed, isListed }) : undefined;
   const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: listed, isListed });
+  // MySQL's subqueries would see the rows that the statement has already inserted.
+  if (tokens.dialect.product === "MySQL" && rows?.slice(1).some((row) => readsTable(row, table)))
+    fail("notSimulated", "a subquery on the target table after the first row of VALUES");
   const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
   const values = table.columns.map((column) => {
     // SQLite names the columns of VALUES column1, column2 and so on
     const value = listed.includes(column) ? `column${listed.indexOf(column) + 1}` : defaultOf(context, column);
-    return column.isAutoIncrement && !keepsZero ? `nullif(${stored(value, column)}, 0)` : stored(value, column);
+    if (!column.isAutoIncrement) return stored(value, column);
+    const explicit = keepsZero ? stored(value, column) : `nullif(${stored(value, column)}, 0)`;
+    return `convert_or_refuse(next_id(ifnull(${explicit}, '')), ${typeText(column.type)})`;
   });
   let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE`;
   if (ignores) sql += " ON CONFLICT DO NOTHING";
   else if (tokens.take("ON CONFLICT"))
     sql += ` ON CONFLICT ${tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : ""} ${tokens.expect("DO NOTHING")}`;
   addToScope(context, table);
-  return { ...withReturning(context, "INSERT", table, sql), records: rows?.length };
+  return withReturning(context, "INSERT", table, sql, rows?.length);
 }
 
 export function translateUpdate(context: SqlContext): SqlPlan {
   const table = findTable(context, readTableName(context), "UPDATE");
   addToScope(context, table, readAlias(context));
+  context.scope.isStrict = true;
   context.tokens.expect("SET");
   const [assignments, changes] = readAssignments(context, table);
   const where = readCondition(context, "WHERE") || " WHERE TRUE";
-  const sql = `UPDATE ${sqliteName(table)} ${assignments}${where}`;
+  // With a FROM clause, SQLite computes all new rows first, so subqueries do not see the statement's own changes.
+  const from = readsTable(assignments + where, table) ? " FROM (SELECT 1)" : "";
+  const sql = `UPDATE ${sqliteName(table)} ${assignments}${from}${where}`;
   if (context.isPostgres) return withReturning(context, "UPDATE", table, sql);
   // MySQL counts the rows that match, and touches only those that change
   const matching = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
-  return { tag: "UPDATE", table, statements: [matching, `${sql} AND (${changes})`] };
+  return {
+    tag: "UPDATE",
+    table,
+    autoIncrement: autoIncrementOf(table),
+    statements: [matching, `${sql} AND (${changes})`],
+  };
 }
 
 export function translateDelete(context: SqlContext): SqlPlan {
   const table = findTable(context, readTableName(context), "DELETE");
   addToScope(context, table, readAlias(context));
+  context.scope.isStrict = context.tokens.dialect.product === "MySQL";
   const sql = `DELETE FROM ${sqliteName(table)}${readCondition(context, "WHERE")}`;
   return withReturning(context, "DELETE", table, sql);
 }
@@ -161,7 +206,7 @@ export function explainViolation(
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);
   const values = table.columns
     .filter(({ name }) => names.includes(name))
-    .map(({ name, type }) => formatValue(written(name), type, isPostgres));
+    .map(({ name, type }) => formatValue(written(name), type, tokens.dialect.product));
   const { product, version } = tokens.dialect;
   const prefix = product === "MySQL" && !version.startsWith("5.") ? `${table.name}.` : "";
   return new SqlError("duplicate", values.join(isPostgres ? ", " : "-"), `${prefix}${index?.name}`, names.join(", "));

@@ -1,11 +1,15 @@
 /** Runs translated statements in SQLite, within limits, with the functions that the translation needs. */
 import { createHash } from "node:crypto";
 import type { Database, PreparedStatement } from "@sqlite.org/sqlite-wasm";
-import { memoize } from "../../shell/memoize.js";
+import { type AutoIncrementTarget, IdAllocator } from "./auto-increment.js";
+import { COLLATIONS } from "./collations.js";
 import { fail, SqlError } from "./errors.js";
 import { type SqlRowObserver, watchRows } from "./preupdate.js";
+import { parseType, runtimeFunctions } from "./runtime.js";
 import type { SqliteFile } from "./sqlite.js";
-import { convert, formatValue, isLike, round, type SqlScalar, type SqlType } from "./types.js";
+import type { SqlProduct } from "./tokens.js";
+import type { SqlScalar } from "./types.js";
+import { convert } from "./values.js";
 
 const MIB = 1024 * 1024;
 export const MAX_STATEMENT = MIB;
@@ -23,6 +27,7 @@ export interface SqlEvent {
   readonly now: number;
   readonly seed: string;
   readonly checksForeignKeys: boolean;
+  readonly autoIncrement?: AutoIncrementTarget;
 }
 
 /**
@@ -39,12 +44,12 @@ export function stopwatch(): () => number {
   };
 }
 
-const parseType = memoize((text) => JSON.parse(text) as SqlType);
 const tooLarge = (): never => fail("limit", `a value, a result and a logged transaction to ${MAX_RESULT / MIB} MiB`);
 
 export class SqlConnection {
   /** The last value that the statement has written to each column, for error messages. */
   readonly written = new Map<string, { readonly value: SqlScalar; readonly row: number }>();
+  private ids: IdAllocator | undefined;
   private readonly database: Database;
   private event: SqlEvent | undefined;
   private draws = 0;
@@ -54,10 +59,10 @@ export class SqlConnection {
 
   constructor(
     private readonly file: SqliteFile,
-    isPostgres: boolean,
+    product: SqlProduct,
     nextval: (name: string) => number,
   ) {
-    const { capi } = file.sqlite;
+    const { capi, wasm } = file.sqlite;
     const database = file.connect();
     this.database = database;
     database.exec(`PRAGMA max_page_count = ${MAX_DATABASE / 4096}`);
@@ -72,35 +77,27 @@ export class SqlConnection {
       createHash("sha256")
         .update(`${this.event?.seed} ${this.draws++}`)
         .digest("hex");
+    const bytesAt = (start: number, length: number): Uint8Array => wasm.heap8u().subarray(start, start + length);
+    for (const [name, compare] of Object.entries(COLLATIONS)) {
+      const xCompare = (_: number, lengthA: number, a: number, lengthB: number, b: number): number =>
+        compare(bytesAt(a, lengthA), bytesAt(b, lengthB));
+      capi.sqlite3_create_collation_v2(database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
+    }
     // all of these return NULL if an argument is NULL
     this.defineFunctions(true, {
-      convert: (value: SqlScalar, type: string) => convert(value, parseType(type), isPostgres),
-      format_as: (value: SqlScalar, type: string) => formatValue(value, parseType(type), isPostgres),
-      divisor: (value: number) => value || (isPostgres ? fail("other", "division by zero") : null),
-      only_row: (count: number) => (count > 1 ? fail("manyRows") : 1),
-      round_to: (value: number, scale: number) => round(Number(value), Math.min(scale, 30)),
-      is_like: (text: string, pattern: string) => Number(isLike(text, pattern)),
-      lower: (text: string) => text.toLowerCase(),
-      upper: (text: string) => text.toUpperCase(),
+      ...runtimeFunctions(product),
       repeat: (text: string, count: number) =>
-        text.length * count > MAX_RESULT ? tooLarge() : text.repeat(Math.max(0, count)),
-      slice(text: string, from: number, length: number) {
-        const chars = [...text];
-        // MySQL counts a negative position from the end
-        const start = isPostgres || from > 0 ? from - 1 : chars.length + Number(from);
-        return start < 0 && !isPostgres
-          ? ""
-          : chars.slice(Math.max(0, start), Math.max(0, start + Number(length))).join("");
-      },
+        text.length * Number(count) > MAX_RESULT ? tooLarge() : text.repeat(Math.max(0, Number(count))),
     });
     this.defineFunctions(false, {
       now: () => new Date(this.event?.now ?? 0).toISOString(),
       random: () => Number.parseInt(draw().slice(0, 13), 16) / 16 ** 13,
       uuid: () => draw().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
       nextval,
+      next_id: (explicit: number | "") => this.ids?.next(explicit === "" ? undefined : BigInt(explicit)),
       store: (value: SqlScalar, type: string, column: string) => {
         const row = (this.written.get(column)?.row ?? 0) + 1;
-        const stored = convert(value, parseType(type), isPostgres, column, row);
+        const stored = convert(value, parseType(type), product, column, row);
         this.written.set(column, { value: stored, row });
         return stored;
       },
@@ -108,12 +105,16 @@ export class SqlConnection {
   }
 
   private defineFunctions(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
+    const { capi } = this.file.sqlite;
     for (const [name, run] of Object.entries(functions)) {
-      const xFunc = (_: number, ...args: unknown[]) => {
+      const xFunc = (call: number, ...args: unknown[]) => {
         try {
           // SQLite checks the deadline only in loops, so check it here for long expressions
           if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.translate("SQLITE_INTERRUPT");
-          return (args.includes(null) ? null : run(...(args as never[]))) as SqlScalar;
+          const result = args.includes(null) ? null : run(...(args as never[]));
+          // The binding would turn large integers into floats, and -0 into 0.
+          if (typeof result === "bigint") return capi.sqlite3_result_int64(call, result) as never;
+          return (Object.is(result, -0) ? capi.sqlite3_result_double(call, -0) : result) as SqlScalar;
         } catch (error) {
           this.thrown = error;
           throw error;
@@ -150,6 +151,8 @@ export class SqlConnection {
     if (message.includes("SQLITE_INTERRUPT")) return new SqlError("limit", `a statement to ${CPU_MS} ms of CPU time`);
     if (/SQLITE_(?:TOOBIG|NOMEM)/.test(message)) return new SqlError("limit", "the memory of a statement");
     if (message.includes("SQLITE_FULL")) return new SqlError("diskFull", MAX_DATABASE / MIB);
+    if (message.includes("after drop column"))
+      return new SqlError("notSimulated", "dropping a column with a constraint");
     return new SqlError("other", message.replace(/^.*result code \d+: /, ""));
   }
 
@@ -161,10 +164,11 @@ export class SqlConnection {
     event: SqlEvent,
     timeFactor = 1,
     observer?: SqlRowObserver,
-  ): { results: SqlScalar[][][]; changes: number; lastId: number } {
+  ): { results: SqlScalar[][][]; changes: number; firstId?: SqlScalar } {
     const { capi } = this.file.sqlite;
     this.event = event;
     this.draws = 0;
+    this.ids = event.autoIncrement && new IdAllocator(this, event.autoIncrement);
     this.written.clear();
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
     const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
@@ -174,8 +178,8 @@ export class SqlConnection {
     this.isPastDeadline = () => elapsed() > limit + Math.min(watch?.overheadMs ?? 0, LOGGING_FACTOR * limit);
     try {
       const results = event.statements.map((sql) => this.query(sql));
-      const [[changes, lastId]] = this.query("SELECT changes(), last_insert_rowid()") as number[][];
-      return { results, changes, lastId };
+      const [[changes]] = this.query("SELECT changes()") as number[][];
+      return { results, changes, firstId: this.ids?.finish() };
     } finally {
       this.isPastDeadline = () => false;
       watch?.stop();

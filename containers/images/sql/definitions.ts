@@ -1,9 +1,10 @@
 /** Translates the statements that define tables and indexes. */
+
+import { asCondition, assignable, collation, stored } from "./coercion.js";
 import { fail } from "./errors.js";
-import { asCondition, collation, expression, type SqlContext } from "./expressions.js";
+import { expression, precedenceOf, type SqlContext } from "./expressions.js";
 import { setEntry } from "./store.js";
 import {
-  assignable,
   findColumn,
   findTable,
   readTableName,
@@ -13,20 +14,30 @@ import {
   type SqlTable,
   sourceOf,
   sqliteName,
-  stored,
   tableKey,
 } from "./tables.js";
-import { quoteName, quoteText } from "./tokens.js";
-import { readType } from "./types.js";
+import { isAtLeast, quoteName, quoteText } from "./tokens.js";
+import { readType, typeText } from "./types.js";
 
-/** SQLite's affinity for each kind of type, if it is not TEXT. */
-const AFFINITY: Readonly<Record<string, string>> = { integer: "INT", boolean: "INT", decimal: "REAL", float: "REAL" };
+/** SQLite's affinity for each kind of type, if it is not TEXT. BLOB means none; REAL would turn -0 into 0. */
+const AFFINITY: Readonly<Record<string, string>> = { integer: "INT", boolean: "INT", float: "BLOB" };
 const CONSTRAINTS = ["PRIMARY KEY", "UNIQUE KEY", "UNIQUE INDEX", "UNIQUE", "CHECK", "FOREIGN KEY", "REFERENCES"];
 
 const sequenceOf = ({ name }: SqlTable, column: SqlColumn): string => `${name}_${column.name}_seq`;
 const sequenceKey = (table: SqlTable, column: SqlColumn): string =>
   `sequence:${table.database}.${sequenceOf(table, column)}`;
 const isSerial = (column: SqlColumn) => column.default?.sql.startsWith("nextval(");
+
+const isLargeText = ({ type }: SqlColumn): boolean => /text$|^json$/.test(type.name);
+
+function checkIndexable({ tokens }: SqlContext, kind: SqlIndex["kind"], columns: readonly SqlColumn[]): void {
+  const { product } = tokens.dialect;
+  for (const { name, type } of columns.filter(isLargeText)) {
+    if (type.name === "json" && product !== "MariaDB") fail("jsonKey", name);
+    if (product === "MySQL" || (product === "MariaDB" && kind === "PRIMARY KEY")) fail("textKey", name);
+    if (product === "MariaDB" && kind === "INDEX" && columns.length > 1 && type.name !== "tinytext") fail("longKey");
+  }
+}
 
 /** Reads the parts of a table's definition into `table`, and collects their SQL. */
 class TableBuilder {
@@ -54,6 +65,7 @@ class TableBuilder {
   addIndex(kind: SqlIndex["kind"], names: readonly string[], given?: string): void {
     const { context, table } = this;
     const columns = names.map((name) => findColumn(context, table, name));
+    checkIndexable(context, kind, columns);
     const isPrimary = kind === "PRIMARY KEY";
     const name = isPrimary && !context.isPostgres ? "PRIMARY" : (given ?? this.generateIndexName(kind, names));
     table.indexes.push({ name, kind, columns: columns.map((column) => column.name) });
@@ -74,33 +86,68 @@ class TableBuilder {
     if (word === "CHECK") {
       context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
       context.scope.used.length = 0;
+      context.scope.isStrict = true;
       const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
       name ??= context.isPostgres
         ? `${table.name}_${context.scope.used[0]?.value.name}_check`
         : `${table.name}_chk_${this.constraints.length + 1}`;
+      if (context.scope.used.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement))
+        fail("checksId", name);
       this.constraints.push(`CONSTRAINT ${quoteName(name)} CHECK (${condition})`);
       return true;
     }
     if (!column && tokens.key() !== "(") name = tokens.name();
     const columns = column ? [column.name] : tokens.names();
     if (word === "FOREIGN KEY") tokens.expect("REFERENCES");
-    if (word === "FOREIGN KEY" || word === "REFERENCES") this.readReference(columns);
+    if (word === "FOREIGN KEY" || word === "REFERENCES") this.readReference(columns, word === "REFERENCES");
     else this.addIndex(word === "PRIMARY KEY" ? word : word.startsWith("UNIQUE") ? "UNIQUE" : "INDEX", columns, name);
     return true;
   }
 
-  private readReference(columns: readonly string[]): void {
+  private readReference(columns: readonly string[], isInline: boolean): void {
     const { context, table } = this;
     const { tokens } = context;
     const parent = readTableName(context);
-    if (tableKey(parent) !== tableKey(table) && context.constant("@@foreign_key_checks") !== 0)
-      findTable(context, parent, "REFERENCES");
+    const keys = tokens.key() === "(" ? tokens.names() : [];
     let sql = `FOREIGN KEY (${columns.map(quoteName)}) REFERENCES ${sqliteName(parent)}`;
-    if (tokens.key() === "(") sql += ` (${tokens.names().map(quoteName)})`;
+    if (keys.length > 0) sql += ` (${keys.map(quoteName)})`;
     while (tokens.take("ON"))
       sql += ` ON ${tokens.expect("DELETE", "UPDATE")} ${tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION")}`;
+    // Before 9.0, MySQL ignores REFERENCES in a column's definition.
+    if (isInline && tokens.dialect.product === "MySQL" && !isAtLeast(tokens.dialect.version, "9")) return;
+    if (context.constant("@@foreign_key_checks") !== 0) {
+      const parentTable = tableKey(parent) === tableKey(table) ? table : findTable(context, parent, "REFERENCES");
+      for (const [i, key] of keys.entries()) {
+        const child = table.columns.find(({ name }) => name === columns[i]);
+        const referenced = parentTable.columns.find(({ name }) => name === key);
+        const isOtherInteger = child && referenced?.type.kind === "integer" && child.type.name !== referenced.type.name;
+        if (isOtherInteger && !context.isPostgres) fail("badReference", child.name, key);
+      }
+    }
     table.parents.push(tableKey(parent));
     this.constraints.push(sql);
+  }
+
+  private readDefault(column: SqlColumn): void {
+    const { context } = this;
+    const { tokens, isPostgres } = context;
+    const start = tokens.peek();
+    const value = expression(context, precedenceOf("NOT"));
+    if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
+    if (value.sql === "NULL") return;
+    if (column.type.values && !value.literal) fail("badDefault", column.name);
+    if (tokens.dialect.product === "MySQL" && start.text !== "(") {
+      if (isLargeText(column)) fail("textDefault", column.name);
+      if (value.name && value.type.kind !== "timestamp") fail("syntax", tokens.textSince(start), "MySQL", 1);
+    }
+    const text =
+      isPostgres && value.literal
+        ? `${value.sql}::${column.type.name}`
+        : (value.literal?.text ?? tokens.textSince(start));
+    column.default = { sql: assignable(context, value, column), text };
+    // MySQL checks the default when the column is defined.
+    if (!isPostgres && column.type.name !== "json")
+      this.statements.push(`SELECT ${stored(column.default.sql, column)}`);
   }
 
   readColumn(): SqlColumn {
@@ -109,23 +156,17 @@ class TableBuilder {
     const name = tokens.name();
     let isGenerated = tokens.key().endsWith("SERIAL");
     const column: SqlColumn = { name, type: readType(tokens) };
+    if (table.columns.some((other) => other.name === name)) fail("columnExists", name);
     table.columns.push(column);
     const generators = isPostgres
       ? ["GENERATED ALWAYS AS IDENTITY", "GENERATED BY DEFAULT AS IDENTITY"]
       : ["AUTO_INCREMENT"];
     for (;;) {
       const word = tokens.take("NOT NULL", "NULL", "DEFAULT", "ON UPDATE", ...generators);
-      const start = tokens.peek();
       if (word === "NOT NULL") column.isRequired = true;
-      else if (word === "ON UPDATE") column.onUpdate = expression(context, 3).sql;
-      else if (word === "DEFAULT") {
-        const value = expression(context, 3);
-        const text =
-          isPostgres && value.literal
-            ? `${value.sql}::${column.type.name}`
-            : (value.literal?.text ?? tokens.textSince(start));
-        if (value.sql !== "NULL") column.default = { sql: assignable(context, value, column), text };
-      } else if (word) isGenerated ||= word !== "NULL";
+      else if (word === "ON UPDATE") column.onUpdate = expression(context, precedenceOf("NOT")).sql;
+      else if (word === "DEFAULT") this.readDefault(column);
+      else if (word) isGenerated ||= word !== "NULL";
       else if (!readOption(context) && !this.readConstraint(column)) break;
     }
     if (isGenerated && isPostgres) {
@@ -162,7 +203,8 @@ class TableBuilder {
 
   columnSql({ name, type, isRequired, isAutoIncrement }: SqlColumn): string {
     if (isAutoIncrement) return `${quoteName(name)} INTEGER PRIMARY KEY AUTOINCREMENT`;
-    return `${quoteName(name)} ${AFFINITY[type.kind] ?? "TEXT"}${collation(this.context, type)}${isRequired ? " NOT NULL" : ""}`;
+    const collate = type.name === "json" ? "" : collation(this.context, type);
+    return `${quoteName(name)} ${AFFINITY[type.kind] ?? "TEXT"}${collate}${isRequired ? " NOT NULL" : ""}`;
   }
 
   plan(tag: string, ...first: readonly string[]): SqlPlan {
@@ -214,9 +256,18 @@ export function createIndex(context: SqlContext, kind: SqlIndex["kind"]): SqlPla
   tokens.expect("ON");
   const builder = new TableBuilder(context, findTable(context, readTableName(context), "INDEX"));
   const columns = tokens.names();
-  if (!builder.table.indexes.some((index) => index.name === name)) builder.addIndex(kind, columns, name);
+  // In PostgreSQL, the tables of a database share their index names.
+  const tables = context.isPostgres ? context.catalog.list<SqlTable>(`table:${context.database}.`) : [builder.table];
+  if (!tables.some(({ indexes }) => indexes.some((index) => index.name === name)))
+    builder.addIndex(kind, columns, name);
   else if (!mayExist) fail("tableExists", `${name}`);
   return builder.plan("CREATE INDEX");
+}
+
+/** The value that MySQL gives a new NOT NULL column in existing rows. */
+function zeroValue({ type }: SqlColumn): string {
+  const zero = type.kind === "text" ? quoteText(type.values?.[0] ?? "") : "0";
+  return `convert_or_refuse(${zero}, ${typeText(type)})`;
 }
 
 export function alterTable(context: SqlContext): SqlPlan {
@@ -241,7 +292,7 @@ export function alterTable(context: SqlContext): SqlPlan {
   if (builder.constraints.length > 0 || column?.isAutoIncrement || sourceOf(table).primaryKey !== primaryKey)
     fail("notSimulated", "adding this constraint to an existing table");
   if (!column) return builder.plan("ALTER TABLE");
-  const implicit = column.isRequired && !isPostgres ? (column.type.kind === "text" ? "''" : "0") : "NULL";
+  const implicit = column.isRequired && !isPostgres ? zeroValue(column) : "NULL";
   const fill = `UPDATE ${sqliteName(table)} SET ${quoteName(column.name)} = ${stored(column.default?.sql ?? implicit, column)}`;
   return builder.plan("ALTER TABLE", `${alter} ADD COLUMN ${builder.columnSql(column)} DEFAULT 0`, fill);
 }

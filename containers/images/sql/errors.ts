@@ -34,6 +34,19 @@ const MESSAGES = {
   referenced:
     "1451 23000 Cannot delete or update a parent row: a foreign key constraint fails|cannot drop table $1 because other objects depend on it",
   noColumn: "1054 42S22 Unknown column '$1' in '$2'|column \"$1\" does not exist",
+  columnExists: "1060 42S21 Duplicate column name '$1'|column \"$1\" specified more than once",
+  badDefault: "1067 42000 Invalid default value for '$1'|",
+  textDefault: "1101 42000 BLOB, TEXT, GEOMETRY or JSON column '$1' can't have a default value|",
+  textKey: "1170 42000 BLOB/TEXT column '$1' used in key specification without a key length|",
+  longKey: "1071 42000 Specified key was too long; max key length is 3072 bytes|",
+  jsonKey:
+    "3152 42000 JSON column '$1' supports indexing only via generated columns on a specified JSON path.|data type json has no default operator class for access method \"btree\"",
+  checksId: "3818 HY000 Check constraint '$1' cannot refer to an auto-increment column.|",
+  badReference:
+    "3780 HY000 Referencing column '$1' and referenced column '$2' in foreign key constraint are incompatible.|foreign key constraint cannot be implemented",
+  readsTarget: "1093 HY000 You can't specify target table '$1' for update in FROM clause|",
+  unionWidth:
+    "1222 21000 The used SELECT statements have a different number of columns|each UNION query must have the same number of columns",
   ambiguous: "1052 23000 Column '$1' in $2 is ambiguous|column reference \"$1\" is ambiguous",
   ungrouped:
     "1055 42000 Column '$1' is not in GROUP BY clause; this is incompatible with sql_mode=only_full_group_by|column \"$1\" must appear in the GROUP BY clause or be used in an aggregate function",
@@ -53,6 +66,9 @@ const MESSAGES = {
   badValue: "1366 HY000 Incorrect $1 value: '$2' for column '$3' at row $4|invalid input syntax for type $1: \"$2\"",
   badDate: "1292 22007 Incorrect $1 value: '$2' for column '$3' at row $4|date/time field value out of range: \"$2\"",
   outOfRange: "1264 22003 Out of range value for column '$3' at row $4|$1 out of range",
+  decimalOverflow: "1264 22003 Out of range value for column '$3' at row $4|numeric field overflow",
+  overflow: "1690 22003 $1 value is out of range|$1 out of range",
+  divisionByZero: "1365 22012 Division by 0|division by zero",
   tooLong: "1406 22001 Data too long for column '$3' at row $4|value too long for type $1",
   truncated: "1265 01000 Data truncated for column '$3' at row $4|",
   aborted:

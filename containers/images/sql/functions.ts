@@ -1,96 +1,196 @@
 /** The SQL functions that are simulated. */
-import { fail } from "./errors.js";
 import {
   asCondition,
   asText,
   cast,
   collation,
-  constantValue,
-  expression,
-  type SqlContext,
-  type SqlValue,
-  unify,
+  commonType,
+  comparisonType,
+  converted,
+  explicitCast,
+  isNull,
+  isWhole,
+  padded,
+  scaleOf,
+  textTypeOf,
   withScale,
-} from "./expressions.js";
-import { BIGINT, DATE, DECIMAL, FLOAT, isNumeric, type SqlType, TEXT, TIMESTAMP, typeText } from "./types.js";
-
-const NOW = `convert(now(), ${typeText(TIMESTAMP)})`;
+} from "./coercion.js";
+import { fail } from "./errors.js";
+import { constantValue, expression, type SqlContext, type SqlValue } from "./expressions.js";
+import { calculate, choice, compare, isPlainText } from "./operators.js";
+import {
+  BIGINT,
+  DATE,
+  DECIMAL,
+  FLOAT,
+  familyOf,
+  INTEGER,
+  isNumeric,
+  isTemporal,
+  LARGE_UNSIGNED,
+  type SqlType,
+  TEXT,
+  TIMESTAMP,
+  typeText,
+  UUID,
+} from "./types.js";
 
 /**
- * Each entry has function names with their arity, the SQLite template, and the result type (by default, the first
- * argument's). `$1` is an argument, and `#1` its text. A `my:` or `pg:` prefix limits a name to one dialect.
+ * Each entry has function names with their arity, the SQLite template, and the result type. `{text}`, `{integer}` and
+ * `{date}` stand for the next argument, converted to that type. A `my:` or `pg:` prefix limits a name to one dialect.
  */
-const TEMPLATES: readonly (readonly [string, string, SqlType?])[] = [
-  ["now/0 current_timestamp/0", NOW, TIMESTAMP],
+const TEMPLATES: readonly (readonly [string, string, SqlType])[] = [
+  ["now/0 current_timestamp/0", `convert(now(), ${typeText(TIMESTAMP)})`, TIMESTAMP],
   ["current_date/0 my:curdate/0", "substr(now(), 1, 10)", DATE],
-  ["date/1", "date($1)", DATE],
-  ["my:year/1", "CAST(strftime('%Y', $1) AS INT)", BIGINT],
-  ["my:month/1", "CAST(strftime('%m', $1) AS INT)", BIGINT],
+  ["date/1", "{date}", DATE],
+  ["my:year/1", "CAST(strftime('%Y', {date}) AS INT)", INTEGER],
+  ["my:month/1", "CAST(strftime('%m', {date}) AS INT)", INTEGER],
   ["my:rand/0 pg:random/0", "random()", FLOAT],
-  ["my:uuid/0 pg:gen_random_uuid/0", "uuid()", TEXT],
-  ["abs/1", "abs($1)"],
-  ["floor/1", "floor($1)", DECIMAL],
-  ["ceil/1 ceiling/1", "ceil($1)", DECIMAL],
-  ["lower/1", "lower(#1)", TEXT],
-  ["upper/1", "upper(#1)", TEXT],
-  ["trim/1", "trim(#1)", TEXT],
-  ["repeat/2", "repeat(#1, $2)", TEXT],
-  ["substr/2 substring/2", "slice(#1, $2, 1e9)", TEXT],
-  ["substr/3 substring/3", "slice(#1, $2, $3)", TEXT],
-  ["char_length/1 pg:length/1", "length(#1)", BIGINT],
-  ["my:length/1", "octet_length(#1)", BIGINT],
+  ["my:uuid/0", "uuid()", TEXT],
+  ["pg:gen_random_uuid/0", "uuid()", UUID],
+  ["lower/1", "lower({text})", TEXT],
+  ["upper/1", "upper({text})", TEXT],
+  ["trim/1", "trim({text})", TEXT],
+  ["repeat/2", "repeat({text}, {integer})", TEXT],
+  ["substr/2 substring/2", "slice({text}, {integer}, 1e10)", TEXT],
+  ["substr/3 substring/3", "slice({text}, {integer}, {integer})", TEXT],
+  ["char_length/1 pg:length/1", "length({text})", INTEGER],
+  ["my:length/1", "octet_length({text})", INTEGER],
 ];
+
+const noFunction = (name: string, ...args: readonly SqlValue[]): never =>
+  fail("other", `function ${name}(${args.map(({ type }) => type.name).join(", ")}) does not exist`);
+
+function fillTemplate(context: SqlContext, name: string, template: string, args: readonly SqlValue[]): string {
+  const { isPostgres } = context;
+  if (args[0]?.type.name === "bytea") fail("notSimulated", `the function ${name}() on bytea`);
+  if (isPostgres && name === "substring" && args.every(isPlainText) && !args.some(isNull))
+    fail("notSimulated", "substring() with a pattern");
+  let position = 0;
+  return template.replace(/\{(text|integer|date)\}/g, (_, kind) => {
+    const value = args[position++];
+    if (kind === "date") return explicitCast(context, value, DATE);
+    const isAccepted = kind === "text" ? isPlainText(value) : /^(?:smallint|integer)$/.test(value.type.name);
+    if (isPostgres && !isAccepted && value.type.kind !== "unknown") noFunction(name, ...args);
+    return cast(context, value, kind === "text" ? TEXT : INTEGER);
+  });
+}
+
+/** Prepares the argument of a function that takes any type of number. */
+export function numericOperand(context: SqlContext, name: string, value: SqlValue): SqlValue {
+  const { sql, type } = value;
+  if (isTemporal(type)) fail("notSimulated", "arithmetic with dates and times");
+  if (context.isPostgres && isNumeric(type)) return { sql, type };
+  if (context.isPostgres && type.kind !== "unknown") noFunction(name, value);
+  if (type.kind === "boolean") return { sql, type: INTEGER };
+  if (type.kind === "integer" || type.kind === "decimal")
+    return { sql: cast(context, value, type), type: padded(type) };
+  return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(type)) };
+}
+
+function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
+  const { isPostgres } = context;
+  if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
+  const { sql, type: from } = numericOperand(context, name, argument);
+  const isFloat = from.kind === "float";
+  const terms = `${distinct} ${isFloat ? asText({ sql, type: FLOAT }) : sql}${collation(context, from)}`;
+  if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
+  const floatType = name === "sum" ? from : FLOAT;
+  const type = withScale(context, isFloat ? floatType : DECIMAL, scaleOf(from), from.hasHiddenDigits);
+  const sum = { sql: `sum_list(group_concat(${terms}), ${typeText(type)})`, type };
+  return name === "sum" ? sum : calculate(context, "/", sum, { sql: `count(${terms})`, type: BIGINT });
+}
 
 function aggregate(context: SqlContext, name: string): SqlValue {
   const { tokens, scope, isPostgres } = context;
+  const { clause } = scope;
   const usedBefore = scope.used.length;
   const distinct = tokens.take("DISTINCT") ?? "";
+  // Inside an aggregate, names refer to columns first, even in HAVING.
+  scope.clause = "field list";
   const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
-  const { kind, scale } = value.type;
-  const call = `${name}(${distinct} ${value.sql}${collation(context, value.type, /^m/.test(name))})`;
-  let result: SqlValue = { sql: call, type: name === "count" ? BIGINT : value.type };
-  if (name === "sum" || name === "avg") {
-    if (isPostgres && !isNumeric(value.type)) fail("other", `function ${name}(${value.type.name}) does not exist`);
-    if (kind === "boolean" || kind === "integer")
-      result = name === "sum" ? { sql: call, type: BIGINT } : withScale(call, isPostgres ? 16 : 4);
-    else if (kind === "decimal") result = withScale(call, name === "sum" ? scale : isPostgres ? 16 : (scale ?? 0) + 4);
-    else result = { sql: call, type: FLOAT };
-  }
+  scope.clause = clause;
   scope.used.length = usedBefore;
   scope.hasAggregate = true;
-  return result;
+  if (name === "sum" || name === "avg") return sumOrAverage(context, name, distinct, value);
+  if (name === "count")
+    return { sql: `count(${distinct} ${value.sql}${distinct && collation(context, value.type)})`, type: BIGINT };
+  if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) noFunction(name, value);
+  const type = value.type.kind === "unknown" || value.type.values ? TEXT : padded(value.type);
+  return { sql: `${name}(${value.sql}${collation(context, type, true)})`, type };
+}
+
+function absolute(context: SqlContext, { sql, type }: SqlValue): SqlValue {
+  if (type.kind === "decimal") return { sql: `ltrim(${sql}, '-')`, type };
+  // Adding zero turns -0 into 0.
+  if (type.kind === "float") return { sql: `(abs(${sql}) + 0)`, type };
+  return { sql: converted(`ltrim(${sql}, '-')`, context.isPostgres ? type : BIGINT), type };
+}
+
+/** Translates `round`, `floor` and `ceil`. */
+function rounding(context: SqlContext, name: string, argument: SqlValue, digits?: SqlValue): SqlValue {
+  const { isPostgres, product } = context.tokens.dialect;
+  const scale = Number(digits?.sql ?? 0);
+  if (isPostgres && digits && argument.type.kind === "float") noFunction(name, argument, digits);
+  const value = numericOperand(context, name, argument);
+  if ((isWhole(value.type) && !isPostgres) || value.type.name === LARGE_UNSIGNED.name) return value;
+  // Depending on the precision of their argument, floor and ceil return an integer or a decimal.
+  if (product === "MariaDB" && value.type.isUncertain && scale > 0)
+    fail("notSimulated", "adding digits to floor() or ceil()");
+  if (value.type.kind === "decimal" || (isPostgres && digits)) {
+    const decimal = cast(context, argument, DECIMAL);
+    const shown = product === "MySQL" ? Math.min(scale, scaleOf(value.type)) : scale;
+    const direction = name === "floor" ? -1 : 1;
+    const sql = name === "round" ? `round_decimal(${decimal}, ${shown})` : `round_toward(${decimal}, ${direction})`;
+    return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, shown) };
+  }
+  const float = cast(context, value, FLOAT);
+  const sql = name === "round" ? `round_float(${float}, ${scale})` : `${name}(${float})`;
+  return { sql, type: product === "MariaDB" ? { ...FLOAT, scale } : FLOAT };
+}
+
+function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
+  let type = commonType(context, [value]);
+  if (context.isPostgres) {
+    // PostgreSQL converts the value if it has no operator for the two types.
+    const compared = comparisonType(context, [value, other], "=");
+    if ((value.type.kind !== compared.kind && !isTemporal(value.type)) || compared.name === "text") type = compared;
+  }
+  return { sql: `iif(${compare(context, "=", value, other).sql}, NULL, ${cast(context, value, type)})`, type };
+}
+
+function concat(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
+  const texts = args.map(asText);
+  const type = textTypeOf(args);
+  if (name === "concat") return { sql: context.isPostgres ? `concat(${texts})` : `(${texts.join(" || ")})`, type };
+  return { sql: `concat_ws(${fillTemplate(context, name, "{text}", args)}, ${texts.slice(1)})`, type };
 }
 
 function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
-  const { isPostgres } = context;
   const [first, second] = args;
   const signature = `${name}/${args.length}`;
-  const spellings = [signature, `${isPostgres ? "pg" : "my"}:${signature}`];
-  const [, template, type = first?.type] =
-    TEMPLATES.find(([names]) => names.split(" ").some((spelling) => spellings.includes(spelling))) ?? [];
-  if (template)
+  const spellings = [signature, `${context.isPostgres ? "pg" : "my"}:${signature}`];
+  const entry = TEMPLATES.find(([names]) => names.split(" ").some((spelling) => spellings.includes(spelling)));
+  if (entry) {
+    const [, template, type] = entry;
     return {
-      sql: template.replace(/([$#])(\d)/g, (_, mark, n) => (mark === "#" ? asText(args[n - 1]) : args[n - 1].sql)),
-      type,
+      sql: fillTemplate(context, name, template, args),
+      type: type === TEXT ? textTypeOf(args.slice(0, 1)) : type,
     };
-  if (first && /^(?:coalesce|ifnull|nullif|if)$/.test(name)) {
-    const condition = name === "if" ? [asCondition(context, first)] : [];
-    const { type, sqls } = unify(context, args.slice(condition.length));
-    return { sql: `${name}(${[...condition, ...sqls]})`, type };
   }
-  if (first && (name === "concat" || name === "concat_ws"))
-    return {
-      sql: isPostgres || name !== "concat" ? `${name}(${args.map(asText)})` : `(${args.map(asText).join(" || ")})`,
-      type: TEXT,
-    };
-  if (first && name === "round" && /^\d\d?$/.test(second?.sql ?? "0"))
-    return first.type.kind === "integer" && !isPostgres
-      ? first
-      : withScale(cast(context, first, DECIMAL), Number(second?.sql ?? 0));
+  if (signature === "if/3") return choice(context, [asCondition(context, first)], args.slice(1));
+  if (signature === "ifnull/2" || (first && name === "coalesce")) {
+    const type = commonType(context, args);
+    return { sql: `coalesce(${args.map((value) => cast(context, value, type))}, NULL)`, type };
+  }
+  if (signature === "nullif/2") return nullIf(context, first, second);
+  if (signature === "abs/1") return absolute(context, numericOperand(context, name, first));
+  if (/^(?:round|floor|ceil|ceiling)\/1$/.test(signature)) return rounding(context, name, first);
+  if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return rounding(context, name, first, second);
+  if (first && (name === "concat" || name === "concat_ws")) return concat(context, name, args);
   const constant = first ? undefined : context.constant(`${name}()`);
-  return constant === undefined
-    ? fail("notSimulated", `the function ${name}()${first ? " with these arguments" : ""}`)
-    : constantValue(constant);
+  if (constant === undefined) fail("notSimulated", `the function ${name}()${first ? " with these arguments" : ""}`);
+  return constantValue(constant);
 }
 
 export function translateCall(context: SqlContext): SqlValue {
@@ -103,7 +203,7 @@ export function translateCall(context: SqlContext): SqlValue {
     /^(?:count|sum|avg|min|max)$/.test(name)
       ? aggregate(context, name)
       : scalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
-  const { sql, type } = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
+  const { sql, type, mapBranches } = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
-  return { sql, type, name, isRequired: name === "count" };
+  return { sql, type, mapBranches, name, isRequired: name === "count" };
 }

@@ -1,22 +1,31 @@
 /** Translates SELECT. */
-import { fail, failAt } from "./errors.js";
 import {
   asCondition,
+  asStoredText,
+  cast,
   collation,
+  commonType,
+  enumPosition,
+  padded,
+  withoutHiddenDigits,
+} from "./coercion.js";
+import { fail, failAt } from "./errors.js";
+import {
   columnValue,
   expression,
   isSameName,
+  precedenceOf,
   RESERVED,
   type SqlContext,
   SqlScope,
   type SqlSource,
   type SqlValue,
-  unify,
 } from "./expressions.js";
 import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
 import { isAtLeast, quoteName, quoteText } from "./tokens.js";
 import { TEXT } from "./types.js";
 
+/** In the translated SQL, the columns are named as those of VALUES are: column1, column2 and so on. */
 export interface SqlQuery {
   readonly sql: string;
   readonly columns: readonly (SqlValue & { readonly name: string })[];
@@ -32,6 +41,18 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
 
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
 
+/** The columns of a query, as a query around it sees them. */
+export const selectedValues = ({ isPostgres }: SqlContext, { columns }: SqlQuery): SqlQuery["columns"] =>
+  columns.map(({ name, type }, i) => ({
+    sql: `column${i + 1}`,
+    name,
+    type: isPostgres && type.kind === "unknown" ? TEXT : type,
+  }));
+
+/** Like `selectedValues`, but literals still take their type from their use, as they do in UNION and INSERT. */
+export const untypedValues = ({ columns }: SqlQuery): SqlQuery["columns"] =>
+  columns.map((column, i) => ({ ...column, sql: `column${i + 1}`, mapBranches: undefined }));
+
 export function readAlias({ tokens }: SqlContext): string | undefined {
   if (tokens.take("AS")) return tokens.peek().kind === "string" ? tokens.string() : tokens.name();
   const { kind } = tokens.peek();
@@ -42,8 +63,9 @@ export function readAlias({ tokens }: SqlContext): string | undefined {
 function readRelation(context: SqlContext): readonly [string, SqlSource] {
   const { tokens, isPostgres } = context;
   if (tokens.key() === "(") {
-    const { sql, columns } = tokens.parenthesized(() => translateQuery(context));
-    return [`(${sql})`, { alias: "subquery", columns }];
+    context.scope.target = undefined;
+    const query = tokens.parenthesized(() => translateQuery(context));
+    return [`(${query.sql})`, { alias: "subquery", columns: selectedValues(context, query), isDerived: true }];
   }
   const name = readTableName(context);
   const system = Object.entries(SYSTEM_TABLES).find(
@@ -59,20 +81,26 @@ function readRelation(context: SqlContext): readonly [string, SqlSource] {
     ];
   }
   const table = findTable(context, name, "SELECT");
+  // MySQL lets a statement read the table that it changes only through a derived table.
+  if (tokens.dialect.product === "MySQL" && context.scope.target === sqliteName(table)) fail("readsTarget", table.name);
   return [sqliteName(table), sourceOf(table)];
 }
 
-function readFrom(context: SqlContext): string {
+/** Reads tables that are connected by JOIN, which binds more tightly than a comma. */
+function readJoins(context: SqlContext): string {
   const { tokens, scope } = context;
+  const earlierSources = scope.sources.splice(0);
   let sql = "";
-  for (let join: string | undefined = "FROM"; join; join = tokens.take(",", ...JOINS)) {
+  for (let join: string | undefined = ""; join !== undefined; join = tokens.take(...JOINS)) {
     const [relation, source] = readRelation(context);
     const alias = readAlias(context) ?? source.alias;
     scope.sources.push({ ...source, alias });
     sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON")}`;
   }
   if (/^(?:FULL|NATURAL|USING)$/.test(tokens.key())) tokens.unexpected();
-  return sql;
+  const needsParentheses = earlierSources.length > 0 && scope.sources.length > 1;
+  scope.sources.unshift(...earlierSources);
+  return needsParentheses ? `(${sql})` : sql;
 }
 
 export function readCondition(context: SqlContext, keyword: string): string {
@@ -106,31 +134,44 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
   return tokens.list(read).flat();
 }
 
-/** An item of GROUP BY or ORDER BY, which may be the position or name of a result column. */
-function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue & { readonly position?: number } {
-  const { tokens } = context;
+/** Reads an item of GROUP BY or ORDER BY, which may be the position or name of a result column. */
+function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
+  const { tokens, scope, isPostgres } = context;
   const start = tokens.position;
-  const { kind, text } = tokens.peek();
+  const { kind } = tokens.peek();
   const name = kind === "word" || kind === "name" ? tokens.name() : tokens.next().text;
-  const index =
-    kind === "number" ? Number(text) - 1 : columns.findIndex((column) => isSameName(context, column.name, name));
-  if (columns[index] && /^(?:[,)]|[A-Z]*)$/.test(tokens.key())) return { ...columns[index], position: index + 1 };
+  const hasName = (column: { name: string }): boolean => isSameName(context, column.name, name);
+  // GROUP BY prefers the columns of tables, and ORDER BY those of the result.
+  const isTableColumn = scope.clause !== "order clause" && scope.sources.some((source) => source.columns.some(hasName));
+  const isAlone = precedenceOf(tokens.key()) === 0 && !/^[.(]$/.test(tokens.key());
+  const named = isAlone && !isTableColumn && columns.find(hasName);
+  if (named && kind !== "number") return named;
   tokens.position = start;
-  return expression(context);
+  const value = expression(context);
+  const constant =
+    tokens.dialect.product === "MariaDB" ? value.sql.replace(/^TRUE$/, "1").replace(/^FALSE$/, "0") : value.sql;
+  const isPosition = tokens.dialect.product === "MySQL" ? /^\d+$/.test(constant) : /^-?\d+$/.test(constant);
+  if (isPosition && !value.name) return columns[Number(constant) - 1] ?? fail("noColumn", constant, scope.clause);
+  if (isPostgres && /^(?:'[^']*'|-?\w+)$/.test(constant) && !value.name)
+    fail("other", "non-integer constant in ORDER BY or GROUP BY");
+  return value;
 }
+
+/** SQLite would take an integer constant for the position of a column. */
+const keySql = (value: SqlValue): string => (/^-?\d+$/.test(value.sql) ? "NULL" : withoutHiddenDigits(value));
 
 function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
   const { tokens, isPostgres } = context;
   if (!tokens.take("ORDER BY")) return "";
   context.scope.clause = "order clause";
   const keys = tokens.list(() => {
-    const { sql, type, position } = readKey(context, columns);
+    const value = readKey(context, columns);
     const direction = tokens.take("ASC", "DESC") ?? "ASC";
-    const nulls =
-      tokens.take("NULLS FIRST", "NULLS LAST") ?? (isPostgres ? `NULLS ${direction === "ASC" ? "LAST" : "FIRST"}` : "");
-    // an ENUM sorts by the position of its values
-    const key = type.values ? `instr(${quoteText(`,${type.values},`)}, ',' || ${sql} || ',')` : (position ?? sql);
-    return `${key}${collation(context, type, true)} ${direction} ${nulls}`;
+    // NULL is the largest value in PostgreSQL, and the smallest in MySQL.
+    const defaultNulls = isPostgres === (direction === "ASC") ? "NULLS LAST" : "NULLS FIRST";
+    const nulls = tokens.take("NULLS FIRST", "NULLS LAST") ?? defaultNulls;
+    const key = value.type.values ? enumPosition(value) : keySql(value) + collation(context, value.type, true);
+    return `${key} ${direction} ${nulls}`;
   });
   return ` ORDER BY ${keys}`;
 }
@@ -139,7 +180,8 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
  * Rejects columns that are neither grouped nor aggregated, which SQLite would take from an arbitrary row. MariaDB and
  * MySQL 5.6 allow them too, and are not checked.
  */
-function checkGrouping({ scope, tokens: { dialect } }: SqlContext, keys: readonly SqlValue[]): void {
+function checkGrouping({ scope, tokens: { dialect } }: SqlContext): void {
+  const { keys } = scope;
   if (dialect.product === "MariaDB" || !isAtLeast(dialect.version, "5.7") || !(scope.hasAggregate || keys.length > 0))
     return;
   const isGrouped = (sql: string): boolean => keys.some((key) => key.sql.includes(sql));
@@ -152,7 +194,7 @@ function checkGrouping({ scope, tokens: { dialect } }: SqlContext, keys: readonl
 }
 
 /** Parses a single SELECT, and leaves its scope in the context for ORDER BY. */
-function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly keys: readonly SqlValue[] } {
+function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const { tokens } = context;
   const scope = new SqlScope(outer);
   context.scope = scope;
@@ -164,7 +206,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly
   while (depth > 0 || !/^(?:FROM|UNION|EXCEPT|INTERSECT|\)|)$/.test(tokens.key()))
     depth += Number(tokens.key() === "(") - Number(tokens.next().text === ")");
   const fromStart = tokens.position;
-  const from = !tokens.take("FROM DUAL") && tokens.take("FROM") ? readFrom(context) : "";
+  const from = !tokens.take("FROM DUAL") && tokens.take("FROM") ? ` FROM ${tokens.list(() => readJoins(context))}` : "";
   const fromEnd = tokens.position;
   tokens.position = start;
   scope.used.length = 0;
@@ -173,32 +215,77 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery & { readonly
   const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
-  const keys = tokens.take("GROUP BY") ? tokens.list(() => readKey(context, columns)) : [];
+  if (tokens.take("GROUP BY")) scope.keys = tokens.list(() => readKey(context, columns));
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
-  const collated = ({ sql, type }: SqlValue): string => sql + collation(context, type);
-  const list = columns.map((column) => `${collated(column)} AS ${quoteName(column.name)}`);
-  const group = keys.length > 0 ? ` GROUP BY ${keys.map(collated)}` : "";
-  const having = readCondition(context, "HAVING");
-  return { sql: `SELECT ${quantifier} ${list}${from}${where}${group}${having}`, columns, keys };
+  const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));
+  const group = keys.length > 0 ? ` GROUP BY ${keys}` : "";
+  let having = readCondition(context, "HAVING");
+  // Without grouping, MySQL's HAVING filters rows.
+  if (!context.isPostgres && !group && !scope.hasAggregate) having = having.replace("HAVING", where ? "AND" : "WHERE");
+  const isOneGroup = !group && having.startsWith(" HAVING");
+  const list = columns.map((column, i) => {
+    // SQLite forms a single group only if the select list has an aggregate.
+    const value = isOneGroup ? { ...column, sql: `iif(count(*) >= 0, ${column.sql}, NULL)` } : column;
+    const sql = quantifier === "DISTINCT" ? withoutHiddenDigits(value) + collation(context, value.type) : value.sql;
+    return `${sql} AS column${i + 1}`;
+  });
+  const sql = `SELECT ${quantifier} ${list}${from}${where}${group}${having}`;
+  const usesTemporaryTable = group || quantifier === "DISTINCT";
+  return {
+    sql,
+    columns: usesTemporaryTable ? columns.map((column) => ({ ...column, type: padded(column.type) })) : columns,
+  };
+}
+
+/** Reads the other branches of a UNION, and converts each column to the common type of all branches. */
+function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQuery {
+  const { tokens } = context;
+  const branches = [{ operator: "", query: first }];
+  let columns = untypedValues(first);
+  while (tokens.key() === "UNION") {
+    checkGrouping(context);
+    const operator = tokens.expect("UNION ALL", "UNION");
+    const query = readSelect(context, outer);
+    if (query.columns.length !== columns.length) fail("unionWidth");
+    columns = columns.map(({ sql, name }, i) => ({
+      sql,
+      name,
+      type: commonType(context, [columns[i], query.columns[i]]),
+    }));
+    branches.push({ operator, query });
+  }
+  checkGrouping(context);
+  const isDistinct = branches.some(({ operator }) => operator === "UNION");
+  const selects = branches.map(({ operator, query }) => {
+    const list = untypedValues(query).map((value, i) => {
+      const { type } = columns[i];
+      const isMysqlText = !context.isPostgres && type.name === "text";
+      const sql = withoutHiddenDigits({
+        sql: isMysqlText ? asStoredText(context, value) : cast(context, value, type),
+        type,
+      });
+      return `${sql}${isDistinct ? collation(context, type) : ""} AS ${value.sql}`;
+    });
+    return `${operator} SELECT ${list} FROM (${query.sql})`;
+  });
+  context.scope = new SqlScope(outer);
+  context.scope.aliases = columns;
+  return { sql: `SELECT * FROM (${selects.join(" ")})`, columns };
 }
 
 export function translateQuery(context: SqlContext): SqlQuery {
   const { tokens, scope: outer } = context;
-  let select = readSelect(context, outer);
-  let { sql, columns } = select;
-  while (tokens.key() === "UNION") {
-    checkGrouping(context, select.keys);
-    const operator = tokens.expect("UNION ALL", "UNION");
-    select = readSelect(context, outer);
-    const others = select.columns;
-    columns = columns.map((column, i) => ({ ...column, type: unify(context, [column, others[i] ?? column]).type }));
-    sql += ` ${operator} ${select.sql}`;
-  }
+  const select = readSelect(context, outer);
+  let { sql, columns } = tokens.key() === "UNION" ? readUnion(context, select, outer) : select;
   sql += readOrder(context, columns);
-  checkGrouping(context, select.keys);
+  checkGrouping(context);
   const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
   const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;
+  const isDistinctConstant = sql.startsWith("SELECT DISTINCT") && context.scope.used.length === 0;
+  // MariaDB applies the offset before it removes the duplicates.
+  if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
+    fail("notSimulated", "an offset into DISTINCT constants");
   if (first >= 0 || offset > 0) sql += ` LIMIT ${second ?? first} OFFSET ${offset}`;
   if (sql.length > 4e6) fail("limit", "the size of a query");
   context.scope = outer;

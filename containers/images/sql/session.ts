@@ -14,7 +14,8 @@ import { translateQuery } from "./queries.js";
 import type { SqlServer } from "./server.js";
 import { type SqlPlan, tableKey } from "./tables.js";
 import { isAtLeast, SqlTokens } from "./tokens.js";
-import { formatValue, isNumeric, type SqlScalar } from "./types.js";
+import { isNumeric, type SqlScalar } from "./types.js";
+import { formatValue } from "./values.js";
 
 /** The default of innodb_lock_wait_timeout. */
 const LOCK_WAIT_SECONDS = 50;
@@ -269,23 +270,23 @@ export class SqlSession {
     };
     const plan = translate({ ...context, constant }, this.user);
     tokens.end();
-    const { tag, statements, columns, notice, records, table } = plan;
+    const { tag, statements, columns, notice, records, autoIncrement } = plan;
     const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !tag.startsWith("DROP");
-    const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys };
+    const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys, autoIncrement };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
     const isLogged = isWrite && context.constant("@@log_bin") === 1 && context.constant("@@sql_log_bin") !== 0;
     if (isWrite) store.begin();
     try {
-      const { results, changes, lastId } = isLogged
+      const { results, changes, firstId } = isLogged
         ? this.runLogged(plan, event, tokens.text, usedConstants)
         : connection.run(event);
+      if (firstId) this.variables.set("last_insert_id()", firstId);
       this.hasWritten ||= isWrite;
-      if (tag === "INSERT" && changes > 0 && table?.columns.some((column) => column.isAutoIncrement))
-        this.variables.set("last_insert_id()", lastId - changes + 1);
       const hidesNotices = /^(?:warning|error)$/.test(String(this.setting("client_min_messages")));
       return {
         notice: hidesNotices ? undefined : notice,
-        ...{ tag, records },
+        tag,
+        records: tag === "INSERT" ? (records ?? changes) : undefined,
         count: ROW_CHANGE.test(tag) ? changes : undefined,
         matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
         columns: columns?.map(({ name, type, isRequired }) => ({
@@ -295,7 +296,9 @@ export class SqlSession {
         })),
         rows:
           columns &&
-          results.at(-1)?.map((row) => row.map((value, i) => formatValue(value, columns[i].type, context.isPostgres))),
+          results
+            .at(-1)
+            ?.map((row) => row.map((value, i) => formatValue(value, columns[i].type, tokens.dialect.product))),
       };
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;

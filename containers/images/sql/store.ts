@@ -8,7 +8,7 @@ import { SqlConnection, type SqlEvent } from "./connection.js";
 import { fail } from "./errors.js";
 import { openSqlite, type SqliteFile } from "./sqlite.js";
 import type { SqlTableName } from "./tables.js";
-import { quoteText } from "./tokens.js";
+import { quoteText, type SqlProduct } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
 export const SEED_FILE = "mockube.json";
@@ -75,7 +75,8 @@ export class SqlStore {
     if (this.file) return;
     const file = await openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`);
     if (this.file || this.isClosed) return file.detach();
-    const connect = () => new SqlConnection(file, this.seed.release.startsWith("PostgreSQL"), this.nextSequenceValue);
+    const product = this.seed.release.split(" ")[0] as SqlProduct;
+    const connect = () => new SqlConnection(file, product, this.nextSequenceValue);
     try {
       this.writer = connect();
       if (this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0) this.createFromSeed();

@@ -1,18 +1,20 @@
-/** The definitions of tables, as the catalog keeps them. In SQLite, a table's name includes its database. */
+/** The catalog's description of tables, and how statements name and find them. */
+import type { AutoIncrementTarget } from "./auto-increment.js";
 import { fail, failAt } from "./errors.js";
-import { asText, cast, familyOf, isSameName, type SqlContext, type SqlSource, type SqlValue } from "./expressions.js";
+import { isSameName, type SqlContext, type SqlSource } from "./expressions.js";
 import type { SqlQuery } from "./queries.js";
-import { quoteName, quoteText } from "./tokens.js";
-import { type SqlType, typeText } from "./types.js";
+import { quoteName } from "./tokens.js";
+import type { SqlType } from "./types.js";
 
 export interface SqlColumn {
   readonly name: string;
   readonly type: SqlType;
+  /** Whether the column is NOT NULL. */
   isRequired?: boolean;
   isAutoIncrement?: boolean;
-  /** The translated default, and its text as the server shows it. */
+  /** The DEFAULT expression: `sql` is what SQLite evaluates, and `text` is what DESCRIBE shows. */
   default?: { readonly sql: string; readonly text: string };
-  /** The translation of ON UPDATE. */
+  /** The SQLite expression for MySQL's ON UPDATE clause. */
   onUpdate?: string;
 }
 
@@ -25,6 +27,7 @@ export interface SqlIndex {
 export interface SqlTableName {
   readonly database: string;
   readonly name: string;
+  /** The offset of the name in the statement, for error messages. */
   readonly at?: number;
 }
 
@@ -36,59 +39,64 @@ export interface SqlTable extends SqlTableName {
   readonly parents: string[];
 }
 
-/** A translated statement. */
+/** A client's statement, translated into SQLite statements, with what is needed to build the reply. */
 export interface SqlPlan {
   /** PostgreSQL's command tag, without the number of rows. */
   readonly tag: string;
   readonly statements: readonly string[];
+  /** The columns of the result, if the statement returns rows. */
   readonly columns?: SqlQuery["columns"];
   /** The table that the statement writes to. */
   readonly table?: SqlTable;
-  /** The rows that an INSERT lists. */
+  /** The number of rows after VALUES in an INSERT. */
   readonly records?: number;
+  readonly autoIncrement?: AutoIncrementTarget;
   readonly notice?: string;
 }
 
+export const SYSTEM_DATABASE = /^(?:information_schema|performance_schema|sys|mysql)$/i;
+const BUILT_IN_SCHEMAS = ["public", "pg_catalog"];
+
+/** The key of a table's entry in the catalog. */
 export const tableKey = ({ database, name }: SqlTableName): string => `table:${database}.${name}`;
+
+/** All databases of a server share one SQLite file, so a table's name there includes its database. */
 export const sqliteName = ({ database, name }: SqlTableName): string => quoteName(`${database}.${name}`);
 
+/** Describes a table as an item of FROM, so that expressions can refer to its columns. */
 export const sourceOf = ({ name, columns, indexes }: SqlTable): SqlSource => ({
   alias: name,
   columns,
   primaryKey: indexes.find(({ kind }) => kind === "PRIMARY KEY")?.columns,
 });
 
-export function readTableName({ tokens, database, isPostgres }: SqlContext): SqlTableName {
+/** Reads `table` or `qualifier.table`. The qualifier is a database in MySQL, and a schema in PostgreSQL. */
+export function readTableName({ tokens, database: currentDatabase, isPostgres }: SqlContext): SqlTableName {
   const { at } = tokens.peek();
-  const first = tokens.name();
-  const [prefix, name] = tokens.take(".") ? [first, tokens.name()] : [undefined, first];
-  if (tokens.key() === "(" && tokens.key(-2) === "FROM") fail("notSimulated", `the function ${name}()`);
-  if (!isPostgres) return { database: prefix ?? database ?? fail("noneSelected"), name, at };
-  if (prefix && prefix !== "public" && prefix !== "pg_catalog") fail("notSimulated", `the schema ${prefix}`);
-  return { database: database as string, name, at };
+  const followsFrom = tokens.key(-1) === "FROM";
+  const qualifier = tokens.key(1) === "." ? tokens.name() : undefined;
+  tokens.take(".");
+  const name = tokens.name();
+  if (followsFrom && tokens.key() === "(") fail("notSimulated", `the function ${name}()`);
+  if (isPostgres && qualifier && !BUILT_IN_SCHEMAS.includes(qualifier)) fail("notSimulated", `the schema ${qualifier}`);
+  const database = qualifier && !isPostgres ? qualifier : currentDatabase;
+  if (database === undefined) fail("noneSelected");
+  return { database, name, at };
 }
 
-export const SYSTEM_DATABASE = /^(?:information_schema|performance_schema|sys|mysql)$/i;
-
-export function findTable(context: SqlContext, name: SqlTableName, privilege: string): SqlTable {
-  const table = context.catalog.get<SqlTable>(tableKey(name));
-  if (table || !context.isPostgres) context.authorize(privilege, name.database, name.name);
-  if (!table && (context.isPostgres ? name.name.startsWith("pg_") : SYSTEM_DATABASE.test(name.database)))
-    fail("notSimulated", `the system table ${name.name}`);
-  return table ?? failAt(name.at, "noTable", name.database, name.name);
+/** Looks up a table. Throws if it does not exist, or if the user lacks the privilege. */
+export function findTable(context: SqlContext, tableName: SqlTableName, privilege: string): SqlTable {
+  const { database, name, at } = tableName;
+  const table = context.catalog.get<SqlTable>(tableKey(tableName));
+  // MySQL checks the privilege first, so that users without it cannot tell whether the table exists.
+  if (table || !context.isPostgres) context.authorize(privilege, database, name);
+  if (table) return table;
+  const isSystemTable = context.isPostgres ? name.startsWith("pg_") : SYSTEM_DATABASE.test(database);
+  if (isSystemTable) fail("notSimulated", `the system table ${name}`);
+  return failAt(at, "noTable", database, name);
 }
 
-export const findColumn = (context: SqlContext, { columns }: SqlTable, name: string): SqlColumn =>
-  columns.find((column) => isSameName(context, column.name, name)) ?? fail("noColumn", name, "field list");
-
-/** Prepares a value for a column. PostgreSQL converts only within a family of types, and to text. */
-export function assignable(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
-  if (type.kind === "text") return asText(value);
-  if (context.isPostgres && value.type.kind !== "unknown" && familyOf(value.type) !== familyOf(type))
-    fail("other", `column "${name}" is of type ${type.name} but expression is of type ${value.type.name}`);
-  return context.isPostgres ? cast(context, value, type) : value.sql;
+export function findColumn(context: SqlContext, table: SqlTable, name: string): SqlColumn {
+  const column = table.columns.find((candidate) => isSameName(context, candidate.name, name));
+  return column ?? fail("noColumn", name, "field list");
 }
-
-/** Checks and converts a value when it is written. */
-export const stored = (sql: string, { name, type }: SqlColumn): string =>
-  `store(${sql}, ${typeText(type)}, ${quoteText(name)})`;

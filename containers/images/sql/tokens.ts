@@ -1,8 +1,10 @@
 /** Splits SQL into tokens, and reads them. */
 import { failAt } from "./errors.js";
 
+export type SqlProduct = "MySQL" | "MariaDB" | "PostgreSQL";
+
 export interface SqlDialect {
-  readonly product: "MySQL" | "MariaDB" | "PostgreSQL";
+  readonly product: SqlProduct;
   readonly isPostgres: boolean;
   /** The release, such as `8.4.7`. */
   readonly version: string;
@@ -53,7 +55,9 @@ export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken
 export const isAtLeast = (version: string, min: string): boolean =>
   version.localeCompare(min, "en", { numeric: true }) >= 0;
 
-const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", b: "\b", "%": "\\%", _: "\\_" };
+const COMMON_ESCAPES = { n: "\n", t: "\t", r: "\r", b: "\b" };
+const MYSQL_ESCAPES: Readonly<Record<string, string>> = { ...COMMON_ESCAPES, "%": "\\%", _: "\\_" };
+const POSTGRES_ESCAPES: Readonly<Record<string, string>> = { ...COMMON_ESCAPES, f: "\f" };
 /** The first words of valid statements. A statement that starts otherwise is certainly wrong. */
 const COMMANDS =
   /^(?:\(|(?:ALTER|CREATE|DROP) (?!DATABASES|TABLES|TABEL)|ABORT|ANALYZE|BEGIN|CALL|CHANGE|CHECK\w*|CL[OU]\w+|COMM\w+|COPY|DEALLOCATE|DECLARE|DELETE|DESC\w*|DISCARD|DO|END|EXECUTE|EXPLAIN|FETCH|FLUSH|GRANT|HELP|IMPORT|(?:UN)?INSTALL|INSERT|KILL|LISTEN|LOAD|(?:UN)?LOCK|MERGE|NOTIFY|OPTIMIZE|PREPARE|PURGE|RE\w+|ROLLBACK|SAVEPOINT|SELECT|SET|SHOW|SHUTDOWN|START|STOP|TABLE|TRUNCATE|UPDATE|USE|VACUUM|VALUES|WITH|XA)\b/;
@@ -116,8 +120,9 @@ export class SqlTokens {
     const mark = text.slice(-1);
     const inner = text.slice(text.indexOf(mark) + 1, -1);
     if (kind === "name" || (this.dialect.isPostgres && !/^e/i.test(text))) return inner.replaceAll(mark + mark, mark);
+    const escapes = this.dialect.isPostgres ? POSTGRES_ESCAPES : MYSQL_ESCAPES;
     return inner.replace(mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g, (all, char = mark) =>
-      /[\dZxu]/.test(char) ? failAt(undefined, "notSimulated", `the escape sequence ${all}`) : (ESCAPES[char] ?? char),
+      /[\dZxu]/.test(char) ? failAt(undefined, "notSimulated", `the escape sequence ${all}`) : (escapes[char] ?? char),
     );
   }
 

@@ -62,7 +62,7 @@ describe("everyday statements", () => {
     ["postgres:16", "SELECT 1 NOT IN (2), 'a' NOT LIKE 'A', 1 NOT BETWEEN 0 AND 2, 5.5 % 2", "t|t|f|1.5"],
     ["postgres:16", "SELECT substr('hello', 0, 3), 'a' || true", "he|atrue"],
     ["postgres:16", "SELECT 2147483647 + 1", "integer out of range"],
-    ["postgres:16", "SELECT 10 / 3.0", "3.33333333333333"],
+    ["postgres:16", "SELECT 10 / 3.0", "3.3333333333333333"],
   ])("%s gives the expected result for %s", async (image, sql, output) => {
     expect(await (await databases().server(image)).sql(sql)).toContain(output);
   });
@@ -151,7 +151,7 @@ describe.each(BOTH)("limits of %s", (image) => {
 
   it("refuse more data than a server may hold, and keep the rest", async () => {
     const { sql } = await databases().server(image);
-    await sql(`${TABLE[image]} (a TEXT)`);
+    await sql(`${TABLE[image]} (a ${image.startsWith("mysql") ? "LONGTEXT" : "TEXT"})`);
     const results = [];
     for (let i = 0; i < 10; i++) results.push(await sql(`INSERT INTO ${NAME[image]} VALUES (repeat('x', 7000000))`));
     expect(results.at(-1)).toContain("64 MiB");

@@ -1,0 +1,64 @@
+/** MySQL's AUTO_INCREMENT. The counters are in the table `sqlite_sequence`. */
+import type { SqlConnection } from "./connection.js";
+import { quoteName } from "./tokens.js";
+import type { SqlScalar } from "./types.js";
+
+export interface AutoIncrementTarget {
+  /** The table's name in SQLite. */
+  readonly table: string;
+  /** The number of rows after VALUES. For INSERT … SELECT, each batch of IDs is twice as large as the one before. */
+  readonly rowCount?: number;
+}
+
+/**
+ * Generates the AUTO_INCREMENT values of one statement. InnoDB reserves them in batches, and unused ones leave a gap.
+ * Source: handler::update_auto_increment and ha_innobase::get_auto_increment.
+ */
+export class IdAllocator {
+  /** The highest ID that is used or reserved. */
+  private counter: bigint;
+  private firstGenerated: bigint | undefined;
+  private previous = 0n;
+  private batchEnd = 0n;
+  private batches = 0;
+  private expectedRows = 0;
+
+  constructor(
+    private readonly connection: SqlConnection,
+    private readonly target: AutoIncrementTarget,
+  ) {
+    // SQLite's counter misses IDs that an UPDATE has set.
+    const highestId = `SELECT ifnull(max(_rowid_), 0) FROM ${quoteName(target.table)}`;
+    const sql = `SELECT max(ifnull(max(seq), 0), (${highestId})) FROM sqlite_sequence WHERE name = ?`;
+    this.counter = BigInt(connection.query(sql, target.table)[0][0] ?? 0);
+  }
+
+  /** Saves the counter. Returns the first generated ID whose row was not skipped by INSERT IGNORE. */
+  finish(): SqlScalar {
+    const { connection, target, firstGenerated = "NULL" } = this;
+    connection.query(`UPDATE sqlite_sequence SET seq = ${this.counter} WHERE name = ?`, target.table);
+    return connection.query(
+      `SELECT min(_rowid_) FROM ${quoteName(target.table)} WHERE _rowid_ >= ${firstGenerated}`,
+    )[0][0];
+  }
+
+  /** Returns the ID of the next row, which may have an explicit one. */
+  next(explicit: bigint | undefined): bigint {
+    const id = explicit ?? this.generate();
+    if (id > this.previous) this.previous = id;
+    if (id > this.counter) this.counter = id;
+    if (this.expectedRows > 0) this.expectedRows--;
+    return id;
+  }
+
+  private generate(): bigint {
+    if (this.previous < this.batchEnd) return this.previous + 1n;
+    const id = this.counter + 1n;
+    this.expectedRows ||= this.batches === 0 ? (this.target.rowCount ?? 1) : Math.min(2 ** this.batches, 65_535);
+    this.batches++;
+    this.counter += BigInt(this.expectedRows);
+    this.batchEnd = this.counter;
+    this.firstGenerated ??= id;
+    return id;
+  }
+}

@@ -1,0 +1,273 @@
+/** Translates conversions between types, and decides in which type values are combined or compared. */
+import { fail, SqlError } from "./errors.js";
+import { constantValue, type SqlContext, type SqlValue } from "./expressions.js";
+import { leadingNumber } from "./runtime.js";
+import type { SqlColumn } from "./tables.js";
+import { isAtLeast, quoteText } from "./tokens.js";
+import {
+  BIGINT,
+  BOOLEAN,
+  DECIMAL,
+  FLOAT,
+  familyOf,
+  isNumeric,
+  isTemporal,
+  isTextual,
+  isUnsigned,
+  type SqlType,
+  TEXT,
+  TIMESTAMP,
+  typeText,
+  UNKNOWN,
+  UUID,
+} from "./types.js";
+import { convert, convertOrRefuse } from "./values.js";
+
+/** Types earlier in this list are converted to later ones. */
+const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "float", "time", "date", "timestamp"];
+/** PostgreSQL's CHAR without a length. Unlike those of a CHAR(n) column, its values include their padding. */
+const PADDED: SqlType = { kind: "text", name: "bpchar" };
+
+export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
+export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
+const isPadded = ({ name }: SqlType): boolean => name === "character" || name === PADDED.name;
+const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
+export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefined });
+export const converted = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
+
+/** The type of a text that is built from these values. */
+export const textTypeOf = (values: readonly SqlValue[]): SqlType =>
+  values.some(({ type }) => isBinary(type)) ? { ...TEXT, isBinary: true } : TEXT;
+
+/** The text that a client would receive. */
+export const asText = ({ sql, type }: SqlValue): string =>
+  isTextual(type) && type.name !== "character" ? sql : `format_as(${sql}, ${typeText(type)})`;
+
+/** The text that MySQL writes to a column. Unlike a client, the column gets all digits of a calculated number. */
+export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue): string {
+  const dropsScale = type.name === FLOAT.name || tokens.dialect.product === "MySQL";
+  if (type.kind === "float" && dropsScale) return asText({ sql, type: { ...type, scale: undefined } });
+  return type.kind === "decimal" ? sql : asText({ sql, type });
+}
+
+/** Rounds away the digits that MySQL does not show. */
+export const withoutHiddenDigits = ({ sql, type }: SqlValue): string =>
+  type.hasHiddenDigits ? `round_${type.kind}(${sql}, ${type.scale})` : sql;
+
+export const enumPosition = ({ sql, type: { values = [] } }: SqlValue): string =>
+  `(CASE ${sql} ${values.map((member, i) => `WHEN ${quoteText(member)} THEN ${i + 1}`).join(" ")} END)`;
+
+/** Converts a literal immediately, so that an error can report its position. */
+function castLiteral({ tokens }: SqlContext, { text, at }: NonNullable<SqlValue["literal"]>, type: SqlType): string {
+  try {
+    const value = convert(text, type, tokens.dialect.product);
+    return type.kind === "float" ? converted(quoteText(text), type) : constantValue(value).sql;
+  } catch (error) {
+    throw error instanceof SqlError ? Object.assign(error, { at }) : error;
+  }
+}
+
+function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, type: SqlType): string {
+  if (type.kind === "float") return from.kind === "float" && type.bits !== 32 ? sql : converted(sql, type);
+  if (from.kind === type.kind) return sql;
+  if (type.kind === "boolean") return `(CAST(${sql} AS REAL) <> 0)`;
+  if (isWhole(from)) return type.kind === "integer" ? sql : `CAST(${sql} AS TEXT)`;
+  if (type.kind === "integer")
+    return `${isPostgres ? "convert" : "convert_or_refuse"}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
+  return converted(isPostgres ? `round_significant(${sql}, ${from.bits === 32 ? 6 : 15})` : sql, DECIMAL);
+}
+
+/** MySQL can use any value as a number. */
+function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType): SqlValue {
+  const { sql, type } = value;
+  if (type.values) return { sql: enumPosition(value), type: BIGINT };
+  if (isTemporal(type))
+    return { sql: converted(`replace(replace(replace(${sql}, '-', ''), ':', ''), ' ', '')`, DECIMAL), type: DECIMAL };
+  if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
+  if (type.isUncertain) fail("notSimulated", "using a CASE of mixed types from a subquery as a number");
+  if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
+  // MySQL may evaluate a constant even if no row needs it.
+  if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
+  const number = `leading_number(${sql}, '${kind}', ${Number(context.scope.isStrict)})`;
+  return { sql: converted(number, DECIMAL), type: DECIMAL };
+}
+
+/** In MariaDB, JSON is just text. */
+export const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
+  name === "json" && tokens.dialect.product === "MySQL";
+
+/** Returns SQL that converts a value to a type, without applying the type's length or scale. */
+export function cast(context: SqlContext, value: SqlValue, target: SqlType): string {
+  const { isPostgres } = context;
+  const { literal, sql, type: from } = value;
+  const type = { ...target, size: isTemporal(target) ? 6 : undefined, scale: undefined };
+  if (isNull(value) || type.kind === "unknown") return sql;
+  if (familyOf(type) === "text") {
+    if (isPostgres && from.kind === "boolean") return `(CASE ${sql} WHEN 1 THEN 'true' WHEN 0 THEN 'false' END)`;
+    if (type.name === PADDED.name) return asText(value);
+    if (from.name === "character") return sql;
+    return isPadded(from) || isPadded(type) ? `rtrim(${asText(value)})` : asText(value);
+  }
+  if (isPostgres && literal) return castLiteral(context, literal, type);
+  if (isNumeric(type) || type.kind === "boolean") {
+    if (value.mapBranches) return value.mapBranches((branch) => cast(context, branch, type));
+    if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
+    return isPostgres ? converted(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
+  }
+  if (from.kind === type.kind && familyOf(from) === familyOf(type)) return sql;
+  if (from.name === "uuid") fail("notSimulated", `using a UUID as a ${type.kind}`);
+  if (literal) return constantValue(convertOrRefuse(literal.text, type, context.tokens.dialect.product)).sql;
+  return `${isPostgres ? "convert" : "convert_or_refuse"}(${sql}, ${typeText(type)})`;
+}
+
+function canCastInPostgres(from: SqlType, to: SqlType): boolean {
+  const families = [familyOf(from), familyOf(to)];
+  if (from.kind === "unknown" || families.includes("text") || families[0] === families[1]) return true;
+  if (families.includes("boolean") && [from.name, to.name].includes("integer")) return true;
+  if (from.name === "jsonb") return isNumeric(to) || to.kind === "boolean" || to.name === "json";
+  return (from.name === "json" && to.name === "jsonb") || (from.kind === "timestamp" && to.kind === "time");
+}
+
+/** Translates CAST, which also applies the type's length or scale. */
+export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType): string {
+  const { isPostgres } = context;
+  if (isPostgres && !canCastInPostgres(value.type, type))
+    fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
+  let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
+  const cutsText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
+  if (cutsText) sql = `substr(${sql}, 1, ${type.size})`;
+  if (isPostgres) return converted(sql, type);
+  // Unlike a CHAR column, a cast to CHAR keeps trailing spaces.
+  return `convert_or_refuse(${sql}, ${typeText(type.name === "char" ? { ...type, name: "varchar" } : type)})`;
+}
+
+/** Prepares a value for a column. PostgreSQL converts only within a family of types, and to text. */
+export function assignable(context: SqlContext, value: SqlValue, { name, type }: SqlColumn): string {
+  const { sql, type: from } = value;
+  if (context.isPostgres) {
+    // Conversions from text, and between booleans, numbers and JSON, need an explicit cast.
+    const isSameCategory =
+      (isTemporal(from) && isTemporal(type)) || (isNumeric(from) && isNumeric(type)) || from.kind === type.kind;
+    const isImplicit = isSameCategory && familyOf(from) !== "text" && canCastInPostgres(from, type);
+    if (!isImplicit && from.kind !== "unknown" && familyOf(type) !== "text")
+      fail("other", `column "${name}" is of type ${type.name} but expression is of type ${from.name}`);
+    return cast(context, value, type);
+  }
+  if (isNumeric(type) && isNumeric(from) && value.mapBranches)
+    return assignable(context, { sql: cast(context, value, from), type: from }, { name, type });
+  if (isNumeric(type) && (isTemporal(from) || from.values || isMysqlJson(context, from)))
+    return cast(context, value, DECIMAL);
+  if (type.kind === "integer" && from.kind === "float") return `round_float(${sql}, 0)`;
+  if ([from.name, type.name].includes("uuid") && ![from, type].every(isTextual))
+    fail("other", `Cannot cast '${from.name}' as '${type.name}' in assignment`);
+  if (type.kind !== "text" || isTextual(from)) return sql;
+  if (isMysqlJson(context, type)) return `(${sql} || ' is not JSON text')`;
+  // A number selects an ENUM value by its position. The plus sign keeps it from matching a value by name.
+  if (type.values) return `('+' || CAST(${sql} AS INT))`;
+  // MySQL drops digits of a float until it fits.
+  if (from.kind === "float") return `convert_or_refuse(${asStoredText(context, value)}, ${typeText(type)})`;
+  return asStoredText(context, value);
+}
+
+/** Returns SQL that checks and converts a value while it is written to a column. */
+export const stored = (sql: string, { name, type }: SqlColumn): string =>
+  `store(${sql}, ${typeText(type)}, ${quoteText(name)})`;
+
+export function asCondition(context: SqlContext, value: SqlValue): string {
+  if (context.isPostgres && value.type.kind !== "boolean" && value.type.kind !== "unknown")
+    fail("other", `argument of a condition must be type boolean, not type ${value.type.name}`);
+  return cast(context, value, BOOLEAN);
+}
+
+function widestType(types: readonly SqlType[]): SqlType {
+  const rank = ({ kind }: SqlType): number => COERCION_ORDER.indexOf(kind);
+  const width = ({ name, bits = 64 }: SqlType): number => bits + Number(name === TIMESTAMP.name);
+  return types.toSorted((a, b) => rank(b) - rank(a) || width(b) - width(a))[0];
+}
+
+/** The digits that MySQL shows after the point, or NaN if their number varies. */
+export const scaleOf = (type: SqlType): number => (isWhole(type) ? 0 : (type.scale ?? Number.NaN));
+
+export function withScale(
+  { isPostgres, tokens }: SqlContext,
+  type: SqlType,
+  scale: number,
+  hasHiddenDigits = false,
+): SqlType {
+  if (isPostgres || Number.isNaN(scale)) return type;
+  const maxScale = tokens.dialect.product === "MariaDB" ? 38 : 30;
+  return { ...type, scale: Math.min(scale, maxScale), hasHiddenDigits: hasHiddenDigits || scale > maxScale };
+}
+
+function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlType {
+  const types = values.map(({ type }) => type);
+  const widest = widestType(types);
+  if (types.some(({ name }) => name === "uuid"))
+    return types.every(isTextual) ? UUID : fail("other", "Illegal parameter data types for an operation on uuid");
+  if (types.every(({ name }) => name === "json")) return widest;
+  if (types.every(isTemporal))
+    return { ...widest, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
+  if (types.some((type) => isTextual(type) || isTemporal(type))) return textTypeOf(values);
+  if (isWhole(widest)) return types.every(isUnsigned) ? widest : { ...BIGINT, bits: widest.bits };
+  const scale = Math.max(...types.map(scaleOf));
+  if (widest.kind === "decimal")
+    return withScale(
+      context,
+      DECIMAL,
+      scale,
+      types.some((type) => type.hasHiddenDigits),
+    );
+  const fitsSingle = ({ kind, bits }: SqlType): boolean =>
+    kind === "float" ? bits === 32 : kind === "integer" && bits !== 32;
+  return withScale(context, types.every(fitsSingle) ? { ...FLOAT, bits: 32 } : FLOAT, scale);
+}
+
+/** The type of a result that has several alternatives, as in CASE or UNION. */
+export function commonType(context: SqlContext, values: readonly SqlValue[], operator?: string): SqlType {
+  const typed = values.filter((value) => (context.isPostgres ? value.type.kind !== "unknown" : !isNull(value)));
+  if (typed.length === 0) return context.isPostgres ? TEXT : { ...UNKNOWN, name: "null" };
+  if (!context.isPostgres) return commonMysqlType(context, typed);
+  const types = typed.map(({ type }) => type);
+  const other = types.find((type) => familyOf(type) !== familyOf(types[0]));
+  if (other && operator) fail("other", `operator does not exist: ${types[0].name} ${operator} ${other.name}`);
+  if (other) fail("other", `types ${types[0].name} and ${other.name} cannot be matched`);
+  const widest = widestType(types);
+  if (operator && widest.kind === "float" && types.some(({ name }) => name !== "real")) return FLOAT;
+  if (operator && types.some(isPadded))
+    return types.some(({ name }) => name === "text") ? TEXT : { ...TEXT, name: "character" };
+  return isPadded(widest) ? PADDED : { ...widest, size: undefined, scale: undefined };
+}
+
+/** Source: "Type Conversion in Expression Evaluation" in MySQL's manual. */
+export function comparisonType(context: SqlContext, values: readonly SqlValue[], operator: string): SqlType {
+  if (context.isPostgres) return commonType(context, values, operator);
+  const typed = values.filter((value) => !isNull(value));
+  const types = typed.map(({ type }) => type);
+  if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
+    fail("notSimulated", "comparing JSON with another type");
+  if (types.some(isTemporal)) {
+    const isDay = ({ type, literal }: SqlValue): boolean =>
+      type.kind === "date" || /^[\d-]+$/.test(literal?.text ?? "");
+    if (types.some(({ kind }) => kind === "time") || typed.every(isDay)) return widestType(types);
+    return { kind: "timestamp", name: "datetime" };
+  }
+  if (types.every(isTextual) || types.some(({ name }) => name === "uuid")) return commonType(context, values);
+  if (typed.every(({ type, literal }) => isWhole(type) || /^\d{1,18}$/.test(literal?.text ?? ""))) return BIGINT;
+  const readsTextAsFloat = context.tokens.dialect.product === "MySQL" && types.some(isTextual);
+  return readsTextAsFloat || types.some(({ kind }) => kind === "float") ? FLOAT : DECIMAL;
+}
+
+/** The collation that tests values for equality, or that sorts them. */
+export function collation(context: SqlContext, type: SqlType, isOrder = false): string {
+  const { product, version, isPostgres } = context.tokens.dialect;
+  if (isPostgres && type.name === "json") fail("other", "could not identify an equality operator for type json");
+  if (isOrder && (type.name === "jsonb" || isMysqlJson(context, type)))
+    fail("notSimulated", "the order of JSON values");
+  if (isOrder && type.name === "uuid" && product === "MariaDB") return " COLLATE mariadb_uuid";
+  if (type.isExact) return " COLLATE decimal";
+  if (!["text", "unknown"].includes(familyOf(type)) || (type.isBinary && !isPostgres)) return " COLLATE BINARY";
+  if (isPostgres && isOrder) return " COLLATE en_us";
+  if (isPostgres) return type.name === PADDED.name ? " COLLATE RTRIM" : " COLLATE BINARY";
+  if (!isOrder) return " COLLATE NOCASE";
+  return isAtLeast(version, product === "MySQL" ? "8" : "11.5") ? " COLLATE unicode_ci" : " COLLATE general_ci";
+}

@@ -1,0 +1,43 @@
+/** Dates and times, which SQLite holds as text that sorts chronologically. */
+import { roundDecimal } from "./decimal.js";
+import { fail } from "./errors.js";
+import type { SqlProduct } from "./tokens.js";
+import type { SqlType } from "./types.js";
+
+const MOMENT =
+  /^(\d{4})[-/.](\d\d?)[-/.](\d\d?)(?:[ T](\d\d?):(\d\d)(?::(\d\d)(\.\d+)?)?)? ?(Z|UTC|[+-](?:0\d|1[0-4])(?::?[0-5]\d)?)?$/;
+/** Text in another format, which a real server may understand. */
+const POSSIBLE_MOMENT = /\d|^(?:now|today|tomorrow|yesterday|epoch|allballs|[+-]?infinity)$/i;
+const twoDigits = (text: string): string => text.padStart(2, "0");
+
+/** Normalizes a date or time. Returns undefined if it is invalid. */
+export function parseMoment(text: string, type: SqlType, product: SqlProduct): string | undefined {
+  const isPostgres = product === "PostgreSQL";
+  const refuse = (): never => fail("notSimulated", `the ${type.kind} value '${text}'`);
+  const parts = MOMENT.exec(type.kind === "time" ? text.replace(/^(?=\d+:)/, "2000-01-01 ") : text);
+  if (!parts) return POSSIBLE_MOMENT.test(text) ? refuse() : undefined;
+  const [, year, month, day, hour = "0", minute = "00", second = "00", fraction = "0", zone] = parts;
+  const hasZeroPart = [year, month, day].some((part) => Number(part) === 0);
+  const overflows = (Number(hour) >= 24 || second === "60") && (isPostgres || type.kind === "time");
+  const lacksTime = type.kind === "time" && !/(?:^| )\d+:/.test(text);
+  if (hasZeroPart || overflows || lacksTime) refuse();
+  const local = `${year}-${twoDigits(month)}-${twoDigits(day)}T${twoDigits(hour)}:${minute}:${second}`;
+  if (!new Date(`${local}Z`).toJSON()?.startsWith(local)) return undefined;
+
+  // In MySQL, only the result of now() has a type with a time zone.
+  const hasZone = type.name.endsWith("with time zone");
+  const isMysqlValue = product === "MySQL" && !hasZone;
+  if (zone && !isPostgres && !hasZone && !(isMysqlValue && zone.includes(":"))) return undefined;
+  const offset = /\d/.test(zone) && (hasZone || isMysqlValue) ? zone.padEnd(5, "0") : "Z";
+  const digits = isPostgres ? Math.min(type.size ?? 6, 6) : (type.size ?? 0);
+  const seconds = isPostgres || isMysqlValue ? roundDecimal(fraction, digits) : `0${fraction.slice(0, digits + 1)}`;
+  const carry = Math.floor(Number(seconds));
+  const [date, time] = new Date(Date.parse(local + offset) + 1000 * carry).toISOString().split(/[T.]/);
+  if (date.startsWith("+") || (type.kind === "time" && carry > 0 && time === "00:00:00")) refuse();
+  const exactTime = time + seconds.slice(1).replace(/\.?0*$/, "");
+  if (type.kind !== "timestamp") return type.kind === "date" ? date : exactTime;
+  const moment = `${date} ${exactTime}`;
+  // MySQL's TIMESTAMP counts seconds in 31 bits.
+  const isOutOfRange = type.name === "timestamp" && (moment < "1970-01-01 00:00:01" || moment >= "2038-01-19 03:14:08");
+  return isOutOfRange ? undefined : moment;
+}

@@ -1,0 +1,79 @@
+/** Exact decimal arithmetic. SQLite has no decimal type, so it holds these numbers as text, such as `-1.50`. */
+import { fail } from "./errors.js";
+
+/** The number `digits / 10 ** scale`. */
+export interface SqlDecimal {
+  readonly digits: bigint;
+  readonly scale: number;
+}
+
+const MAX_DIGITS = 1000;
+const powerOfTen = (exponent: number): bigint => 10n ** BigInt(exponent);
+const magnitude = (value: bigint): bigint => (value < 0n ? -value : value);
+
+export function parseDecimal(value: string | number | bigint): SqlDecimal {
+  const [mantissa, exponent = 0] = String(value).split(/e/i);
+  const [whole, fraction = ""] = mantissa.split(".");
+  const scale = fraction.length - Number(exponent);
+  if (whole.length + Math.abs(scale) > MAX_DIGITS) fail("limit", `decimal numbers to ${MAX_DIGITS} digits`);
+  return rescale({ digits: BigInt(whole + fraction), scale }, Math.max(scale, 0));
+}
+
+export function formatDecimal({ digits, scale }: SqlDecimal): string {
+  const sign = digits < 0n ? "-" : "";
+  const text = String(magnitude(digits)).padStart(scale + 1, "0");
+  return scale === 0 ? sign + text : `${sign}${text.slice(0, -scale)}.${text.slice(-scale)}`;
+}
+
+/** Pads with zeros, or rounds half away from zero. */
+export function rescale({ digits, scale: oldScale }: SqlDecimal, scale: number): SqlDecimal {
+  if (scale >= oldScale) return { digits: digits * powerOfTen(scale - oldScale), scale };
+  const unit = powerOfTen(oldScale - scale);
+  const half = (digits < 0n ? -unit : unit) / 2n;
+  return { digits: (digits + half) / unit, scale };
+}
+
+export const roundDecimal = (value: string | number | bigint, scale: number): string =>
+  formatDecimal(rescale(parseDecimal(value), scale));
+
+/** Rounds down to an integer if `direction` is -1, and up if it is 1. */
+export function roundToward({ digits, scale }: SqlDecimal, direction: bigint): bigint {
+  const [whole, fraction] = [digits / powerOfTen(scale), digits % powerOfTen(scale)];
+  return fraction * direction > 0n ? whole + direction : whole;
+}
+
+/** The position and the value of the first digit in base 10,000, in which PostgreSQL stores numbers. */
+function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: number } {
+  const text = String(magnitude(digits));
+  const exponent = digits === 0n ? 0 : text.length - scale - 1;
+  const weight = Math.floor(exponent / 4);
+  return { weight, value: Number(text.padEnd(4, "0").slice(0, exponent - 4 * weight + 1)) };
+}
+
+function divide(a: SqlDecimal, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
+  const truncatedTo = (scale: number) => ({ digits: rescale(a, scale + b.scale).digits / b.digits, scale });
+  if (isPostgres) {
+    // The quotient gets at least 16 significant digits. Source: select_div_scale in numeric.c.
+    const [dividend, divisor] = [leadingDigit(a), leadingDigit(b)];
+    const weight = dividend.weight - divisor.weight - Number(dividend.value <= divisor.value);
+    const scale = Math.max(16 - 4 * weight, a.scale, b.scale);
+    return rescale(truncatedTo(scale + 1), scale);
+  }
+  // MySQL computes whole groups of nine digits, and so more than it shows. Source: do_div_mod in decimal.c.
+  const groups = (scale: number): number => Math.ceil(scale / 9);
+  return truncatedTo(9 * Math.max(groups(a.scale) + groups(b.scale), groups(a.scale + b.scale + 4)));
+}
+
+export function calculateDecimal(a: SqlDecimal, operator: string, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
+  if (operator === "/") return divide(a, b, isPostgres);
+  if (operator === "*") return { digits: a.digits * b.digits, scale: a.scale + b.scale };
+  const scale = Math.max(a.scale, b.scale);
+  return { digits: calculateInteger(rescale(a, scale).digits, operator, rescale(b, scale).digits), scale };
+}
+
+export function calculateInteger(a: bigint, operator: string, b: bigint): bigint {
+  if (operator === "+") return a + b;
+  if (operator === "-") return a - b;
+  if (operator === "*") return a * b;
+  return operator === "/" ? a / b : a % b;
+}

@@ -1,0 +1,153 @@
+/** Translates comparisons, arithmetic and the operators on text. */
+import {
+  asText,
+  cast,
+  collation,
+  commonType,
+  comparisonType,
+  isNull,
+  isWhole,
+  scaleOf,
+  textTypeOf,
+  withoutHiddenDigits,
+  withScale,
+} from "./coercion.js";
+import { fail } from "./errors.js";
+import type { SqlContext, SqlValue } from "./expressions.js";
+import {
+  BIGINT,
+  BOOLEAN,
+  DECIMAL,
+  FLOAT,
+  familyOf,
+  isNumeric,
+  isTemporal,
+  isUnsigned,
+  LARGE_UNSIGNED,
+  type SqlType,
+  TEXT,
+  typeText,
+} from "./types.js";
+
+export const condition = (sql: string): SqlValue => ({ sql: `(${sql})`, type: BOOLEAN });
+export const isPlainText = ({ type }: SqlValue): boolean => type.kind === "unknown" || familyOf(type) === "text";
+
+const noOperator = (left: SqlValue, operator: string, right: SqlValue): never =>
+  fail("other", `operator does not exist: ${left.type.name} ${operator} ${right.type.name}`);
+
+/** Converts the operands of a comparison to one type. The first gets the collation. */
+export function comparable(
+  context: SqlContext,
+  operator: string,
+  values: readonly SqlValue[],
+  type = comparisonType(context, values, operator),
+): string[] {
+  const [first, ...others] = values.map((value) => cast(context, value, type));
+  return [first + collation(context, type, /^[<>]=?$/.test(operator)), ...others];
+}
+
+export function compare(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
+  const type = comparisonType(context, [left, right], operator);
+  const comparesShownDigits = context.tokens.dialect.product === "MariaDB" && type.kind === "decimal";
+  const values = [left, right].map((value) =>
+    comparesShownDigits ? { ...value, sql: withoutHiddenDigits(value) } : value,
+  );
+  const [a, b] = comparable(context, operator, values, type);
+  // MySQL compares a FLOAT(M,D) with a tolerance of half its last digit.
+  const scale = Math.max(scaleOf(left.type), scaleOf(right.type));
+  return condition(
+    type.kind === "float" && scale >= 0 ? `round_float(${a} - ${b}, ${scale}) ${operator} 0` : `${a} ${operator} ${b}`,
+  );
+}
+
+export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
+  const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
+  // PostgreSQL finds one type for a list of constants. Otherwise, each item is compared in its own way.
+  const hasOneType = context.isPostgres ? !items.some(({ sql }) => sql.includes('"."')) : new Set(types).size === 1;
+  if (items.length === 1 || (!hasOneType && items.length < 500))
+    return items.map((item) => compare(context, "=", left, item).sql).join(" OR ");
+  const listType = context.isPostgres ? commonType(context, [left, ...items]) : undefined;
+  const [subject, ...list] = comparable(context, "=", [left, ...items], listType);
+  return `${subject} IN (${list})`;
+}
+
+export function isBetween(context: SqlContext, value: SqlValue, low: SqlValue, high: SqlValue): string {
+  if (context.isPostgres)
+    return `${compare(context, ">=", value, low).sql} AND ${compare(context, "<=", value, high).sql}`;
+  const [subject, from, to] = comparable(context, ">=", [value, low, high]);
+  return `${subject} BETWEEN ${from} AND ${to}`;
+}
+
+export function like(context: SqlContext, operator: string, text: SqlValue, pattern: SqlValue): string {
+  if ([text, pattern].some(({ type }) => type.name === "bytea")) fail("notSimulated", "LIKE on bytea");
+  if (context.isPostgres && ![text, pattern].every(isPlainText)) noOperator(text, "~~", pattern);
+  const ignoresCase = context.isPostgres ? operator === "ILIKE" : !textTypeOf([text, pattern]).isBinary;
+  const operands = [asText(text), cast(context, pattern, TEXT)];
+  return `is_like(${operands.map((sql) => (ignoresCase ? `lower(${sql})` : sql))})`;
+}
+
+export function concatenate(context: SqlContext, left: SqlValue, right: SqlValue): SqlValue {
+  const families = [left, right].map(({ type }) => familyOf(type));
+  const special = families.find((family) => family === "jsonb" || family === "bytea");
+  if (special && !families.includes("text")) fail("notSimulated", `concatenating ${special}`);
+  if (![left, right].some(isPlainText)) noOperator(left, "||", right);
+  return { sql: `(${cast(context, left, TEXT)} || ${cast(context, right, TEXT)})`, type: TEXT };
+}
+
+/** Translates CASE and `if`. The last result is that of ELSE. */
+export function choice(context: SqlContext, conditions: readonly string[], results: readonly SqlValue[]): SqlValue {
+  const otherwise = results[conditions.length];
+  // Among equally suitable types, PostgreSQL prefers that of ELSE.
+  const type = commonType(context, [otherwise, ...results]);
+  const mapBranches = (translate: (branch: SqlValue) => string): string => {
+    const branches = conditions.map((when, i) => `WHEN ${when} THEN ${translate(results[i])}`);
+    return `(CASE ${branches.join(" ")} ELSE ${translate(otherwise)} END)`;
+  };
+  const sql = mapBranches((result) => cast(context, result, type));
+  if (context.tokens.dialect.product !== "MySQL") return { sql, type };
+  if (type.kind === "decimal") return { sql: mapBranches(asText), type: { ...type, isUnpadded: true }, mapBranches };
+  const isUncertain = type.kind === "text" && results.some((result) => result.type.values || isTemporal(result.type));
+  return { sql, type: { ...type, isUncertain }, mapBranches };
+}
+
+function arithmeticType(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlType {
+  const types = [left.type, right.type];
+  if (types.some(isTemporal)) fail("notSimulated", "arithmetic with dates and times");
+  if (left.type.name === "jsonb") fail("notSimulated", `the operator ${operator} on jsonb`);
+  if (context.isPostgres) {
+    const type = commonType(context, [left, right], operator);
+    return isNumeric(type) && !(type.kind === "float" && operator === "%") ? type : noOperator(left, operator, right);
+  }
+  if (types.every((type) => isWhole(type) || type.name === LARGE_UNSIGNED.name) && operator !== "/") {
+    const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);
+    return hasNoSign ? { ...BIGINT, name: "bigint unsigned" } : BIGINT;
+  }
+  const [leftScale, rightScale] = [left, right].map((value) => (isNull(value) ? 0 : scaleOf(value.type)));
+  const widerScale = Math.max(leftScale, rightScale);
+  if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
+    return withScale(context, FLOAT, operator === "/" ? widerScale + 4 : widerScale);
+  if (operator === "/") return withScale(context, DECIMAL, leftScale + 4, true);
+  const hasHiddenDigits = types.some((type) => type.hasHiddenDigits);
+  const isUncertain = types.every((type) => isWhole(type) || type.isUncertain);
+  return withScale(
+    context,
+    { ...DECIMAL, isUncertain },
+    operator === "*" ? leftScale + rightScale : widerScale,
+    hasHiddenDigits,
+  );
+}
+
+export function calculate(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
+  const type = arithmeticType(context, operator, left, right);
+  const [a, b] = [left, right].map((value) => (value.type === LARGE_UNSIGNED ? value.sql : cast(context, value, type)));
+  const rejectsZero = Number(context.isPostgres || context.scope.isStrict);
+  return { sql: `calculate(${a}, '${operator}', ${b}, ${typeText(type)}, ${rejectsZero})`, type };
+}
+
+export function negate(context: SqlContext, value: SqlValue): SqlValue {
+  if (value.type === LARGE_UNSIGNED) return { sql: `('-' || ${value.sql})`, type: { ...DECIMAL, scale: 0 } };
+  const signed = isWhole(value.type) && !context.isPostgres ? { ...value, type: BIGINT } : value;
+  // With the operand's own type, the factor does not widen the result.
+  const factorType = context.isPostgres ? value.type : BIGINT;
+  return calculate(context, "*", signed, { sql: "(-1)", type: factorType });
+}

@@ -1,0 +1,98 @@
+/**
+ * The deterministic functions that translated statements call. Each returns NULL if an argument is NULL. Defaults,
+ * checks and binary logs in data directories call them too, so their names and parameters must never change.
+ */
+import { memoize } from "../../shell/memoize.js";
+import {
+  calculateDecimal,
+  calculateInteger,
+  formatDecimal,
+  parseDecimal,
+  roundDecimal,
+  roundToward,
+} from "./decimal.js";
+import { fail } from "./errors.js";
+import type { SqlProduct } from "./tokens.js";
+import { isLike, type SqlScalar, type SqlType } from "./types.js";
+import { checkInteger, convert, convertOrRefuse, formatValue, LEADING_NUMBER, roundFloat } from "./values.js";
+
+export const parseType = memoize((text) => JSON.parse(text) as SqlType);
+
+/** MySQL reads the number at the start of a text. In statements that write, the rest may or may not be an error. */
+export function leadingNumber(text: string, kind: string, isWriting: number): string {
+  const number = (kind === "integer" ? /^[+-]?\d+/ : LEADING_NUMBER).exec(text.trim())?.[0];
+  if (isWriting && number !== text.trim()) fail("notSimulated", `using '${text}' as a number in a change`);
+  return number ?? "0";
+}
+
+function calculateFloat(a: number, operator: string, b: number, { bits }: SqlType, isPostgres: boolean): number {
+  const exact = { "+": a + b, "-": a - b, "*": a * b, "/": a / b }[operator] ?? a % b;
+  const result = bits === 32 ? Math.fround(exact) : exact;
+  const hasUnderflowed = result === 0 && a !== 0 && b !== 0 && "*/".includes(operator);
+  if (isPostgres && hasUnderflowed) fail("other", "value out of range: underflow");
+  return Number.isFinite(result) ? result : fail("overflow", isPostgres ? "value" : "DOUBLE");
+}
+
+function calculate(a: string, operator: string, b: string, type: SqlType, product: SqlProduct): SqlScalar {
+  const isPostgres = product === "PostgreSQL";
+  if (type.kind === "float") return calculateFloat(Number(a), operator, Number(b), type, isPostgres);
+  if (type.kind === "integer") {
+    const integer = calculateInteger(BigInt(a), operator, BigInt(b));
+    return checkInteger(integer, type, () => fail("overflow", isPostgres ? type.name : type.name.toUpperCase()));
+  }
+  const result = formatDecimal(calculateDecimal(parseDecimal(a), operator, parseDecimal(b), isPostgres));
+  if (product === "MariaDB" && operator === "%" && Number(a) < 0 && Number(result) === 0)
+    fail("notSimulated", "a decimal remainder of minus zero");
+  return isPostgres || result.length <= 65 ? result : fail("notSimulated", "a decimal of more than 65 digits");
+}
+
+/** The servers map each character on its own, and never to several. */
+const mapCase = (text: string, map: (part: string) => string): string =>
+  text.replace(/\p{ASCII}+|./gu, (part) => (map(part).length === part.length ? map(part) : part));
+
+function slice(text: string, from: number, length: number, isPostgres: boolean): string {
+  if (isPostgres && length < 0) fail("other", "negative substring length not allowed");
+  const chars = [...text];
+  // MySQL counts a negative position from the end
+  const start = isPostgres || from > 0 ? from - 1 : chars.length + from;
+  return start < 0 && !isPostgres ? "" : chars.slice(Math.max(0, start), Math.max(0, start + length)).join("");
+}
+
+export function runtimeFunctions(product: SqlProduct): Record<string, (...args: never[]) => SqlScalar> {
+  const isPostgres = product === "PostgreSQL";
+  return {
+    convert: (value: SqlScalar, type: string) => convert(value, parseType(type), product),
+    format_as: (value: SqlScalar, type: string) => formatValue(value, parseType(type), product),
+    leading_number: leadingNumber,
+    convert_or_refuse: (value: SqlScalar, type: string) => convertOrRefuse(value, parseType(type), product),
+    calculate(a: string, operator: string, b: string, typeJson: string, rejectsZero: number) {
+      if ("/%".includes(operator) && Number(b) === 0) return rejectsZero ? fail("divisionByZero") : null;
+      return calculate(a, operator, b, parseType(typeJson), product);
+    },
+    /** Adds up a list from `group_concat`. SQLite's own `sum` rounds differently from the servers. */
+    sum_list(list: string, typeJson: string) {
+      const type = parseType(typeJson);
+      const terms = list.split(",");
+      if (type.kind === "decimal")
+        return formatDecimal(
+          terms.map(parseDecimal).reduce((sum, term) => calculateDecimal(sum, "+", term, isPostgres)),
+        );
+      const total = terms.map(Number).reduce((sum, term) => (type.bits === 32 ? Math.fround(sum + term) : sum + term));
+      return Number.isFinite(total) ? total : fail("notSimulated", "a sum that overflows");
+    },
+    refuse: (what: string) => fail("notSimulated", what),
+    no_default: (column: string) => fail("noDefault", column),
+    only_row: (count: number) => (count > 1 ? fail("manyRows") : 1),
+    round_decimal: roundDecimal,
+    round_toward: (value: string, direction: number) => String(roundToward(parseDecimal(value), BigInt(direction))),
+    round_float: (value: number, scale: number) => roundFloat(Number(value), scale),
+    round_significant: (value: number, digits: number) => Number(Number(value).toPrecision(digits)),
+    is_like: (text: string, pattern: string) => Number(isLike(text, pattern)),
+    lower: (text: string) => mapCase(text.replaceAll("İ", "i"), (part) => part.toLowerCase()),
+    upper: (text: string) => mapCase(text, (part) => part.toUpperCase()),
+    slice: (text: string, from: number, length: number) => slice(text, Number(from), Number(length), isPostgres),
+    // Only SQL that earlier releases translated calls these two.
+    divisor: (value: number) => value || (isPostgres ? fail("divisionByZero") : null),
+    round_to: (value: number, scale: number) => Number(roundDecimal(Number(value).toPrecision(15), scale)),
+  };
+}

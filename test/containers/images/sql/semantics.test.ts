@@ -1,0 +1,177 @@
+import { describe, expect, it } from "vitest";
+import { databases } from "./servers.js";
+
+const IMAGES = { mysql: "mysql:8.4", mariadb: "mariadb:10.11", postgres: "postgres:15" };
+
+/** Small cases of the differences that scripts/sql-compare looks for, with the results of the real servers. */
+const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
+  [
+    "SELECT 1500000 * (10 / 30), 1 / 3 * 3 = 1, 10 / 3.0, floor(4) / 5",
+    {
+      mysql: "499999.9995|0|3.3333|0.8000",
+      mariadb: "499999.9995|1|3.3333|0.8000",
+      postgres: "0|f|3.3333333333333333|0.8",
+    },
+  ],
+  [
+    "SELECT 19.99 - 9223372036854775807, 12345678901234567.891 % 2, nullif(3, 1.25)",
+    {
+      mysql: "-9223372036854775787.01|1.891|3",
+      mariadb: "-9223372036854775787.01|1.891|3",
+      postgres: "-9223372036854775787.01|1.891|3",
+    },
+  ],
+  ["SELECT 9223372036854775807 + 1 > 0", { mysql: "ERROR", mariadb: "ERROR", postgres: "ERROR" }],
+  ["SELECT 1 - 18446744073709551615", { mysql: "ERROR", mariadb: "ERROR" }],
+  [
+    "SELECT 1e15, 1e-7, round(2.5e0), round(2.5e0, 2), round(2.5, 2), - 'b'",
+    { mysql: "1e15|0.0000001|2|2.5|2.5|-0", mariadb: "1e15|0.0000001|2|2.50|2.50|0" },
+  ],
+  [
+    "SELECT 1e15::float, 1e-5::float, 1e3, 2.5::float::int, 2.5::int, 0.1::real + 0",
+    { postgres: "1e+15|1e-05|1000|2|3|0.10000000149011612" },
+  ],
+  [
+    "SELECT if(TRUE, 1, 2.50), coalesce(1, 2.50), nullif('a', 'A'), CAST('2.7' AS SIGNED)",
+    { mysql: "1|1.00|NULL|2", mariadb: "1.00|1.00|NULL|2" },
+  ],
+  [
+    "SELECT '1' IN ('01', 2), 2 = 2 IN (2), 1 IN (SELECT '1.0'), substr('hello', 1.5, '2')",
+    { mysql: "0|0|1|el", mariadb: "0|0|1|el" },
+  ],
+  [
+    "SELECT upper('straße'), lower('ΟΔΟΣ'), 'a_b' < 'aab', 'a-c' < 'ab', 'a' < 'A'",
+    { mysql: "STRAßE|οδοσ|1|1|0", mariadb: "STRAßE|οδοσ|0|1|0", postgres: "STRAßE|οδοσ|f|f|t" },
+  ],
+  [
+    "SELECT CAST('ab' AS CHAR), concat('a'::char(3), 'b'), 'a'::char(3) = 'a ', E'a\\_', 'fal'::bool",
+    { postgres: "a|a  b|t|a_|f" },
+  ],
+  ["SELECT lower(1)", { postgres: "ERROR" }],
+  ["SELECT 1 || 2", { postgres: "ERROR" }],
+  ["SELECT substr('a', 1, -1)", { postgres: "ERROR" }],
+  ["SELECT max(TRUE)", { postgres: "ERROR" }],
+  [
+    "SELECT 1 AS a UNION SELECT '1' UNION SELECT 2.50 ORDER BY a",
+    { mysql: "1\n2.50", mariadb: "1\n2.50", postgres: "1\n2.50" },
+  ],
+  ["SELECT 1 HAVING count(*) > 0", { mysql: "1", mariadb: "1", postgres: "1" }],
+  ["SET @a = 1.50, @b = 1e0; SELECT @a, @b / 4", { mysql: "1.50|0.25", mariadb: "1.50|0.25" }],
+  [
+    "CREATE TABLE t (d DATE); INSERT INTO t VALUES ('2024-01-01'); SELECT d < '2024-01-01 12:00:00' FROM t",
+    { mysql: "1", mariadb: "1", postgres: "f" },
+  ],
+  [
+    "CREATE TABLE t (a TIMESTAMP(2)); INSERT INTO t VALUES ('2024-12-31 23:59:59.999'); SELECT * FROM t",
+    { mysql: "2025-01-01 00:00:00.00", mariadb: "2024-12-31 23:59:59.99", postgres: "2025-01-01 00:00:00" },
+  ],
+  ["CREATE TABLE t (a TIMESTAMP); INSERT INTO t VALUES ('1969-01-01')", { mysql: "ERROR", mariadb: "ERROR" }],
+  [
+    "CREATE TABLE t (a NUMERIC); INSERT INTO t VALUES (100.10); SELECT a - 100, a - 100 = 0.1 FROM t",
+    { postgres: "0.10|t" },
+  ],
+  [
+    "CREATE TABLE t (a DECIMAL(4,1)); INSERT INTO t VALUES (10), (-2), (9.5), (-10); SELECT a FROM t ORDER BY a",
+    { mysql: "-10.0\n-2.0\n9.5\n10.0", mariadb: "-10.0\n-2.0\n9.5\n10.0", postgres: "-10.0\n-2.0\n9.5\n10.0" },
+  ],
+  ["CREATE TABLE t (a NUMERIC UNIQUE); INSERT INTO t VALUES (1), (1.0)", { postgres: "ERROR" }],
+  [
+    "CREATE TABLE t (a FLOAT, b FLOAT(5,2)); INSERT INTO t VALUES (0.1, 3); SELECT a = 0.1, a + 0, b FROM t",
+    { mysql: "0|0.10000000149011612|3.00", mariadb: "0|0.10000000149011612|3.00" },
+  ],
+  [
+    "CREATE TABLE t (a INT UNSIGNED); INSERT INTO t VALUES (1); SELECT a - 2 FROM t",
+    { mysql: "ERROR", mariadb: "ERROR" },
+  ],
+  ["CREATE TABLE t (a INT); INSERT INTO t VALUES (1 / 0)", { mysql: "ERROR", mariadb: "ERROR" }],
+  [
+    "CREATE TABLE t (a ENUM('x','b') NOT NULL); INSERT INTO t VALUES (2), (DEFAULT); SELECT a, a + 0 FROM t",
+    { mysql: "b|2\nx|1", mariadb: "b|2\nx|1" },
+  ],
+  [
+    "CREATE TABLE t (a VARCHAR(2)); INSERT INTO t VALUES ('a    '); SELECT length(a) FROM t",
+    { mysql: "2", mariadb: "2", postgres: "2" },
+  ],
+  ["CREATE TABLE t (a TINYTEXT); INSERT INTO t VALUES (repeat('a', 256))", { mysql: "ERROR", mariadb: "ERROR" }],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (60), (70); SELECT sum(a) AS a FROM t HAVING a > 100",
+    { mysql: "130", mariadb: "130" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (3); SELECT a % 2 AS a FROM t GROUP BY a",
+    { mysql: "1\n1", mariadb: "1\n1", postgres: "1\n1" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT count(*) FROM t, t x RIGHT JOIN t y ON FALSE",
+    { mysql: "4", mariadb: "4", postgres: "4" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1); UPDATE t SET t.a = 2; SELECT * FROM t",
+    { mysql: "2", mariadb: "2" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2), (3); UPDATE t SET a = (SELECT sum(a) FROM t x WHERE x.a <= t.a); SELECT * FROM t",
+    { mysql: "ERROR", mariadb: "1\n3\n6", postgres: "1\n3\n6" },
+  ],
+  [
+    "CREATE TABLE t (a SERIAL PRIMARY KEY); INSERT INTO t VALUES (5), (NULL), (2); SELECT last_insert_id(); INSERT INTO t SELECT NULL FROM t LIMIT 2; INSERT INTO t VALUES (); SELECT * FROM t ORDER BY a",
+    { mysql: "6\n2\n5\n6\n9\n10\n12", mariadb: "6\n2\n5\n6\n9\n10\n12" },
+  ],
+  [
+    "CREATE TABLE t (a INT PRIMARY KEY, b INT REFERENCES t (a)); INSERT INTO t VALUES (1, 2); SELECT * FROM t",
+    { mysql: "1|2", mariadb: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a BIGINT PRIMARY KEY, b INT, FOREIGN KEY (b) REFERENCES t (a))",
+    { mysql: "ERROR", mariadb: "ERROR" },
+  ],
+  ["CREATE TABLE t (a TINYINT DEFAULT 300)", { mysql: "ERROR", mariadb: "ERROR" }],
+  ["CREATE TABLE t (a TEXT DEFAULT 'a')", { mysql: "ERROR", mariadb: "" }],
+  ["CREATE TABLE t (a TEXT UNIQUE)", { mysql: "ERROR", mariadb: "" }],
+  ["CREATE TABLE t (a JSON UNIQUE)", { mysql: "ERROR", mariadb: "", postgres: "ERROR" }],
+  ["CREATE TABLE t (a INT AUTO_INCREMENT PRIMARY KEY, CHECK (a > 0))", { mysql: "ERROR", mariadb: "ERROR" }],
+  [
+    "CREATE TABLE t (a UUID); INSERT INTO t VALUES ('a0000000000040008000000000000001'), ('1000000000004000800000000000000f'); SELECT min(a) FROM t",
+    { mariadb: "a0000000-0000-4000-8000-000000000001" },
+  ],
+];
+
+const REFUSED = [
+  ["postgres", "SELECT 'NaN'::float"],
+  ["postgres", "SELECT date('infinity')"],
+  ["postgres", "SELECT '9'::jsonb < '10'::jsonb"],
+  ["postgres", "SELECT substring('abc', '2')"],
+  ["mysql", "SELECT CAST('100:00:00' AS TIME)"],
+  ["mysql", "SELECT CAST(1000 AS DECIMAL(2))"],
+  ["mysql", "CREATE TABLE t (a INT); INSERT INTO t VALUES ('1x' + 1)"],
+  ["mariadb", "SELECT round(ceil(2.5), 2)"],
+  ["mariadb", "SELECT DISTINCT 1 LIMIT 1, 2"],
+];
+
+describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
+  /** Starts a server, and returns a function that runs statements in an empty database. */
+  async function connect(): Promise<(text: string) => Promise<string>> {
+    const { sql } = await databases().server(image, { env: { MYSQL_DATABASE: "d" } });
+    const use = product === "postgres" ? "" : "USE d;";
+    return async (text) => {
+      await sql(`${use} DROP TABLE IF EXISTS t`);
+      return sql(use + text);
+    };
+  }
+
+  it("gives the results of the real server", async () => {
+    const run = await connect();
+    for (const [text, results] of RESULTS) {
+      if (!(product in results)) continue;
+      const output = await run(text);
+      expect.soft(output, text).not.toContain("mockube");
+      expect.soft(output.startsWith("ERROR") ? "ERROR" : output.replaceAll("\t", "|"), text).toBe(results[product]);
+    }
+  });
+
+  it("refuses operands whose result would differ", async () => {
+    const run = await connect();
+    for (const [, text] of REFUSED.filter(([name]) => name === product))
+      expect.soft(await run(text), text).toContain("not simulated by mockube");
+  });
+});
