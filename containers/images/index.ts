@@ -25,6 +25,7 @@ import { simulatedImage } from "./simulated.js";
 import { installed, layers } from "./system.js";
 import { TOOLS } from "./tools.js";
 import { UBUNTU } from "./ubuntu.js";
+import { UNKNOWN_TAG } from "./versions.js";
 import { XTRABACKUP } from "./xtrabackup.js";
 
 const CATALOGUE: ImageCatalogue = {
@@ -82,7 +83,8 @@ function unknownImage(name: string): Image {
  * unknown.
  */
 function lookUp(fullName: string): Image | undefined {
-  const [, path = "", tag = "latest"] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
+  const defaultTag = fullName.includes("@") ? UNKNOWN_TAG : "latest";
+  const [, path = "", tag = defaultTag] = /^(.*?)(?::(\w[\w.-]*))?(?:@.*)?$/.exec(fullName) ?? [];
   const name = nameSuffixes(path).find((suffix) => Object.hasOwn(CATALOGUE, suffix));
   if (name !== undefined) return withUnsimulatedPrograms(CATALOGUE[name](tag), name);
   return path.includes("/distroless/") ? DISTROLESS : undefined;

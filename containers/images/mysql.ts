@@ -14,7 +14,7 @@ import { listScripts, runScripts } from "./sql/entrypoint.js";
 import { passesStartupRules, predatesStartupRules } from "./sql/startup-rules.js";
 import { isAtLeast, type SqlDialect } from "./sql/tokens.js";
 import { installed, layers } from "./system.js";
-import { resolveVersion } from "./versions.js";
+import { resolveVersion, UNKNOWN_TAG } from "./versions.js";
 import { writeAndReturn } from "./write.js";
 
 const RELEASES = {
@@ -145,9 +145,10 @@ function restoreMysqlNames(root: ProcessFiles): void {
 }
 
 function image(product: "MySQL" | "MariaDB", tag: string): Image {
-  const dialect = { product, isPostgres: false, version: resolveVersion(tag, RELEASES[product]) };
+  const isVersionUnknown = tag === UNKNOWN_TAG;
+  const dialect = { product, isPostgres: false, isVersionUnknown, version: resolveVersion(tag, RELEASES[product]) };
   const isMariadb = product === "MariaDB";
-  const hasMysqlNames = !isMariadb || !isAtLeast(dialect.version, "11");
+  const hasMysqlNames = !isMariadb || isVersionUnknown || !isAtLeast(dialect.version, "11");
   const mysqlPrograms = { mysql: mysqlClient(dialect), mysqladmin: mysqladmin(dialect), mysqld: mysqld(dialect) };
   const programs = isMariadb
     ? {

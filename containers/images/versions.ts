@@ -1,3 +1,6 @@
+/** The tag of an image that is referenced only by digest. */
+export const UNKNOWN_TAG = "unknown";
+
 /**
  * Expands a tag to a full version. A partial tag gets the newest listed release of its series, or else `.0`. `latest`
  * and other words get the first listed release.

@@ -15,9 +15,15 @@ import { isAtLeast, type SqlDialect } from "./tokens.js";
  */
 type StartupStage = "setup" | "firstLogin" | "server";
 
+/** An image that is referenced only by digest may be of any version, so version-dependent rules do not apply to it. */
+type ImageDialect = SqlDialect & { readonly isVersionUnknown?: boolean };
+
+const isSince = (dialect: ImageDialect, release: string): boolean =>
+  !dialect.isVersionUnknown && isAtLeast(dialect.version, release);
+
 export interface SqlStartup {
   readonly process: Process;
-  readonly dialect: SqlDialect;
+  readonly dialect: ImageDialect;
   /** The server's command line. */
   readonly args: readonly string[];
   readonly folder: string;
@@ -47,7 +53,7 @@ const REMOVED_OPTIONS = {
 
 function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | undefined {
   const removed = Object.entries(REMOVED_OPTIONS).flatMap(([release, names]) =>
-    isAtLeast(dialect.version, release) ? names : [],
+    isSince(dialect, release) ? names : [],
   );
   const option = readRequiredOptions(process, args).find(({ name }) => removed.includes(name));
   if (!option) return undefined;
@@ -57,9 +63,9 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
 }
 
 /** Whether an image has a change to the entry point, given the first release with it of each series, oldest first. */
-function hasEntrypointChange({ version }: SqlDialect, firstReleases: readonly string[]): boolean {
-  const firstOfSeries = firstReleases.find((release) => version.startsWith(release.replace(/\d+$/, "")));
-  return isAtLeast(version, firstOfSeries ?? firstReleases[0]);
+function hasEntrypointChange(dialect: ImageDialect, firstReleases: readonly string[]): boolean {
+  const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(release.replace(/\d+$/, "")));
+  return isSince(dialect, firstOfSeries ?? firstReleases[0]);
 }
 
 function isOwnedByAnotherUser({ process: { files, trace }, folder }: SqlStartup): boolean {
@@ -92,7 +98,7 @@ const RULES: readonly StartupRule[] = [
     // The image lacks these programs, so no stage has to fail. They exist only next to an old data directory.
     product: "MariaDB",
     stages: [],
-    check: ({ dialect }) => isAtLeast(dialect.version, "11") && "the real image has no mysql, mysqladmin or mysqld",
+    check: ({ dialect }) => isSince(dialect, "11") && "the real image has no mysql, mysqladmin or mysqld",
   },
   {
     product: "PostgreSQL",

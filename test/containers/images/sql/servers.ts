@@ -28,7 +28,7 @@ export function databases(options = {}) {
     const isPostgres = image.startsWith("postgres");
     count++;
     const address = rest.address ?? `10.244.1.${count}`;
-    const [product] = image.split(":");
+    const [product] = image.split(/[:@]/);
     const folder = join(state, "volumes", volume ?? `own-${count}`);
     const { container, out, error } = start({
       image: `docker.io/library/${image}`,

@@ -36,12 +36,14 @@ describe("startup rules", () => {
 
   it.each([
     ["mysql:8.0", { args: [REMOVED_OPTION] }],
+    [`mysql@sha256:${"0".repeat(64)}`, { args: [REMOVED_OPTION] }],
+    [`mariadb@sha256:${"0".repeat(64)}`, { before: "exec docker-entrypoint.sh mysqld" }],
     ["mysql:8.4", { args: ["--loose-query-cache-size=0"] }],
     ["mysql:8.4", { before: optionFile("mariadb", "query_cache_size=0") }],
     ["mariadb:10.11", { before: "exec docker-entrypoint.sh mysqld --query-cache-size=0" }],
     ["postgres:16", { uid: 1000, env: SUBDIRECTORY }],
     ["postgres:16-alpine", { uid: 70, path: "/unused" }],
-  ])("let %s start with %j", async (image, options) => {
+  ])("let %s start with a configuration that the real image accepts (case %#)", async (image, options) => {
     const { sql } = await databases().server(image, options);
     expect(await sql("SELECT 1")).toBe("1");
   });
