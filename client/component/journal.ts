@@ -67,6 +67,8 @@ export interface DecisionJournal {
   source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
   /** Returns the decisions about an object, or made while reconciling it, in component start order. */
   about(object: NamedObject): ControllerDecision[];
+  /** Forgets all recorded statements. Call it when the components that made them have stopped. */
+  clearNotes(): void;
   readonly collected: CollectedObjects;
 }
 
@@ -138,6 +140,10 @@ class ComponentNotes implements DecisionNotes {
     this.decisions.set(key, decisions);
   }
 
+  clear(): void {
+    this.decisions.clear();
+  }
+
   *about(object: NamedObject): Iterable<ControllerDecision> {
     const ownDecisions =
       object.kind === this.kind
@@ -153,12 +159,17 @@ class ComponentNotes implements DecisionNotes {
 /** Creates a journal that tracks up to `maxKeys` objects per component. */
 export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal {
   const sources: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
+  const allNotes: ComponentNotes[] = [];
   return {
     collected: new CollectedObjects(),
     notes(by, kind) {
       const notes = new ComponentNotes(clock, by, kind, maxKeys);
       sources.push((object) => notes.about(object));
+      allNotes.push(notes);
       return notes;
+    },
+    clearNotes() {
+      for (const notes of allNotes) notes.clear();
     },
     source(by, decide) {
       const source = (object: NamedObject): ControllerDecision[] =>

@@ -48,6 +48,7 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
   plane.pendingRestore = done.promise;
   try {
     await plane.componentShutdown?.unwind();
+    plane.context.journal.clearNotes();
     if (childForks.isClosed) throw clusterStoppedError();
     files.swap();
     await store.write(files.commitKey, (_current, draft) => {

@@ -238,3 +238,17 @@ describe("the evidence of a failed check", () => {
     await expect.poll(why).toMatch(/^service lonely .*app=nobody.*$/);
   });
 });
+
+it("forgets on a reset what the learner's objects were waiting for", async () => {
+  const session = await beginStep(sessionFor([[{ name: "bound", get: "pvc/stale", holds: "false" }]]), 0);
+  const evidence = async () => (await describeFailures(session, await waitForStep(session, 0)))[0];
+  const spec = {
+    storageClassName: "none",
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+  };
+  await api.ask("POST", `${CORE}/persistentvolumeclaims`, { metadata: { name: "stale" }, spec });
+  await expect.poll(evidence).toHaveProperty("why");
+  await restartStep(session);
+  expect(await evidence()).toEqual({ text: "bound", found: expect.stringContaining('"stale" not found') });
+});
