@@ -78,14 +78,14 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0} of {1} pods must stay available": "파드 {1}개 중 {0}개가 항상 사용 가능해야 합니다",
   "lower minAvailable, or run more replicas": "minAvailable을 낮추거나 레플리카를 늘리세요",
   "use minAvailable with an absolute number": "minAvailable을 정수로 지정하세요",
-  "the budget {0} selects the same pods": "버짓 {0}도 같은 파드를 선택합니다",
-  "select each pod with only one budget": "각 파드를 하나의 버짓으로만 선택하세요",
+  "the budget {0} selects the same pods": "PodDisruptionBudget {0}도 같은 파드를 선택합니다",
+  "select each pod with only one budget": "각 파드를 하나의 PodDisruptionBudget으로만 선택하세요",
   "it is a placeholder created by mockube{0}": "mockube가 만든 플레이스홀더입니다{0}",
   " (keys: {0})": " (키: {0})",
   "verify that the real program{0} creates a Secret with this name and these keys":
     "실제 프로그램{0}에서 이 이름과 키로 시크릿을 만드는지 확인하세요",
   "it grants permissions to ServiceAccount {0}/{1}, which does not exist":
-    "존재하지 않는 서비스 어카운트 {0}/{1}에 권한을 부여합니다",
+    "존재하지 않는 서비스어카운트 {0}/{1}에 권한을 부여합니다",
   "container {0} of pod {1} was not really run: it is opaque":
     "파드 {1}의 컨테이너 {0}은(는) 실제로 실행되지 않았습니다: opaque 모드입니다",
   "run the real program with mockube run, or test it on a real cluster":
@@ -106,18 +106,23 @@ export const KOREAN: Readonly<Record<string, string>> = {
   claim: "클레임",
   configmap: "컨피그맵",
   cronjob: "크론잡",
-  customresourcedefinition: "커스텀 리소스 데피니션",
+  customresourcedefinition: "커스텀리소스데피니션",
   daemonset: "데몬셋",
   deployment: "디플로이먼트",
   ingress: "인그레스",
   job: "잡",
   namespace: "네임스페이스",
+  networkpolicy: "네트워크폴리시",
   node: "노드",
+  poddisruptionbudget: "PodDisruptionBudget",
   replicaset: "레플리카셋",
   secret: "시크릿",
   service: "서비스",
+  serviceaccount: "서비스어카운트",
   statefulset: "스테이트풀셋",
+  storageclass: "스토리지클래스",
   volume: "볼륨",
+  volumesnapshot: "볼륨 스냅샷",
 
   // names of the next automatic step
   available: "사용 가능",
@@ -142,6 +147,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "{0} exited with code {1}{2}": "{0}이(가) 끝났습니다 (종료 코드 {1}{2})",
   "{0} is still running": "{0}이(가) 아직 실행 중입니다",
   "{0} has not passed its {1} probe": "{0}이(가) {1} 프로브를 통과하지 못했습니다",
+  readiness: "준비성",
+  startup: "스타트업",
   "the probe passes": "프로브를 통과하면",
   "the container stays up{0}": "컨테이너가 계속 실행되면{0}",
   "init containers finish before other containers start": "초기화 컨테이너가 끝난 뒤 다른 컨테이너가 시작됨",
@@ -185,9 +192,9 @@ export const KOREAN: Readonly<Record<string, string>> = {
 
   // the scheduler
   "is not scheduled": "스케줄되지 않았습니다",
-  "a node is uncordoned": "노드의 커든을 해제하면",
+  "a node is uncordoned": "노드의 스케줄 불가(cordon) 상태를 해제하면",
   "a node with that name exists": "그 이름의 노드가 있으면",
-  "a taint is removed, or the pod tolerates it": "테인트를 제거하거나, 파드가 테인트를 용인하면",
+  "a taint is removed, or the pod tolerates it": "테인트를 제거하거나, 파드에 톨러레이션을 추가하면",
   "a node has the labels that the pod requires": "파드가 요구하는 레이블이 노드에 있으면",
   "the port is free on a node": "노드에서 그 포트가 비면",
   "pods leave a node, or a node with room is added": "노드에서 파드가 나가거나, 여유 있는 노드를 추가하면",
@@ -195,10 +202,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "its claims can be bound on a node": "클레임을 바인딩할 수 있는 노드가 있으면",
   "its claims are bound": "클레임이 바인딩되면",
   "a node in the zone of its volumes fits": "볼륨이 있는 영역의 노드에 들어갈 수 있으면",
-  "a node keeps the pods evenly spread": "파드를 고르게 분산할 수 있는 노드가 있으면",
+  "a node keeps the pods evenly spread": "파드를 고르게 분배할 수 있는 노드가 있으면",
   "pods that match its affinity exist, or those that match its anti-affinity are gone":
-    "가까이 있으려는 파드가 생기거나, 피하려는 파드가 없어지면",
-  "its resource claims can be allocated": "장치에 대한 클레임을 할당할 수 있으면",
+    "어피니티에 맞는 파드가 생기거나, 안티-어피니티에 맞는 파드가 없어지면",
+  "its resource claims can be allocated": "리소스클레임을 할당할 수 있으면",
   "a node declares in its status the features that the pod needs": "파드에 필요한 기능이 노드의 status에 있으면",
   "a Node is created": "노드를 만들면",
   "an available volume of class {0} with {1} or more is created on a node that the pod can use":
@@ -207,8 +214,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "볼륨을 {0}에 만드는 중인데, 파드가 더는 그 노드에 들어가지 않습니다",
   "the pod fits there": "파드가 그 노드에 들어가면",
   "class {0} does not provision volumes, and no available volume matches":
-    "클래스 {0}은(는) 볼륨을 만들지 않고, 맞는 빈 볼륨도 없습니다",
-  "class {0} provisions volumes for other nodes only": "클래스 {0}은(는) 다른 노드의 볼륨만 만듭니다",
+    "클래스 {0}은(는) 볼륨을 프로비저닝하지 않고, 맞는 빈 볼륨도 없습니다",
+  "class {0} provisions volumes for other nodes only": "클래스 {0}은(는) 다른 노드의 볼륨만 프로비저닝합니다",
   "a node with that topology exists": "그 토폴로지의 노드가 있으면",
   "{0} has no room for {1} on any of the nodes ({2} bytes at most)":
     "{0}에는 어느 노드에도 {1}의 여유가 없습니다 (최대 {2}바이트)",
@@ -228,7 +235,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "that scheduler, or a client, binds it to a node": "그 스케줄러나 클라이언트가 노드에 바인딩하면",
   "it has scheduling gates: {0}": "스케줄링 게이트가 있습니다: {0}",
   "a controller or a client removes them from its spec": "컨트롤러나 클라이언트가 spec에서 제거하면",
-  "its resource claims do not exist yet": "장치에 대한 클레임이 아직 없습니다",
+  "its resource claims do not exist yet": "리소스클레임이 아직 없습니다",
   "they are created": "만들어지면",
 
   // StatefulSets
@@ -239,7 +246,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "is not given its claims": "클레임의 소유자로 설정되지 않았습니다",
   "is not updated": "업데이트되지 않았습니다",
   "is only partly updated": "일부만 업데이트되었습니다",
-  "is not deleted despite the scale-down": "스케일을 줄였지만 삭제되지 않았습니다",
+  "is not deleted despite the scale-down": "스케일 다운했지만 삭제되지 않았습니다",
   "is not down to {0} pods": "파드가 아직 {0}개로 줄지 않았습니다",
   "{0} does not exist": "{0}이(가) 없습니다",
   "{0} is created, and Ready": "{0}이(가) 생성되고 준비되면",
@@ -302,7 +309,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "not all pods of {0} are available": "{0}의 파드가 모두 사용 가능하지는 않습니다",
   "its pods are available": "파드가 사용 가능하면",
   "a node has the labels that its pods require, and they tolerate its taints":
-    "파드가 요구하는 레이블이 있고, 용인하지 않는 테인트가 없는 노드가 있으면",
+    "파드가 요구하는 레이블이 노드에 있고, 그 노드의 테인트에 대한 톨러레이션이 파드에 있으면",
   "its pods cannot run on any node": "파드를 실행할 수 있는 노드가 없습니다",
   "{0} of its {1} pods {2} at an old revision": "파드 {1}개 중 {0}개가 이전 리비전입니다",
   "you delete those pods": "그 파드를 직접 삭제하면",
@@ -340,9 +347,9 @@ export const KOREAN: Readonly<Record<string, string>> = {
     "직접 스케일하거나 (kubectl scale {0}/{1} -n {2} --replicas={3}) 메트릭이 제공되면",
   "allows no evictions": "축출을 허용하지 않습니다",
   "its pods belong to a scalable controller, or it specifies an absolute number of pods":
-    "파드가 스케일할 수 있는 것에 속하거나, 파드의 개수를 요구하면",
-  "no pod matches its selector": "레이블이 맞는 파드가 없습니다",
-  "a matching pod is created": "레이블이 맞는 파드를 만들면",
+    "파드가 스케일할 수 있는 컨트롤러에 속하거나, 파드의 개수를 요구하면",
+  "no pod matches its selector": "셀렉터와 일치하는 파드가 없습니다",
+  "a matching pod is created": "셀렉터와 일치하는 파드를 만들면",
   "{0} of its {1} pods {2} healthy, and {3} must be": "파드 {1}개 중 {0}개가 정상이고, {3}개는 정상이어야 합니다",
   "more of its pods are Ready": "준비된 파드가 늘어나면",
   "there are more pods, or the budget requires fewer": "파드가 늘어나거나, 요구하는 개수를 줄이면",
@@ -353,7 +360,7 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "its type is changed": "타입을 바꾸면",
   "it has no selector, and no endpoints were created for it": "셀렉터가 없고, 직접 만든 엔드포인트도 없습니다",
   "you add a selector or endpoints": "셀렉터나 엔드포인트를 추가하면",
-  "no pod matches its selector: {0}": "레이블이 맞는 파드가 없습니다: {0}",
+  "no pod matches its selector: {0}": "셀렉터와 일치하는 파드가 없습니다: {0}",
   "a pod with these labels is created": "이 레이블을 가진 파드를 만들면",
   "its only pod is not Ready": "하나뿐인 파드가 준비되지 않았습니다",
   "none of its {0} pods is Ready": "파드 {0}개 중 준비된 것이 없습니다",
@@ -381,16 +388,16 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "traffic to {0}": "{0}에 들어오는 트래픽",
   "cannot reach {0} on {1}": "{0}의 {1}에 연결하지 못합니다",
   "cannot be reached by {0} on {1}": "{0}이(가) {1}에 연결하지 못합니다",
-  "none of the policies {0} allows this {1}": "정책 {0} 중 어느 것도 {1}을(를) 허용하지 않습니다",
-  "the policy {0} does not allow this {1}": "정책 {0}이(가) {1}을(를) 허용하지 않습니다",
+  "none of the policies {0} allows this {1}": "네트워크폴리시 {0} 중 어느 것도 {1}을(를) 허용하지 않습니다",
+  "the policy {0} does not allow this {1}": "네트워크폴리시 {0}이(가) {1}을(를) 허용하지 않습니다",
   "a policy that selects {0} has an {1} rule that allows it":
-    "{0}을(를) 선택하는 정책에 이것을 허용하는 {1} 규칙이 있으면",
+    "{0}을(를) 선택하는 네트워크폴리시에 이것을 허용하는 {1} 규칙이 있으면",
 
   // volumes
   "is not bound": "바인딩되지 않았습니다",
   "is Lost": "볼륨을 잃었습니다",
   "is not done": "끝나지 않았습니다",
-  "is not reclaimed": "회수되지 않았습니다",
+  "is not reclaimed": "반환되지 않았습니다",
   "is not available again": "다시 사용할 수 없습니다",
   "the cause is fixed; it is retried with backoff": "점점 긴 간격으로 다시 시도하며, 원인을 해결하면",
   "{0} has not created its volume": "{0}이(가) 볼륨을 만들지 않았습니다",

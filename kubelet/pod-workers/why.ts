@@ -126,14 +126,14 @@ function explainContainer(
       unblocks: say`it succeeds`,
       ...soon,
     };
-  const explainProbe = (probeName: string, field: string): FaultRemedy => ({
+  const explainProbe = (probeName: Phrase, field: string): FaultRemedy => ({
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
     ...soon,
   });
-  if (!container.started) return explainProbe("startup", "startupProbe");
-  return container.ready ? undefined : explainProbe("readiness", "readinessProbe");
+  if (!container.started) return explainProbe(say`startup`, "startupProbe");
+  return container.ready ? undefined : explainProbe(say`readiness`, "readinessProbe");
 }
 
 function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {

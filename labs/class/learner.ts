@@ -83,7 +83,7 @@ async function withLab(
 ): Promise<Learner> {
   let { language } = lesson;
   const files = path.join(lesson.lab.folder, "files");
-  const laptop = laptops?.open({ learner, cluster, files, language: () => language });
+  const laptop = laptops?.open({ learner, cluster, files, language: () => language, resetStep });
   const session = await openLesson(cluster, folder, lesson, {
     home: laptop?.home,
     onPrepare: () => notebook.save((notes) => ({ ...notes, isPreparing: true })),
@@ -121,6 +121,9 @@ async function withLab(
     await laptop?.restoreKubeconfig();
     return restarted;
   };
+  async function resetStep(): Promise<void> {
+    noteStep((await reset(await session())).progress);
+  }
   const pages = createClusterSite(cluster, {
     ...labRoutes({
       session,
@@ -149,9 +152,7 @@ async function withLab(
     kubeconfig,
     site: (isTeacher) => (isTeacher ? teacherSite : ownSite),
     finishExam: finish,
-    async reset() {
-      noteStep((await reset(await session())).progress);
-    },
+    reset: resetStep,
     async stop() {
       unsubscribe();
       site.stop();

@@ -18,6 +18,7 @@ const en = {
   nextLab: (name: string, title: string) =>
     `The next lab is "${title}". Press Ctrl-D to exit this one, then run \`mockube lab start ${name}\`.`,
   again: (name: string) => `To restart this lab: \`mockube lab start ${name} --again\``,
+  stepRestarted: "The step was reset.",
   isReset: "The step was reset. All containers have restarted, so files written outside volumes are gone.",
   noTasks: "the steps of a lab build on each other: continue with `mockube lab next`",
   tasksAre: (count: number) => `the tasks are numbered 1 to ${count}`,
@@ -58,6 +59,7 @@ const ko: LabPhrases = {
   nextLab: (name, title) =>
     `다음 실습은 "${title}"입니다. Ctrl-D로 이 실습을 끝내고 \`mockube lab start ${name}\` 명령을 실행하세요.`,
   again: (name) => `이 실습을 처음부터 다시 하려면: \`mockube lab start ${name} --again\``,
+  stepRestarted: "단계를 처음부터 다시 시작합니다.",
   isReset:
     "단계를 처음부터 다시 시작합니다. 모든 컨테이너도 새로 시작했으므로, 볼륨이 아니라 컨테이너 안에 쓴 파일은 없어졌습니다.",
   noTasks: "실습의 단계는 차례로 이어집니다. `mockube lab next`로 계속하세요",

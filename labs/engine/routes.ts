@@ -65,7 +65,8 @@ async function describeCourse(
     language: progress.language,
     languages: [...lab.texts.keys()],
     ...(isLanguageSet ? { isLanguageSet } : {}),
-    ...(hints.length > 0 ? { hints, hasNoMoreHints: hints.length === texts?.hints.length } : {}),
+    ...(hints.length > 0 ? { hints } : {}),
+    hasNoMoreHints: hints.length === texts?.hints.length,
   };
 }
 

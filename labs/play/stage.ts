@@ -50,7 +50,13 @@ export async function withStage(
     const env = { ...environmentFor(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
     const api = await connect(kubeconfig, true);
     const learner = { id: "learner", name: "learner" };
-    const laptop = laptops?.open({ learner, cluster, files: path.join(lab.folder, "files"), language: () => "en" });
+    const laptop = laptops?.open({
+      learner,
+      cluster,
+      files: path.join(lab.folder, "files"),
+      language: () => "en",
+      resetStep: () => restoreStep(api),
+    });
     const learnerDir = inClass && !laptop ? path.join(folder, "own-machine") : workDir;
     for (const dir of new Set([workDir, learnerDir])) await copyLabFiles(lab, dir);
     await play({

@@ -4,7 +4,7 @@ import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
   readonly of: ExamSummary;
-  /** The command that restarts the exam, if the learner may do so. */
+  /** The command that restarts the exam, unless this is a class, where only the teacher starts labs. */
   readonly again: string | undefined;
   readonly texts: Texts;
 }
@@ -32,7 +32,11 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, texts 
               ))}
             </ul>
           )}
-          {lesson && <div>{renderInline(`${texts.practise} \`mockube lab start ${lesson}\``)}</div>}
+          {lesson && (
+            <div>
+              {texts.practise} <code>{again ? `mockube lab start ${lesson}` : lesson}</code>
+            </div>
+          )}
         </li>
       ))}
     </ol>

@@ -113,6 +113,7 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
         <Revealed>
           <strong>{texts.solution}</strong>
           <Code text={solution}>{onCode(solution)}</Code>
+          <small>{texts.solutionAfterReset}</small>
         </Revealed>
       )}
       {checked && (

@@ -169,7 +169,8 @@ export const en = {
   sureToReset: "Restart this step? Your changes to the cluster in this step will be lost. Your files are kept.",
   noResponse: "mockube did not respond. Try again.",
   useButton: (label: string) => `In a class, use the "${label}" button on the page instead of this command.`,
-  onlyWhy: "This terminal supports only `mockube why TYPE/NAME`. For the lab, use the buttons on the page.",
+  onlyWhy:
+    "This terminal supports only `mockube why TYPE/NAME` and `mockube lab reset`. For the rest of the lab, use the buttons on the page.",
   tasks: "Tasks",
   practise: "Practise it:",
   finish: "Finish the exam",
@@ -177,6 +178,7 @@ export const en = {
   passed: "passed",
   notPassed: (pass: number) => `not passed: you need ${pass}% of the points within the time limit`,
   finished: "All steps are done.",
+  solutionAfterReset: "If your own changes get in the way, restart this step first.",
   recap: "What you did",
   whatNext: "What to do next",
   labAgain: (command: string) => `To repeat this lab, exit its shell and run \`${command}\`.`,

@@ -25,6 +25,8 @@ export interface LaptopOwner {
   readonly files: string;
   /** Returns the language in which the learner reads the page. */
   language(): string;
+  /** Brings the cluster back to the beginning of the step. */
+  resetStep(): Promise<void>;
 }
 
 export interface Laptop extends KubectlHost {

@@ -14,10 +14,10 @@ import type { LearnerHome } from "../../engine/home.js";
 import { CHECK_KUBECONFIG } from "../sandbox/types.js";
 import { createKubectlProgram } from "./kubectl.js";
 import { createLaptop, type Laptop, type LaptopOwner, nxdomain, type OpenSandbox } from "./laptop.js";
+import { createMockubeProgram } from "./mockube.js";
 import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
 import { findUnsupported } from "./unsupported.js";
-import { createMockubeProgram } from "./why.js";
 
 interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
   /** The terminals shown on the learner's page. */

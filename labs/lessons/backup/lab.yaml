@@ -9,6 +9,7 @@ steps:
     kubectl rollout status statefulset/db --timeout=30s
     kubectl exec db-0 -- redis-cli set order shoes
   solution: |
+    kubectl delete volumesnapshot monday --ignore-not-found
     kubectl apply -f - <<'SNAPSHOT'
     apiVersion: snapshot.storage.k8s.io/v1
     kind: VolumeSnapshot
@@ -17,6 +18,8 @@ steps:
       volumeSnapshotClassName: backup
       source: {persistentVolumeClaimName: data-db-0}
     SNAPSHOT
+  partial:
+  - kubectl apply -f snapshot.yaml
   wrong:
   # the pod's name instead of the claim's
   - sed 's/CLAIM/db-0/' snapshot.yaml | kubectl apply -f -
@@ -33,6 +36,7 @@ steps:
     get: statefulset/db
     holds: rolledOut
 - solution: |
+    kubectl delete pod/copy pvc/copy --ignore-not-found
     kubectl apply -f copy.yaml -f - <<'CLAIM'
     apiVersion: v1
     kind: PersistentVolumeClaim
@@ -48,6 +52,8 @@ steps:
         name: monday
     CLAIM
     kubectl wait --for=condition=Ready pod/copy --timeout=20s
+  partial:
+  - kubectl apply -f claim.yaml -f copy.yaml
   also:
   # a later change to the database does not reach the snapshot
   - |

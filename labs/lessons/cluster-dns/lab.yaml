@@ -24,9 +24,11 @@ steps:
   - name: server
     run: kubectl exec deploy/client -- grep -c 'nameserver 10.96.0.10' /etc/resolv.conf
     prints: 1
+    quiet: true
   - name: found
     run: kubectl exec deploy/client -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: server
     get: deployment/client
     holds: >-
@@ -61,12 +63,14 @@ steps:
   - |
     IP=$(kubectl get service shop -o jsonpath={.spec.clusterIP})
     kubectl patch configmap coredns -n kube-system -p '{"data":{"Corefile":"cluster.local:53 {\n hosts {\n '$IP' shop.default.svc.cluster.local\n }\n}\n"}}'
+  show: pod/tools
   checks:
   - name: found
     run: &services |
       kubectl exec tools -- sh -ec 'for name in shop.default kubernetes.default kube-dns.kube-system; do
         nslookup $name.svc.cluster.local; done' > /dev/null && echo found
     prints: found
+    quiet: true
 - solution: |
     kubectl apply -f - <<'COREDNS'
     apiVersion: v1
@@ -96,6 +100,7 @@ steps:
   # cluster names no longer resolve
   - |
     kubectl patch configmap coredns -n kube-system -p '{"data":{"Corefile":"office.example:53 {\n hosts {\n 192.0.2.7 db.office.example\n }\n}\n"}}'
+  show: pod/tools
   checks:
   - name: office
     run: kubectl exec tools -- nslookup db.office.example | awk '/^Address/ && !/:53$/ { print $2 }' | sort -u
@@ -103,7 +108,12 @@ steps:
   - name: cluster
     run: *services
     prints: found
-- solution: kubectl create service externalname db --external-name=db.office.example
+    quiet: true
+- solution: |
+    kubectl delete service db --ignore-not-found
+    kubectl create service externalname db --external-name=db.office.example
+  partial:
+  - kubectl create service externalname db --external-name=office.example
   wrong:
   - kubectl create service externalname db --external-name=192.0.2.7
   - kubectl create service clusterip db --tcp=80

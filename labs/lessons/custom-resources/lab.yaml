@@ -23,7 +23,10 @@ steps:
       object.spec.versions.all(v, cel.bind(replicas, v.schema.openAPIV3Schema.properties.spec.properties.replicas,
       replicas.type == "integer" && replicas.minimum == 1))
 - solution: |
-    sed 's/minimum: 1/&, maximum: 5/' definition.yaml | kubectl apply -f -
+    sed 's/minimum: 1.*}/minimum: 1, maximum: 5 }/' definition.yaml | kubectl apply -f -
+  partial:
+  - |
+    sed -i.old 's/minimum: 1/&, maximum: 6/' definition.yaml
   also:
   - |
     sed "s/minimum: 1/&, x-kubernetes-validations: [{rule: 'self <= 5'}]/" definition.yaml | kubectl apply -f -
@@ -42,21 +45,26 @@ steps:
         echo '{"apiVersion":"lab.example/v1","kind":"Website","metadata":{"generateName":"test-"},"spec":{"image":"nginx","replicas":'$n'}}'
       done | kubectl create --dry-run=server -o name -f - 2> /dev/null | wc -l
     prints: 0
+    quiet: true
   - name: allowed
     run: |
       for n in 1 2 3 4 5; do
         echo '{"apiVersion":"lab.example/v1","kind":"Website","metadata":{"generateName":"test-"},"spec":{"image":"nginx","replicas":'$n'}}'
       done | kubectl create --dry-run=server -o name -f - 2> /dev/null | wc -l
     prints: 5
+    quiet: true
   - name: stored
     get: website/shop
     holds: object.metadata.name == "shop"
 - solution: |
+    kubectl delete deployment shop --ignore-not-found
     kubectl create deployment shop --image=nginx:1.27 --replicas=2
     UID_OF_SHOP=$(kubectl get website shop -o jsonpath='{.metadata.uid}')
     kubectl patch deployment shop -p '{"metadata":{"ownerReferences":[{"apiVersion":"lab.example/v1","kind":"Website","name":"shop","uid":"'$UID_OF_SHOP'"}]}}'
     kubectl rollout status deployment/shop --timeout=30s
     kubectl patch website shop --subresource=status --type=merge -p '{"status":{"ready":2}}'
+  partial:
+  - kubectl create deployment shop --image=nginx:1.27
   wrong:
   # the API server ignores a status that is not written through the subresource
   - |
@@ -97,6 +105,7 @@ steps:
   wrong:
   - kubectl delete deployment shop
   - kubectl delete website shop --cascade=orphan
+  show: deployment/shop
   checks:
   - name: gone
     get: deployments,replicasets,pods

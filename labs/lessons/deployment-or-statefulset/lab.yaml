@@ -110,6 +110,7 @@ steps:
     # Redis logs this when it starts with data on its volume
     run: kubectl logs redis-0 | grep -c 'keys loaded.* [1-9][0-9]*, keys expired'
     prints: 1
+    quiet: true
   - name: kept
     run: kubectl exec redis-0 -- redis-cli get city
     prints: Seoul

@@ -10,6 +10,7 @@ steps:
   - name: answers
     run: kubectl exec tools -- sh -c 'wget -qO- http://$NODE:30080' | grep -c '<h1>Welcome to nginx'
     prints: 1
+    quiet: true
   - name: service
     get: service/web
     holds: >-
@@ -37,12 +38,16 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -qO- http://192.0.2.1 | grep -c '<h1>Welcome to nginx'
     prints: 1
+    quiet: true
   - name: answers
     get: service/front
     holds: backend == "Deployment/web" && routes.exists(r, r.protocol == "TCP" && r.port == 80 && r.targetPort == 80)
   solution: |
+    kubectl delete service front --ignore-not-found
     kubectl expose deployment web --name=front --type=LoadBalancer --port=80
     kubectl patch service front --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'
+  partial:
+  - kubectl expose deployment web --name=front --port=80
   wrong:
   - |
     kubectl create service loadbalancer front --tcp=80
@@ -52,6 +57,7 @@ steps:
 - before: |
     kubectl apply -f cart.yaml
     kubectl rollout status deployment/cart --timeout=30s
+  show: ingress/shop
   checks:
   - name: cart
     get: ingresses,services
@@ -75,7 +81,10 @@ steps:
       s.kind == "Service" && s.metadata.name == "web" && s.spec.ports.exists(p, p.port == 80 &&
       (b.service.port.number == 80 || b.service.port.name == p.name))))))
   solution: |
+    kubectl delete ingress shop --ignore-not-found
     kubectl create ingress shop --rule='/cart*=cart:80' --rule='/*=web:80'
+  partial:
+  - kubectl create ingress shop --rule='/*=web:80'
   also:
   - |
     kubectl create ingress shop --default-backend=web:80 --rule='/cart*=cart:80'
@@ -93,7 +102,10 @@ steps:
     get: service/each
     holds: backend == "Deployment/web" && pods.size() == 2
   solution: |
+    kubectl delete service each --ignore-not-found
     kubectl expose deployment web --name=each --cluster-ip=None --port=80
+  partial:
+  - kubectl expose deployment web --name=each --port=80
   also:
   - |
     kubectl create service clusterip each --clusterip=None
@@ -117,7 +129,10 @@ steps:
     get: service/stock
     holds: object.spec.externalName.matches("^stock[.]warehouse[.]svc[.]cluster[.]local[.]?$")
   solution: |
+    kubectl delete service stock --ignore-not-found
     kubectl create service externalname stock --external-name=stock.warehouse.svc.cluster.local
+  partial:
+  - kubectl create service externalname stock --external-name=stock.warehouse
   also:
   - |
     kubectl create service externalname stock --external-name=example.com

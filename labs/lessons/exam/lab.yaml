@@ -6,8 +6,11 @@ steps:
   namespace: shop
   lesson: first-service
   solution: |
+    kubectl delete deployment/web service/web -n shop --ignore-not-found
     kubectl create deployment web --image=nginx:1.27 --replicas=3 -n shop
     kubectl expose deployment web --port=80 -n shop
+  partial:
+  - kubectl create deployment web --image=nginx:1.27 -n shop
   also:
   - |
     kubectl create deployment web --image=nginx:1.27 --replicas=3 -n shop
@@ -40,6 +43,7 @@ steps:
   before: |
     kubectl create configmap colors --from-literal=COLOR=blue -n paint
   solution: |
+    kubectl delete pod painter -n paint --now --ignore-not-found
     kubectl apply -f - <<'POD'
     apiVersion: v1
     kind: Pod
@@ -53,6 +57,8 @@ steps:
         - configMapRef: {name: colors}
     POD
     kubectl wait --for=condition=Ready pod/painter -n paint --timeout=20s
+  partial:
+  - kubectl run painter --image=busybox:1.36 -n paint -- sleep infinity
   wrong:
   - |
     kubectl run painter --image=busybox:1.36 --env=COLOR=blue -n paint -- sleep infinity
@@ -78,9 +84,12 @@ steps:
   namespace: reports
   lesson: rights
   solution: |
+    kubectl delete role/report rolebinding/report -n reports --ignore-not-found
     kubectl create serviceaccount reporter -n reports
     kubectl create role report --verb=get,list,watch --resource=pods -n reports
     kubectl create rolebinding report --role=report --serviceaccount=reports:reporter -n reports
+  partial:
+  - kubectl create role report --verb=get --resource=pods -n reports
   also:
   - |
     kubectl create serviceaccount reporter -n reports
@@ -129,7 +138,7 @@ steps:
     kubectl rollout status deployment/api -n api --timeout=30s
     kubectl set image deployment/api nginx=nginx:no-such-version -n api
   solution: |
-    kubectl rollout undo deployment/api -n api
+    kubectl rollout undo deployment/api --to-revision=1 -n api
     kubectl rollout status deployment/api -n api --timeout=30s
   also:
   - |
@@ -157,6 +166,7 @@ steps:
   namespace: store
   lesson: statefulset
   solution: |
+    kubectl delete statefulset/store service/store -n store --ignore-not-found
     kubectl apply -n store -f - <<'SET'
     apiVersion: v1
     kind: Service
@@ -191,6 +201,8 @@ steps:
             requests: {storage: 1Gi}
     SET
     kubectl rollout status statefulset/store -n store --timeout=30s
+  partial:
+  - kubectl create service clusterip store --tcp=6379 -n store
   wrong:
   # the claims exist, but Redis writes to the container's filesystem
   - |
@@ -240,7 +252,10 @@ steps:
   namespace: night
   lesson: jobs
   solution: |
+    kubectl delete cronjob clean -n night --ignore-not-found
     kubectl create cronjob clean --image=busybox:1.36 --schedule='30 3 * * *' -n night -- echo clean
+  partial:
+  - kubectl create cronjob clean --image=busybox:1.36 --schedule='0 3 * * *' -n night
   wrong:
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='3 30 * * *' -n night -- echo clean
   - kubectl create cronjob clean --image=busybox:1.36 --schedule='30 15 * * *' -n night -- echo clean
@@ -252,9 +267,11 @@ steps:
   checks:
   - name: schedule
     get: cronjob/clean -n night
+    quiet: true
     holds: dailyAt == "03:30" && !object.spec.suspend
   - name: command
     get: cronjob/clean -n night
+    quiet: true
     holds: >-
       object.spec.jobTemplate.spec.template.spec.containers.exists(c,
       c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)") &&
@@ -298,11 +315,14 @@ steps:
   - name: closed
     run: kubectl exec intruder -n bank -- true && (kubectl exec intruder -n bank -- wget -T 1 -qO- http://vault > /dev/null 2>&1 && echo open || echo closed)
     prints: closed
+    quiet: true
   - name: open
     run: kubectl exec visitor -n bank -- wget -T 2 -qO- http://vault > /dev/null 2>&1 && echo open || echo closed
     prints: open
+    quiet: true
   - name: only
     get: pod/vault -n bank
+    quiet: true
     holds: >-
       ingress.all(from, from.labels.role == "visitor") &&
       ingress.exists(from, from.namespace == "bank" && from.labels.size() == 1 && from.port == 80)
@@ -312,8 +332,11 @@ steps:
   before: |
     kubectl label node $(kubectl get nodes -o jsonpath='{.items[0].metadata.name}') disk=fast --overwrite
   solution: |
+    kubectl delete pod quick -n fast --ignore-not-found
     kubectl run quick --image=nginx:1.27 -n fast --overrides='{"spec":{"nodeSelector":{"disk":"fast"}}}'
     kubectl wait --for=condition=Ready pod/quick -n fast --timeout=20s
+  partial:
+  - kubectl run quick --image=nginx:1.27 -n fast
   wrong:
   - |
     kubectl run quick --image=nginx:1.27 -n fast --overrides='{"spec":{"nodeName":"'$(kubectl get nodes -l disk=fast -o jsonpath='{.items[0].metadata.name}')'"}}'

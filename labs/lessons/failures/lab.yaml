@@ -40,6 +40,7 @@ steps:
     # without a password, the container is ready for a moment before it exits
     run: kubectl exec deploy/db -- mysqladmin ping -h 127.0.0.1 > /dev/null 2>&1 && echo running
     prints: running
+    quiet: true
 - before: |
     kubectl apply -f - <<'BIG'
     apiVersion: apps/v1
@@ -121,6 +122,7 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -T 1 -qO- http://web | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: answers
     get: service/web
     holds: backend == "Deployment/web"
@@ -143,7 +145,11 @@ steps:
             envFrom:
             - configMapRef: {name: colors}
     SETTINGS
-  solution: kubectl create configmap colors --from-literal=COLOR=blue
+  solution: |
+    kubectl delete configmap colors --ignore-not-found
+    kubectl create configmap colors --from-literal=COLOR=blue
+  partial:
+  - kubectl create configmap colors
   wrong:
   # starts, but without its settings
   - |
@@ -255,8 +261,11 @@ steps:
     holds: object.items.all(c, c.metadata.name != "stuck")
 - before: kubectl create serviceaccount robot
   solution: |
+    kubectl delete role/pod-reader rolebinding/robot-reads --ignore-not-found
     kubectl create role pod-reader --verb=get,list --resource=pods
     kubectl create rolebinding robot-reads --role=pod-reader --serviceaccount=default:robot
+  partial:
+  - kubectl create role pod-reader --verb=get --resource=pods
   also:
   - |
     kubectl create role pod-reader --verb=list --resource=pods
@@ -298,6 +307,7 @@ steps:
   - name: reported
     run: kubectl logs job/report | grep -q 'report for [^ $]' && echo reported
     prints: reported
+    quiet: true
 - before: |
     kubectl apply -f - <<'GUARDED'
     apiVersion: apps/v1
@@ -346,6 +356,7 @@ steps:
   - name: answers
     run: kubectl exec tools -- wget -T 1 -qO- http://guarded | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: guarded
     get: networkpolicies
     holds: |
@@ -395,6 +406,7 @@ steps:
   - name: server
     run: kubectl exec deploy/typo -- curl -s http://localhost | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
 - before: |
     kubectl apply -f - <<'POD'
     apiVersion: v1

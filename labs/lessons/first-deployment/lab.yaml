@@ -2,7 +2,11 @@ level: beginner
 order: 20
 minutes: 20
 steps:
-- solution: kubectl create deployment web --image=nginx:1.27 --replicas=2
+- solution: |
+    kubectl delete deployment web --ignore-not-found
+    kubectl create deployment web --image=nginx:1.27 --replicas=2
+  partial:
+  - kubectl create deployment web --image=nginx:1.27
   also:
   - |
     kubectl apply -f - <<END

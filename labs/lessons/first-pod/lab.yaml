@@ -60,10 +60,14 @@ steps:
   - name: page
     run: kubectl exec shop -- wget -qO- http://localhost | grep -q "Welcome to the shop" && echo found
     prints: found
+    quiet: true
   - name: same
     get: pod/shop
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
-- solution: kubectl exec web -- nginx -s stop
+- before: |
+    # nginx must have written its PID file before it can be stopped
+    kubectl exec web -- sh -c 'for i in $(seq 50); do [ -e /run/nginx.pid ] || sleep 0.1; done' || true
+  solution: kubectl exec web -- nginx -s stop
   also:
   - kubectl exec web -- nginx -s quit
   wrong:
@@ -85,6 +89,7 @@ steps:
   - kubectl delete pod shop
   - kubectl delete pods --all
   - kubectl exec web -- nginx -s stop
+  show: pod/web
   checks:
   - name: deleted
     get: pods

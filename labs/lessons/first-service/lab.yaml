@@ -25,7 +25,11 @@ steps:
       - {name: visitor, image: "busybox:1.36", command: [sleep, infinity]}
     END
     kubectl wait --for=condition=Ready pods --all --timeout=20s
-  solution: kubectl expose deployment web --port=80
+  solution: |
+    kubectl delete service web --ignore-not-found
+    kubectl expose deployment web --port=80
+  partial:
+  - kubectl expose deployment web --port=8080
   also:
   - kubectl create service nodeport web --tcp=80
   wrong:
@@ -87,6 +91,7 @@ steps:
       kubectl exec deployment/reader -- sh -c 'wget -T 1 -qO /dev/null $URL && echo $URL' |
         grep -Eic '^(http://)?web([.]default([.]svc([.]cluster[.]local[.]?)?)?)?(:80)?(/.*)?$'
     prints: 1
+    quiet: true
 - before: |
     kubectl apply -f - <<END
     apiVersion: apps/v1

@@ -18,8 +18,10 @@ steps:
     run: kubectl logs job/report
     prints: 42 apples sold
   solution: |
-    kubectl delete deployment report
+    kubectl delete deployment/report job/report --ignore-not-found
     kubectl create job report --image=busybox:1.36 -- echo 42 apples sold
+  partial:
+  - kubectl create job report --image=busybox:1.36
   also:
   - |
     kubectl create deployment report-test --image=nginx:1.27
@@ -49,7 +51,10 @@ steps:
       q.metadata.creationTimestamp <= p.metadata.creationTimestamp && !q.?status.containerStatuses.orValue([]).exists(c,
       c.?state.terminated.finishedAt.orValue("9") <= p.metadata.creationTimestamp)).size() >= 3)
   solution: |
+    kubectl delete job letters --ignore-not-found
     kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"completions":6,"parallelism":3}}' | kubectl apply -f -
+  partial:
+  - kubectl apply -f letters.yaml
   also:
   - |
     kubectl patch -f letters.yaml --local -o yaml -p '{"spec":{"completions":6,"parallelism":3,"completionMode":"Indexed"}}' | kubectl create -f -
@@ -90,9 +95,11 @@ steps:
 - checks:
   - name: schedule
     get: cronjob/cleanup
+    quiet: true
     holds: dailyAt == "02:00" && !object.spec.suspend
   - name: command
     get: cronjob/cleanup
+    quiet: true
     holds: >-
       object.spec.jobTemplate.spec.template.spec.containers.exists(c,
       c.image.matches("(^|^docker.io/|library/)busybox:1[.]36([.@-]|$)") &&
@@ -103,8 +110,11 @@ steps:
     holds: >-
       object.items.exists(j, j.metadata.ownerReferences.exists(o, o.kind == "CronJob" && o.name == "cleanup") && j.status.succeeded == 1)
   solution: |
+    kubectl delete cronjob/cleanup job/cleanup-now --ignore-not-found
     kubectl create cronjob cleanup --image=busybox:1.36 --schedule='0 2 * * *' -- echo all clean
     kubectl create job cleanup-now --from=cronjob/cleanup
+  partial:
+  - kubectl create cronjob cleanup --image=busybox:1.36 --schedule='0 2 * * *'
   also:
   - |
     kubectl create cronjob cleanup --image=busybox:1.36 --schedule='00 02 ? * SUN-SAT' -- /bin/sh -c 'echo "all clean"'

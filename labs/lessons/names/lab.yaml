@@ -41,8 +41,11 @@ steps:
     get: service/nginx
     holds: object.spec.clusterIP == "None" && backend == "StatefulSet/web"
   solution: |
+    kubectl delete service web --ignore-not-found
     kubectl create service clusterip web --tcp=80
     kubectl set selector service web app=nginx
+  partial:
+  - kubectl create service clusterip web --tcp=8080
   also:
   - kubectl expose service nginx --name=web --type=NodePort
   wrong:
@@ -60,6 +63,7 @@ steps:
   - name: name
     run: kubectl exec -n shop deploy/client -- printenv URL | grep -Eic '^(http://)?web-0[.]nginx([.:/]|$)'
     prints: 1
+    quiet: true
   - name: probe
     get: deployment/client -n shop
     holds: >-

@@ -31,9 +31,11 @@ steps:
   - name: closed
     run: kubectl exec guest -- wget -T 1 -qO- http://db 2>&1 | grep -c 'timed out'
     prints: 1
+    quiet: true
   - name: others
     run: kubectl exec guest -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: isolated
     get: deployment/db
     holds: rolledOut && ingress.size() == 0
@@ -69,11 +71,14 @@ steps:
   - name: shop
     run: kubectl exec shop -- wget -T 1 -qO- http://db | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: closed
     run: kubectl exec guest -- wget -T 1 -qO- http://db 2>&1 | grep -c 'timed out'
     prints: 1
+    quiet: true
   - name: only
     get: deployment/db
+    quiet: true
     holds: ingress.all(from, from.namespace == "default" && from.labels.app == "shop")
 - before: |
     kubectl apply -f office.yaml
@@ -109,14 +114,18 @@ steps:
   - name: monitor
     run: kubectl exec -n office monitor -- wget -T 1 -qO- http://db.default | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: closed
     run: kubectl exec -n office visitor -- wget -T 1 -qO- http://db.default 2>&1 | grep -c 'timed out'
     prints: 1
+    quiet: true
   - name: shop
     run: kubectl exec shop -- wget -T 1 -qO- http://db | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: only
     get: deployment/db
+    quiet: true
     holds: &clients >-
       ingress.all(from, from.namespace == "default" && from.labels.app == "shop" ||
       from.namespace == "office" && from.labels.app == "monitor")
@@ -157,11 +166,14 @@ steps:
   - name: shop
     run: kubectl exec guest -- wget -T 1 -qO- http://shop | grep -c '<h1>Welcome'
     prints: 1
+    quiet: true
   - name: closed
     run: kubectl exec guest -- wget -T 1 -qO- http://monitor.office 2>&1 | grep -c 'timed out'
     prints: 1
+    quiet: true
   - name: only
     get: pod/guest
+    quiet: true
     holds: >-
       egress.all(to, to.namespace == "default" && to.labels.app == "shop" || to.port == 53 ||
       to.address == "10.96.0.10" ||

@@ -6,7 +6,7 @@ steps:
     kubectl apply -f redis.yaml
     kubectl rollout status statefulset/redis --timeout=30s
   solution: |
-    sed -i.old 's/\*) .*exec redis-server/& --replicaof redis-0.redis 6379/' redis.yaml
+    sed -i.old '/\*)/s/redis-server.*/redis-server --replicaof redis-0.redis 6379 ;;/' redis.yaml
     kubectl apply -f redis.yaml
     kubectl rollout status statefulset/redis --timeout=30s
   also:
@@ -34,6 +34,7 @@ steps:
   # this name resolves to both pods
   - sed 's/\*) .*exec redis-server/& --replicaof redis 6379/' redis.yaml | kubectl apply -f -
 - solution: kubectl exec redis-0 -- redis-cli set city Seoul
+  show: statefulset/redis
   checks:
   - name: copied
     run: for pod in redis-0 redis-1; do kubectl exec $pod -- redis-cli get city; done
@@ -64,8 +65,11 @@ steps:
   # a replica that no controller replaces
   - kubectl run reader --image=redis:7 -- redis-server --replicaof redis-0.redis 6379
 - solution: |
+    kubectl delete service redis-read redis-write --ignore-not-found
     kubectl expose service redis --name=redis-read
     kubectl expose pod redis-0 --name=redis-write --port=6379 --selector=statefulset.kubernetes.io/pod-name=redis-0
+  partial:
+  - kubectl expose service redis --name=redis-write
   also:
   - |
     kubectl create service clusterip redis-read --tcp=6379
@@ -155,9 +159,11 @@ steps:
     # Redis logs this when it starts with data on its volume
     run: kubectl logs redis-0 | grep -c 'keys loaded.* [1-9][0-9]*, keys expired'
     prints: 1
+    quiet: true
   - name: kept
     run: for pod in redis-0 redis-1 redis-2; do kubectl exec $pod -- redis-cli get city; done | grep -cx Busan
     prints: 3
+    quiet: true
   - name: kept
     run: kubectl exec redis-0 -- redis-cli info replication | grep -c state=online
     prints: 2

@@ -30,8 +30,11 @@ steps:
       rolledOut && object.spec.template.spec.serviceAccountName == "reporter" &&
       pods.all(p, p.spec.volumes.exists(v, v.name.startsWith("kube-api-access-")))
 - solution: |
+    kubectl delete role/pod-reader rolebinding/reporter-reads --ignore-not-found
     kubectl create role pod-reader --verb=get,list --resource=pods
     kubectl create rolebinding reporter-reads --role=pod-reader --serviceaccount=default:reporter
+  partial:
+  - kubectl create role pod-reader --verb=get --resource=pods
   also:
   # a ClusterRole bound in only one namespace
   - |
@@ -54,6 +57,7 @@ steps:
   - name: lists
     run: kubectl exec deploy/reporter -- sh /report/pods | grep -c PodList
     prints: 1
+    quiet: true
   - name: least
     # a first attempt may have used the right name with the wrong kind of subject or namespace
     get: namespace/default
@@ -97,8 +101,11 @@ steps:
       (p.role in ["ClusterRole/edit", "ClusterRole/view"] ||
       permissions.exists(edit, edit.role == "ClusterRole/edit" && sets.contains(edit.actions, p.actions))))
 - solution: |
+    kubectl delete clusterrole/node-reader clusterrolebinding/reporter-reads-nodes --ignore-not-found
     kubectl create clusterrole node-reader --verb=get,list --resource=nodes
     kubectl create clusterrolebinding reporter-reads-nodes --clusterrole=node-reader --serviceaccount=default:reporter
+  partial:
+  - kubectl create clusterrole node-reader --verb=get --resource=nodes
   wrong:
   - |
     kubectl create role node-reader --verb=get,list --resource=nodes
@@ -107,6 +114,7 @@ steps:
   - |
     kubectl create clusterrole node-reader --verb=get,list --resource=nodes,namespaces
     kubectl create clusterrolebinding reporter-reads-nodes --clusterrole=node-reader --serviceaccount=default:reporter
+  show: deployment/reporter
   checks:
   - name: may
     get: serviceaccount/reporter

@@ -73,9 +73,11 @@ steps:
     kubectl patch statefulset web -p '{"spec":{"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}},"template":{"spec":{"containers":[{"name":"nginx","image":"nginx:1.27-does-not-exist"}]}}}}'
     kubectl wait --for=jsonpath='{.status.updatedReplicas}'=1 statefulset/web --timeout=20s
   solution: |
-    kubectl rollout undo statefulset/web
+    kubectl set image statefulset/web nginx=nginx:1.27
     kubectl delete pod web-2 --wait=false
     kubectl rollout status statefulset/web --timeout=30s
+  partial:
+  - kubectl rollout undo statefulset/web
   also:
   - |
     kubectl set image statefulset/web nginx=nginx:1.27

@@ -24,8 +24,11 @@ steps:
     get: deployment/shop
     holds: rolledOut
   solution: |
+    kubectl delete configmap settings --ignore-not-found
     kubectl create configmap settings --from-literal=COLOR=green
     kubectl set env deployment/shop --from=configmap/settings
+  partial:
+  - kubectl create configmap settings
   also:
   - |
     kubectl create configmap settings --from-literal=COLOR=green --from-literal=SIZE=small
@@ -63,6 +66,7 @@ steps:
 - before: |
     kubectl apply -f page.yaml
     kubectl rollout status deployment/page --timeout=30s
+  show: deployment/page
   checks:
   - name: page
     run: kubectl exec deployment/page -- curl -s http://localhost
@@ -100,7 +104,10 @@ steps:
     get: secret/login
     holds: size(object.data.password) > 0
   solution: |
+    kubectl delete secret login --ignore-not-found
     kubectl create secret generic login --from-literal=password=sunflower
+  partial:
+  - kubectl create secret generic login
   wrong:
   - |
     kubectl create configmap login --from-literal=password=sunflower
@@ -111,6 +118,7 @@ steps:
   - name: password
     run: cat password.txt
     prints: moonlight
+    quiet: true
   solution: |
     kubectl get secret archive -o jsonpath='{.data.password}' | base64 --decode > password.txt
   wrong:

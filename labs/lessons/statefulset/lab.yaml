@@ -28,8 +28,14 @@ steps:
       c.status.phase == "Bound" && !has(c.metadata.deletionTimestamp)))
 - solution: |
     kubectl patch statefulset web -p '{"spec":{"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete"}}}'
+    kubectl scale statefulset web --replicas=2
+    kubectl rollout status statefulset/web --timeout=30s
     kubectl scale statefulset web --replicas=1
     kubectl wait --for=delete pvc/www-web-1 --timeout=60s
+  partial:
+  - |
+    kubectl scale statefulset web --replicas=1
+    kubectl wait --for=delete pod/web-1 --timeout=60s
   also:
   - kubectl patch statefulset web -p '{"spec":{"replicas":1,"persistentVolumeClaimRetentionPolicy":{"whenScaled":"Delete","whenDeleted":"Delete"}}}'
   # recovers from scaling down too early
@@ -98,8 +104,11 @@ steps:
     get: pod/web-0
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
 - solution: |
+    kubectl delete statefulset web --cascade=orphan --ignore-not-found
     sed 's/OrderedReady/Parallel/; s/replicas: .*/replicas: 4/' web.yaml | kubectl apply -f -
     kubectl rollout status statefulset/web --timeout=30s
+  partial:
+  - kubectl apply -f web.yaml
   wrong:
   - |
     kubectl apply -f web.yaml
@@ -150,6 +159,8 @@ steps:
     kubectl annotate node $NODE simulate.mockube.dev/stopped=true
     # the cluster would detect this on its own after 50 seconds
     kubectl patch node $NODE --subresource=status -p '{"status":{"conditions":[{"type":"Ready","status":"Unknown","reason":"NodeStatusUnknown","message":"Kubelet stopped posting node status."}]}}'
+    PODS=$(kubectl get pods --field-selector spec.nodeName=$NODE -o name)
+    kubectl patch $PODS --subresource=status -p '{"status":{"conditions":[{"type":"Ready","status":"False"}]}}'
     kubectl delete pod worker-0 --wait=false
   solution: |
     kubectl delete pod worker-0 --grace-period=0 --force
@@ -160,8 +171,10 @@ steps:
   checks:
   - name: ready
     get: statefulset/worker
+    quiet: true
     holds: rolledOut && object.spec.replicas == 1
   - name: ready
     get: pod/worker-0
+    quiet: true
     holds: >-
       !(object.metadata.uid in before)

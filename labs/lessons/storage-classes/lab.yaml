@@ -17,10 +17,13 @@ steps:
   # a pod, but not one that uses the claim
   - kubectl run viewer --image=busybox:1.36 -- sleep infinity
 - solution: |
+    kubectl delete pvc notes --ignore-not-found
     kubectl apply -f disk.yaml
     kubectl annotate storageclass disk storageclass.kubernetes.io/is-default-class=true
     kubectl annotate --overwrite storageclass standard storageclass.kubernetes.io/is-default-class=false
     kubectl apply -f notes.yaml
+  partial:
+  - kubectl apply -f notes.yaml
   checks:
   - name: default
     get: storageclasses
@@ -85,6 +88,7 @@ steps:
   - name: kept
     run: kubectl exec writer -- cat /notes/today | grep -q 'call Mina' && echo found
     prints: found
+    quiet: true
   - name: kept
     get: pvc/notes
     holds: object.metadata.uid in before && !has(object.metadata.deletionTimestamp)
@@ -122,6 +126,7 @@ steps:
     ARCHIVE
     kubectl wait --for=jsonpath='{.status.phase}'=Bound pvc/photos --timeout=30s
     kubectl delete pvc photos
+  show: pvc/photos
   checks:
   - name: class
     get: storageclass/archive

@@ -33,8 +33,7 @@ steps:
         requests:
           storage: 1Gi
     CLAIM
-    kubectl delete pvc diary
-    kubectl apply -f claim.yaml
+    kubectl apply -f claim.yaml || kubectl replace --force -f claim.yaml
 - solution: |
     kubectl exec writer -- sh -c 'echo hello > /diary/today'
     PV=$(kubectl get pvc diary -o jsonpath={.spec.volumeName})
@@ -43,6 +42,7 @@ steps:
   - name: written
     run: kubectl exec writer -- cat /diary/today | grep -q hello && echo found
     prints: found
+    quiet: true
   - name: retained
     get: pv
     holds: object.items.exists(v, v.status.phase == "Bound" && v.spec.claimRef.name == "diary" && v.spec.persistentVolumeReclaimPolicy == "Retain")
@@ -66,6 +66,7 @@ steps:
   - |
     kubectl delete pvc diary --wait=false
     kubectl delete pod writer --now
+  show: pvc/diary
   checks:
   - name: released
     get: pv
@@ -84,7 +85,8 @@ steps:
     kubectl delete pvc diary
     kubectl delete pv --all
 - solution: |
-    PV=$(kubectl get pv -o jsonpath='{.items[?(@.status.phase=="Released")].metadata.name}')
+    kubectl delete pod/writer pvc/diary --now --ignore-not-found
+    PV=$(kubectl get pv -o jsonpath='{.items[?(@.spec.persistentVolumeReclaimPolicy=="Retain")].metadata.name}')
     kubectl patch pv $PV --type=json -p '[{"op":"remove","path":"/spec/claimRef"}]'
     kubectl apply -f writer.yaml -f - <<CLAIM
     apiVersion: v1
@@ -99,6 +101,8 @@ steps:
         requests:
           storage: 1Gi
     CLAIM
+  partial:
+  - kubectl apply -f claim.yaml -f writer.yaml
   also:
   # a claim binds to a matching available volume before a new one is provisioned
   - |
@@ -120,6 +124,7 @@ steps:
   - name: rescued
     run: kubectl exec writer -- cat /diary/today | grep -q hello && echo found
     prints: found
+    quiet: true
   - name: same
     get: pv
     holds: >-

@@ -231,6 +231,23 @@ describe.runIf(CHROMIUM)("the teacher's board in Chromium", () => {
   const browser = useChromium();
   beforeAll(() => void buildOnce());
 
+  it("scrolls a learner's map to the step's object when it appears", async () => {
+    writeLab("crowd", STEPS.replace("configmap/first", "pod/last -n zone-9"));
+    await open("crowd", ["ana"]);
+    const api = await connect(learnerFile("ana", "kubeconfig"));
+    const page = await browser.newPage({ viewport: { width: 1100, height: 600 } });
+    await page.goto(opened.learners[0].link);
+    for (let zone = 0; zone < 10; zone++) {
+      const pod = { metadata: { name: "last" }, spec: { containers: [{ name: "web", image: "nginx" }] } };
+      await api.ask("POST", "/api/v1/namespaces", { metadata: { name: `zone-${zone}` } });
+      // The pod is refused until the namespace has its service account.
+      await expect
+        .poll(async () => (await api.ask("POST", `/api/v1/namespaces/zone-${zone}/pods`, pod)).code)
+        .toBe(201);
+    }
+    await expect.poll(() => page.evaluate("document.querySelector('main').scrollTop")).toBeGreaterThan(0);
+    await page.close();
+  });
   it("shows help used, moves an open page to the next lab, and downloads the results", async () => {
     await open("maps", ["김민수", "=007"], { sandbox: SANDBOX });
     const [teacher, learner] = [await browser.newPage(), await browser.newPage()];

@@ -137,7 +137,7 @@ describeSandboxed("a learner's terminal", () => {
     await own.request("/lab?language=ko");
     await createPageApi(`${new URL(opened.link).hash.slice(1)}/you`, origin).request("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
-    expect(await screen.run("mockube lab reset")).toContain('"이 단계를 처음부터" 버튼');
+    expect(await screen.run("mockube lab hint")).toContain('"힌트" 버튼');
     await own.request("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toContain("waits for nothing");
     expect(await screen.run("mockube up")).toContain("supports only `mockube why TYPE/NAME`");
@@ -259,6 +259,11 @@ describeSandboxed("a learner's terminal", () => {
     await screen.run("echo '# mine' >> ~/.kube/config");
     await reset();
     expect(await screen.run("tail -n 1 ~/.kube/config")).toBe("# mine\n=0=");
+  });
+  it("runs `mockube lab reset`, which failed checks suggest", async () => {
+    expect(await screen.run("kubectl create configmap extra; mockube lab reset; kubectl get configmap extra")).toMatch(
+      /created\nThe step was reset\.\n.*"extra" not found/,
+    );
   });
   it("has separate files and a separate cluster for each learner", async () => {
     const other = new Screen(opened.learners[1].link);

@@ -1,13 +1,14 @@
-/** The `mockube` command of a learner's simulated shell. It provides `mockube why`, which labs refer to. */
+/** The `mockube` command of a learner's simulated shell. It provides `why` and `lab reset`, which checks suggest. */
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
 import { type Texts, textsFor } from "../../../ui/texts/index.js";
+import { phrasesFor } from "../../engine/phrases.js";
 import type { LaptopOwner } from "./laptop.js";
 
 /** The `mockube lab` commands that lessons mention, which have buttons with the same keys in `Texts`. */
-const BUTTONS = ["check", "hint", "solution", "reset", "finish"] as const;
+const BUTTONS = ["check", "hint", "solution", "finish"] as const;
 
 function usage([, command, action]: readonly string[], words: Texts): string {
   const button = command === "lab" && BUTTONS.find((name) => name === action);
@@ -30,6 +31,11 @@ export const createMockubeProgram =
     const owner = ownerOf(process);
     const language = owner.language();
     const [, command, ...words] = args;
+    if (command === "lab" && words.join(" ") === "reset") {
+      await process.until(owner.resetStep());
+      await stdout.write(`${phrasesFor({ language }).stepRestarted}\n`);
+      return 0;
+    }
     const at = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
     const [, namespaceArg] = at < 0 ? [] : words.splice(at, 2);
     if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {

@@ -1,0 +1,49 @@
+import { describe, expect, it } from "vitest";
+import { KOREAN } from "../../controllers/why/korean-phrases.js";
+import { builtInLabs } from "../../labs/engine/format.js";
+import { findSubjects } from "../../labs/engine/subjects.js";
+import { read } from "../repository/files.js";
+
+const labs = await builtInLabs();
+
+describe("the built-in lessons", () => {
+  it("suggest only mockube commands that a class's terminal has, in hints and failure messages", () => {
+    const steps = labs.flatMap(({ texts }) => [...texts.values()]).flatMap((translation) => translation.steps);
+    const messages = steps.flatMap(({ missing, hints }) => [...missing.values(), ...hints]);
+    expect(messages.filter((message) => /`mockube (?!why|lab reset)/.test(message))).toEqual([]);
+  });
+  it("do not reveal the password that learners must decode", () => {
+    const checks = labs.flatMap(({ steps }) => steps).flatMap((step) => step.checks);
+    expect(checks.filter(({ run }) => run?.includes("password.txt"))).toMatchObject([{ quiet: true }]);
+  });
+});
+
+// Source: the glossary in kubernetes.io/ko/docs/contribute/localization_ko.
+describe("Korean texts", () => {
+  const lessons = labs.map(({ name }) => read(`labs/lessons/${name}/ko.md`));
+  const lines = [...lessons, read("ui/texts/ko.ts"), ...Object.values(KOREAN)].flatMap((text) => text.split("\n"));
+  it.each([
+    ["네트워크폴리시", /네트워크 (?:폴리시|정책)/],
+    ["서비스어카운트", /서비스 (?:어카운트|계정)/],
+    ["스토리지클래스", /스토리지 클래스/],
+    ["커스텀리소스데피니션", /리소스 데피니션/],
+    ["PodDisruptionBudget", /버짓/],
+    ["호스트네임", /호스트 이름/],
+    ["레플리카", /복제 서버/],
+    ["레이블", /라벨/],
+    ["톨러레이션", /용인하/],
+    ["반환", /회수/],
+    ["타입", /유형/],
+  ])("use the term %s, not %s", (_term, variant) => {
+    expect(lines.filter((line) => variant.test(line))).toEqual([]);
+  });
+});
+
+it("takes a step's subjects from `show` first, then from checks that name an object on the map", () => {
+  const checks = ["pods", "configmap/a", "deploy web -n shop", "pv/disk"].map((get) => ({ name: "a", get }));
+  expect(findSubjects({ show: "pod/client", checks, solution: "" })).toEqual([
+    "Pod/default/client",
+    "Deployment/shop/web",
+    "PersistentVolume//disk",
+  ]);
+});
