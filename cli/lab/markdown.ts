@@ -10,7 +10,7 @@ const LITERAL_BACKTICK = "\0";
 const wrapWidth = (): number =>
   process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
 
-/** Returns a node's text without markup, except for the backticks around code spans. */
+/** Returns a node's text. Code spans and emphasis keep their marks. */
 function inlineText({ token, children }: MarkdownNode): string {
   const literal = token.content.replaceAll("`", LITERAL_BACKTICK).replaceAll("\t", " ");
   const text = children.length > 0 ? children.map(inlineText).join("") : literal;
@@ -23,8 +23,10 @@ function inlineText({ token, children }: MarkdownNode): string {
     case "image":
     case "link_open":
       return text === urlOf(token) ? text : `${text} (${urlOf(token)})`;
+    case "em_open":
+    case "strong_open":
     case "s_open":
-      return `~~${text}~~`;
+      return token.markup + text + token.markup;
     default:
       return text;
   }

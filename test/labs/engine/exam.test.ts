@@ -92,7 +92,7 @@ describe("a lesson", () => {
       );
       expect(
         stdout.match(
-          /all steps are done: [^\n]+\n\nThe next lab is "[^"]+"\. Press Ctrl-D[^\n]* mockube lab start first-deployment\./g,
+          /all steps are done: [^\n]+\n(?: {2}\d\. [^\n]+\n)+\nThe next lab is "[^"]+"\. Press Ctrl-D[^\n]* mockube lab start first-deployment\./g,
         ),
       ).toHaveLength(2);
     } finally {

@@ -35,7 +35,7 @@ async function play(page: Page): Promise<void> {
     await page.keyboard.type(`\necho ended-$((${step} * 7))\n`);
     await onScreen(page, `ended-${step * 7}`);
     await checked(page);
-    await press(page, "Next step");
+    if (step < STEPS) await press(page, "Next step");
   }
   await shown(page, "✓ All steps are done.");
 }
