@@ -33,7 +33,7 @@ export class ScenarioComparison {
     const { sql } = statement;
     if (/^(?:BEGIN|START|COMMIT|ROLLBACK)/.test(sql)) this.isInTransaction = /^(?:BEGIN|START)/.test(sql);
     const simulated = await this.simulated.run(sql);
-    const target = /^INSERT .*?INTO (\w+)/.exec(sql)?.[1];
+    const target = /^INSERT|\bid = DEFAULT/.test(sql) ? /\bt\d/.exec(sql)?.[0] : undefined;
     const isIgnoring = sql.startsWith("INSERT IGNORE");
     if (target && (simulated.error || isIgnoring || this.isInTransaction)) this.tablesWithGaps.add(target);
     if (/not simulated|mockube limits/.test(simulated.error ?? "")) {
@@ -54,7 +54,7 @@ export class ScenarioComparison {
     return difference ?? verdict;
   }
 
-  /** Whether an INSERT generated IDs, and only they differ or made it fail on one server. */
+  /** Whether a statement generated IDs, and only they differ or made it fail on one server. */
   private async isExplainedByIds(
     sql: string,
     verdict: StatementVerdict,
@@ -91,8 +91,9 @@ export class ScenarioComparison {
     return JSON.stringify(isOrdered ? rows : rows.toSorted());
   }
 
-  /** MySQL considers 'a' and 'A' equal, and PostgreSQL 1.0 and 1.00. */
+  /** MySQL considers 'a' and 'A' equal, and PostgreSQL 1.0 and 1.00, or CHAR values with different padding. */
   private canonicalRow(line: string): string {
-    return this.isPostgres ? line.replace(/\.\d+/g, (fraction) => fraction.replace(/\.?0*$/, "")) : line.toLowerCase();
+    if (!this.isPostgres) return line.toLowerCase();
+    return line.replace(/\.\d+/g, (fraction) => fraction.replace(/\.?0*$/, "")).replace(/ +(?=\t|$)/g, "");
   }
 }

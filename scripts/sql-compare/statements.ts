@@ -53,7 +53,7 @@ function insert(generator: ExpressionGenerator, table: GeneratedTable): Generate
   const columns = table.columns.filter(({ name }) => random.chance(name === "id" && table.generatesIds ? 30 : 95));
   const value = ({ name, family }: GeneratedColumn): string => {
     if (name === "id" && table.generatesIds && random.chance(30)) return generator.choose("DEFAULT ; NULL ; 0 ; 127");
-    if (name === "id") return String(random.integer(1, random.pick([7, 40])));
+    if (name === "id") return String(random.integer(1, random.pick([7, 40, 99])));
     if (name === "parent") return random.pick(["NULL", "(SELECT min(id) FROM t0 p)", generator.literal(family)]);
     if (random.chance(3)) return "DEFAULT";
     return random.chance(8) ? generator.expression(family, [], random.integer(0, 1)) : generator.literal(family, 12);

@@ -97,7 +97,8 @@ function assign(session: SqlSession, context: SqlContext, scope: string): string
   if (prefix === "@") {
     const value = expression(context);
     session.variables.set(`@${name}`, evaluate(session, isTemporal(value.type) ? asText(value) : value.sql));
-    session.variables.set(`kind of @${name}`, value.type.kind);
+    const isRounded = value.type.kind === "decimal" && value.type.isUncertain;
+    session.variables.set(`kind of @${name}`, isRounded ? "integer" : value.type.kind);
     return [];
   }
   const isBareWord =

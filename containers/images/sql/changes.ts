@@ -61,8 +61,8 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
       if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
     }
     const column = findColumn(context, table, tokens.name());
-    if (values.has(column))
-      fail(isPostgres ? "other" : "notSimulated", `multiple assignments to same column "${column.name}"`);
+    const earlier = values.get(column);
+    if (earlier && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
     tokens.expect("=");
     scope.used.length = 0;
     const sql = valueOrDefault(context, column, readValue(context));
@@ -70,7 +70,10 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
     // its old one.
     if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
       fail("notSimulated", "an assignment that uses an earlier one");
-    values.set(column, stored(sql, column));
+    if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
+    // The last assignment to a column wins, but an earlier one can still fail.
+    const onNull = column.isRequired ? "NULL" : sql;
+    values.set(column, stored(earlier ? `iif(${earlier} IS NULL, ${onNull}, ${sql})` : sql, column));
   });
   const changes = [...values].map(([{ name }, sql]) => `${quoteName(name)} COLLATE BINARY IS NOT ${sql}`);
   for (const column of table.columns)
@@ -195,6 +198,8 @@ export function explainViolation(
   error: SqlError,
   written: (column: string) => SqlScalar,
 ): SqlError {
+  if (String(error.values[0]).startsWith("misuse of aggregate") && /\(\s*SELECT/i.test(tokens.text))
+    return new SqlError("notSimulated", "an aggregate in this part of a nested query");
   const [, kind, detail = ""] =
     /^(UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed(?:: (.*))?$/.exec(String(error.values[0])) ?? [];
   if (!table || error.kind !== "other" || !kind) return error;

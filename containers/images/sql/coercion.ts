@@ -29,6 +29,8 @@ const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "flo
 const PADDED: SqlType = { kind: "text", name: "bpchar" };
 
 export const isNull = ({ sql, type }: SqlValue): boolean => type.name === "null" || sql === "NULL";
+/** Translated SQL names every column as "table"."column". */
+export const readsColumns = (sql: string): boolean => sql.includes('"."');
 export const isWhole = ({ kind }: SqlType): boolean => kind === "integer" || kind === "boolean";
 const isPadded = ({ name }: SqlType): boolean => name === "character" || name === PADDED.name;
 const isBinary = (type: SqlType): boolean => type.isBinary || type.name === "json";
@@ -44,10 +46,12 @@ export const asText = ({ sql, type }: SqlValue): string =>
   isTextual(type) && type.name !== "character" ? sql : `format_as(${sql}, ${typeText(type)})`;
 
 /** The text that MySQL writes to a column. Unlike a client, the column gets all digits of a calculated number. */
-export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue): string {
+export function asStoredText({ tokens }: SqlContext, { sql, type }: SqlValue, columnType: SqlType): string {
+  if (type.kind !== "float") return type.kind === "decimal" ? sql : asText({ sql, type });
   const dropsScale = type.name === FLOAT.name || tokens.dialect.product === "MySQL";
-  if (type.kind === "float" && dropsScale) return asText({ sql, type: { ...type, scale: undefined } });
-  return type.kind === "decimal" ? sql : asText({ sql, type });
+  const text = asText({ sql, type: dropsScale ? { ...type, scale: undefined } : type });
+  // MySQL would shorten a float that does not fit.
+  return `convert_or_refuse(${text}, ${typeText(columnType)})`;
 }
 
 /** Rounds away the digits that MySQL does not show. */
@@ -68,23 +72,24 @@ function castLiteral({ tokens }: SqlContext, { text, at }: NonNullable<SqlValue[
 }
 
 function castNumber({ isPostgres }: SqlContext, { sql, type: from }: SqlValue, type: SqlType): string {
-  if (type.kind === "float") return from.kind === "float" && type.bits !== 32 ? sql : converted(sql, type);
+  const conversion = isPostgres ? "convert" : "convert_or_refuse";
+  if (type.kind === "float")
+    return from.kind === "float" && type.bits !== 32 ? sql : `${conversion}(${sql}, ${typeText(type)})`;
   if (from.kind === type.kind) return sql;
   if (type.kind === "boolean") return `(CAST(${sql} AS REAL) <> 0)`;
   if (isWhole(from)) return type.kind === "integer" ? sql : `CAST(${sql} AS TEXT)`;
-  if (type.kind === "integer")
-    return `${isPostgres ? "convert" : "convert_or_refuse"}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
+  if (type.kind === "integer") return `${conversion}(round_${from.kind}(${sql}, 0), ${typeText(BIGINT)})`;
   return converted(isPostgres ? `round_significant(${sql}, ${from.bits === 32 ? 6 : 15})` : sql, DECIMAL);
 }
 
 /** MySQL can use any value as a number. */
 function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType): SqlValue {
   const { sql, type } = value;
+  if (type.isUncertain) fail("notSimulated", "using a text that was computed from an ENUM or a date as a number");
   if (type.values) return { sql: enumPosition(value), type: BIGINT };
   if (isTemporal(type))
     return { sql: converted(`replace(replace(replace(${sql}, '-', ''), ':', ''), ' ', '')`, DECIMAL), type: DECIMAL };
   if (type.name === "uuid") fail("notSimulated", "using a UUID as a number");
-  if (type.isUncertain) fail("notSimulated", "using a CASE of mixed types from a subquery as a number");
   if (isMysqlJson(context, type)) return { sql: `convert_or_refuse(${sql}, ${typeText(DECIMAL)})`, type: DECIMAL };
   // MySQL may evaluate a constant even if no row needs it.
   if (value.literal) leadingNumber(value.literal.text, kind, Number(context.scope.isStrict));
@@ -110,6 +115,7 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   }
   if (isPostgres && literal) return castLiteral(context, literal, type);
   if (isNumeric(type) || type.kind === "boolean") {
+    if (value.floatSql && type.kind === "float") return value.floatSql;
     if (value.mapBranches) return value.mapBranches((branch) => cast(context, branch, type));
     if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
     return isPostgres ? converted(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
@@ -133,6 +139,9 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   const { isPostgres } = context;
   if (isPostgres && !canCastInPostgres(value.type, type))
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
+  const mayBeNull = !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
+  if (mayBeNull && value.type.name !== "uuid" && value.type.name !== "json")
+    return `date_or_null(${value.sql}, ${typeText(type)})`;
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
   const cutsText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
   if (cutsText) sql = `substr(${sql}, 1, ${type.size})`;
@@ -164,9 +173,7 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
   if (isMysqlJson(context, type)) return `(${sql} || ' is not JSON text')`;
   // A number selects an ENUM value by its position. The plus sign keeps it from matching a value by name.
   if (type.values) return `('+' || CAST(${sql} AS INT))`;
-  // MySQL drops digits of a float until it fits.
-  if (from.kind === "float") return `convert_or_refuse(${asStoredText(context, value)}, ${typeText(type)})`;
-  return asStoredText(context, value);
+  return asStoredText(context, value, type);
 }
 
 /** Returns SQL that checks and converts a value while it is written to a column. */
@@ -186,7 +193,10 @@ function widestType(types: readonly SqlType[]): SqlType {
 }
 
 /** The digits that MySQL shows after the point, or NaN if their number varies. */
-export const scaleOf = (type: SqlType): number => (isWhole(type) ? 0 : (type.scale ?? Number.NaN));
+export function scaleOf({ tokens }: SqlContext, type: SqlType): number {
+  const isMariadbEnum = type.values && tokens.dialect.product === "MariaDB";
+  return isWhole(type) || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
+}
 
 export function withScale(
   { isPostgres, tokens }: SqlContext,
@@ -209,7 +219,7 @@ function commonMysqlType(context: SqlContext, values: readonly SqlValue[]): SqlT
     return { ...widest, name: "datetime", size: Math.max(...types.map(({ size = 0 }) => size)) };
   if (types.some((type) => isTextual(type) || isTemporal(type))) return textTypeOf(values);
   if (isWhole(widest)) return types.every(isUnsigned) ? widest : { ...BIGINT, bits: widest.bits };
-  const scale = Math.max(...types.map(scaleOf));
+  const scale = Math.max(...types.map((type) => scaleOf(context, type)));
   if (widest.kind === "decimal")
     return withScale(
       context,

@@ -1,32 +1,38 @@
-/** The sort orders that SQLite lacks. They compare UTF-8 bytes, because decoding them would slow down every sort. */
-type ByteComparison = (a: Uint8Array, b: Uint8Array) => number;
+/** The sort orders that SQLite lacks. */
+
+/** Compares two ranges of UTF-8 bytes in SQLite's memory. Copying or decoding them would slow down every sort. */
+type ByteComparison = (heap: Uint8Array, a: number, aEnd: number, b: number, bEnd: number) => number;
 
 const [MINUS, POINT, ZERO] = Buffer.from("-.0");
 const ALPHANUMERIC = "0123456789aAbBcCdDeEfFgGhHiIjJkKlLmMnNoOpPqQrRsStTuUvVwWxXyYzZ";
 const UNICODE_ORDER = `\t\n\v\f\r _-,;:!?.'"()[]{}@*/\\&#%\`^+<=>|~$${ALPHANUMERIC}`;
 const GLIBC_ORDER = `\t\n\v\f\r !"#%&'()*+,-./:;<=>?@[\\]^_\`{|}~$${ALPHANUMERIC}`;
 
-function compareDecimals(a: Uint8Array, b: Uint8Array): number {
-  const sign = a[0] === MINUS ? -1 : 1;
-  if ((a[0] === MINUS) !== (b[0] === MINUS)) return sign;
-  const point = pointPosition(a);
-  let difference = point - pointPosition(b);
-  for (let i = 0; difference === 0 && i < Math.max(a.length, b.length); i++)
-    if (i !== point) difference = (a[i] ?? ZERO) - (b[i] ?? ZERO);
-  return sign * difference;
+function integerPartLength(heap: Uint8Array, start: number, end: number): number {
+  let at = start;
+  while (at < end && heap[at] !== POINT) at++;
+  return at - start;
 }
 
-const pointPosition = (bytes: Uint8Array): number => (bytes.includes(POINT) ? bytes.indexOf(POINT) : bytes.length);
+const compareDecimals: ByteComparison = (heap, a, aEnd, b, bEnd) => {
+  const sign = heap[a] === MINUS ? -1 : 1;
+  if ((heap[a] === MINUS) !== (heap[b] === MINUS)) return sign;
+  const point = integerPartLength(heap, a, aEnd);
+  let difference = point - integerPartLength(heap, b, bEnd);
+  for (let i = a, j = b; difference === 0 && (i < aEnd || j < bEnd); i++, j++)
+    if (i !== a + point) difference = (i < aEnd ? heap[i] : ZERO) - (j < bEnd ? heap[j] : ZERO);
+  return sign * difference;
+};
 
 /** Compares ASCII characters by their rank, and skips those with the rank -1. All other characters sort after them. */
 function byRank(rankOf: (char: string) => number): ByteComparison {
   const ranks = Array.from({ length: 256 }, (_, byte) => (byte < 128 ? rankOf(String.fromCharCode(byte)) : byte));
-  return (a, b) => {
-    for (let i = 0, j = 0; ; i++, j++) {
-      while (i < a.length && ranks[a[i]] < 0) i++;
-      while (j < b.length && ranks[b[j]] < 0) j++;
-      if (i === a.length || j === b.length) return a.length - i - (b.length - j);
-      if (ranks[a[i]] !== ranks[b[j]]) return ranks[a[i]] - ranks[b[j]];
+  return (heap, a, aEnd, b, bEnd) => {
+    for (let i = a, j = b; ; i++, j++) {
+      while (i < aEnd && ranks[heap[i]] < 0) i++;
+      while (j < bEnd && ranks[heap[j]] < 0) j++;
+      if (i === aEnd || j === bEnd) return aEnd - i - (bEnd - j);
+      if (ranks[heap[i]] !== ranks[heap[j]]) return ranks[heap[i]] - ranks[heap[j]];
     }
   };
 }
@@ -46,6 +52,7 @@ export const COLLATIONS: Readonly<Record<string, ByteComparison>> = {
   decimal: compareDecimals,
   general_ci: byRank((char) => char.toUpperCase().charCodeAt(0)),
   unicode_ci: byRank((char) => UNICODE_ORDER.indexOf(char.toLowerCase())),
-  mariadb_uuid: (a, b) => Buffer.compare(uuidSortKey(a), uuidSortKey(b)),
-  en_us: (a, b) => byLetters(a, b) || byCase(a, b) || byPunctuation(a, b) || Buffer.compare(a, b),
+  mariadb_uuid: (heap, a, aEnd, b, bEnd) =>
+    Buffer.compare(uuidSortKey(heap.subarray(a, aEnd)), uuidSortKey(heap.subarray(b, bEnd))),
+  en_us: (...ranges) => byLetters(...ranges) || byCase(...ranges) || byPunctuation(...ranges),
 };

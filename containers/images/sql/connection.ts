@@ -77,10 +77,13 @@ export class SqlConnection {
       createHash("sha256")
         .update(`${this.event?.seed} ${this.draws++}`)
         .digest("hex");
-    const bytesAt = (start: number, length: number): Uint8Array => wasm.heap8u().subarray(start, start + length);
+    let heap = wasm.heap8u();
     for (const [name, compare] of Object.entries(COLLATIONS)) {
-      const xCompare = (_: number, lengthA: number, a: number, lengthB: number, b: number): number =>
-        compare(bytesAt(a, lengthA), bytesAt(b, lengthB));
+      const xCompare = (_: number, aLength: number, a: number, bLength: number, b: number): number => {
+        // A view becomes empty when SQLite's memory grows.
+        if (heap.length === 0) heap = wasm.heap8u();
+        return compare(heap, a, a + aLength, b, b + bLength);
+      };
       capi.sqlite3_create_collation_v2(database, name, capi.SQLITE_UTF8, 0, xCompare, 0);
     }
     // all of these return NULL if an argument is NULL

@@ -15,7 +15,7 @@ export function parseMoment(text: string, type: SqlType, product: SqlProduct): s
   const isPostgres = product === "PostgreSQL";
   const refuse = (): never => fail("notSimulated", `the ${type.kind} value '${text}'`);
   const parts = MOMENT.exec(type.kind === "time" ? text.replace(/^(?=\d+:)/, "2000-01-01 ") : text);
-  if (!parts) return POSSIBLE_MOMENT.test(text) ? refuse() : undefined;
+  if (!parts) return POSSIBLE_MOMENT.test(text) || (text === "" && type.kind === "time") ? refuse() : undefined;
   const [, year, month, day, hour = "0", minute = "00", second = "00", fraction = "0", zone] = parts;
   const hasZeroPart = [year, month, day].some((part) => Number(part) === 0);
   const overflows = (Number(hour) >= 24 || second === "60") && (isPostgres || type.kind === "time");

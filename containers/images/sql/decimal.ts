@@ -27,7 +27,8 @@ export function formatDecimal({ digits, scale }: SqlDecimal): string {
 
 /** Pads with zeros, or rounds half away from zero. */
 export function rescale({ digits, scale: oldScale }: SqlDecimal, scale: number): SqlDecimal {
-  if (scale >= oldScale) return { digits: digits * powerOfTen(scale - oldScale), scale };
+  if (scale === oldScale) return { digits, scale };
+  if (scale > oldScale) return { digits: digits * powerOfTen(scale - oldScale), scale };
   const unit = powerOfTen(oldScale - scale);
   const half = (digits < 0n ? -unit : unit) / 2n;
   return { digits: (digits + half) / unit, scale };

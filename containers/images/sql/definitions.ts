@@ -111,8 +111,12 @@ class TableBuilder {
     const keys = tokens.key() === "(" ? tokens.names() : [];
     let sql = `FOREIGN KEY (${columns.map(quoteName)}) REFERENCES ${sqliteName(parent)}`;
     if (keys.length > 0) sql += ` (${keys.map(quoteName)})`;
+    const actions: Record<string, string> = { DELETE: "NO ACTION", UPDATE: "NO ACTION" };
     while (tokens.take("ON"))
-      sql += ` ON ${tokens.expect("DELETE", "UPDATE")} ${tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION")}`;
+      actions[tokens.expect("DELETE", "UPDATE")] = tokens.expect("CASCADE", "RESTRICT", "SET NULL", "NO ACTION");
+    // InnoDB checks each row immediately, and not at the end of the statement.
+    for (const [event, action] of Object.entries(actions))
+      sql += ` ON ${event} ${action === "NO ACTION" && !context.isPostgres ? "RESTRICT" : action}`;
     // Before 9.0, MySQL ignores REFERENCES in a column's definition.
     if (isInline && tokens.dialect.product === "MySQL" && !isAtLeast(tokens.dialect.version, "9")) return;
     if (context.constant("@@foreign_key_checks") !== 0) {

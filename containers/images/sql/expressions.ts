@@ -24,6 +24,8 @@ import {
   DECIMAL,
   FLOAT,
   INTEGER,
+  isTemporal,
+  isTextual,
   LARGE_UNSIGNED,
   readType,
   type SqlScalar,
@@ -41,6 +43,10 @@ export interface SqlValue {
   readonly isRequired?: boolean;
   /** Translates a CASE again with other results. MySQL converts the chosen branch directly to the type it needs. */
   readonly mapBranches?: (translate: (branch: SqlValue) => string) => string;
+  /** Whether a column of a subquery depends on no table. */
+  readonly isConstant?: boolean;
+  /** The value as a float, if MySQL computes that separately instead of converting the decimal. */
+  readonly floatSql?: string;
   readonly literal?: { readonly text: string; readonly at: number };
 }
 
@@ -49,7 +55,7 @@ export interface SqlSource {
   readonly alias: string;
   /** The source's name in the translated SQL, if it differs from the alias. */
   readonly sql?: string;
-  readonly columns: readonly { readonly name: string; readonly type: SqlType; readonly isRequired?: boolean }[];
+  readonly columns: readonly (Omit<SqlValue, "sql"> & { readonly name: string })[];
   /** A subquery, whose columns SQLite knows by their positions. */
   readonly isDerived?: boolean;
   readonly primaryKey?: readonly string[];
@@ -108,9 +114,15 @@ export function constantValue(value: SqlScalar): SqlValue {
 }
 
 export function columnValue(source: SqlSource, column: SqlSource["columns"][number]): SqlValue {
-  const { name, type, isRequired } = column;
+  const { name, type, isRequired, isConstant } = column;
   const sqlName = source.isDerived ? `column${source.columns.indexOf(column) + 1}` : name;
-  const value = { sql: `${source.sql ?? quoteName(source.alias)}.${quoteName(sqlName)}`, type, name, isRequired };
+  const value = {
+    sql: `${source.sql ?? quoteName(source.alias)}.${quoteName(sqlName)}`,
+    type,
+    name,
+    isRequired,
+    isConstant,
+  };
   if (type.kind !== "decimal" || type.isExact) return value;
   return { ...value, sql: asText(value), type: { ...type, isExact: true } };
 }
@@ -124,9 +136,10 @@ function column(context: SqlContext): SqlValue {
   const path = [tokens.name()];
   while (tokens.take(".")) path.push(tokens.name());
   const [name, table] = path.toReversed();
-  const aliased = table ? undefined : scope.aliases.find((candidate) => isSameName(context, name, candidate.name));
+  const findAlias = ({ aliases }: SqlScope) => aliases.find((alias) => !table && isSameName(context, name, alias.name));
+  const aliased = findAlias(scope);
   // In MySQL's HAVING, a name from the select list hides a column, unless the query is grouped by that column.
-  const isGrouped = scope.keys.some((key) => isSameName(context, name, key.name));
+  const isGrouped = scope.keys.some((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
   if (aliased && scope.clause === "having clause" && !isGrouped) return aliased;
   let isPartial = false;
   for (let level: SqlScope | undefined = scope; level; level = level.outer) {
@@ -140,10 +153,11 @@ function column(context: SqlContext): SqlValue {
       );
     if (found.length > 1) failAt(at, "ambiguous", name, scope.clause);
     level.used.push(...found);
-    if (found.length === 1) return found[0].value;
+    const value = found[0]?.value ?? findAlias(level);
+    if (value) return value;
   }
-  if (!aliased && isPartial) fail("notSimulated", `the system column ${name}`);
-  return aliased ?? failAt(at, "noColumn", path.join("."), scope.clause);
+  if (isPartial) fail("notSimulated", `the system column ${name}`);
+  return failAt(at, "noColumn", path.join("."), scope.clause);
 }
 
 function caseOf(context: SqlContext): SqlValue {
@@ -152,7 +166,9 @@ function caseOf(context: SqlContext): SqlValue {
   if (context.isPostgres && subject?.type.kind === "unknown") subject = { sql: subject.sql, type: TEXT };
   const [conditions, results]: [string[], SqlValue[]] = [[], []];
   while (tokens.take("WHEN")) {
-    const when = expression(context);
+    let when = expression(context);
+    const comparesText = tokens.dialect.product === "MySQL" && subject && isTextual(subject.type);
+    if (comparesText && isTemporal(when.type)) when = { sql: asText(when), type: TEXT };
     conditions.push(subject ? compare(context, "=", subject, when).sql : asCondition(context, when));
     tokens.expect("THEN");
     results.push(expression(context));
@@ -166,7 +182,9 @@ function readCast(context: SqlContext, value: SqlValue): SqlValue {
   const type = readType(context.tokens, true);
   const spelling = context.tokens.peek(-1).text.toLowerCase();
   const name = value.name ?? spelling.replace(/^int(?:eger)?$/, "int4").replace(")", type.name);
-  return { sql: explicitCast(context, value, type), type, name };
+  // In MariaDB's arithmetic, the result of a cast to CHAR counts as having no decimals.
+  const hasZeroScale = type.name === "char" && context.tokens.dialect.product === "MariaDB";
+  return { sql: explicitCast(context, value, type), type: hasZeroScale ? { ...type, scale: 0 } : type, name };
 }
 
 /** Reads a subquery with one column. Returns its SQL, and the column as a query around it sees it. */
@@ -183,6 +201,7 @@ function readVariable(context: SqlContext, prefix: string): SqlValue {
   if (value === null && prefix === "@@") fail("notSimulated", `the variable ${name}`);
   const kind = value !== null && context.constant(`kind of ${name}`);
   if (kind === "float") return numberValue(Number(value).toExponential(), false);
+  if (kind === "integer") return numberValue(String(value), false);
   if (kind !== "decimal") return constantValue(value);
   // A decimal variable has the maximum scale in calculations.
   return {
@@ -213,7 +232,7 @@ function operand(context: SqlContext): SqlValue {
     return tokens.parenthesized(() => {
       if (!startsQuery(tokens)) return expression(context);
       const [sql, { type, name }] = readSubquery(context);
-      return { sql: `(SELECT iif(only_row(count(*)), column1, NULL) FROM (${sql}))`, type, name };
+      return { sql: `(SELECT iif(only_row(count(*)), max(column1), NULL) FROM (${sql}))`, type, name };
     });
   const word = tokens.take("NULL", "TRUE", "FALSE", "NOT", "-", "+", "CASE", "EXISTS", "CAST (", "@@", "@");
   if (word === "NULL") return constantValue(null);

@@ -13,6 +13,7 @@ import {
   padded,
   scaleOf,
   textTypeOf,
+  withoutHiddenDigits,
   withScale,
 } from "./coercion.js";
 import { fail } from "./errors.js";
@@ -85,7 +86,7 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
   if (type.kind === "boolean") return { sql, type: INTEGER };
   if (type.kind === "integer" || type.kind === "decimal")
     return { sql: cast(context, value, type), type: padded(type) };
-  return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(type)) };
+  return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(context, type)) };
 }
 
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
@@ -93,30 +94,43 @@ function sumOrAverage(context: SqlContext, name: string, distinct: string, argum
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
   const { sql, type: from } = numericOperand(context, name, argument);
   const isFloat = from.kind === "float";
-  const terms = `${distinct} ${isFloat ? asText({ sql, type: FLOAT }) : sql}${collation(context, from)}`;
+  const term = distinct ? withoutHiddenDigits({ sql, type: from }) : sql;
+  // Unlike a conversion to text, quote() keeps all digits of a float.
+  const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, from)}`;
   if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
+  // The servers add distinct values in ascending order, which affects the rounding of floats.
+  const order = distinct && isFloat ? ` ORDER BY ${term}` : "";
   const floatType = name === "sum" ? from : FLOAT;
-  const type = withScale(context, isFloat ? floatType : DECIMAL, scaleOf(from), from.hasHiddenDigits);
-  const sum = { sql: `sum_list(group_concat(${terms}), ${typeText(type)})`, type };
-  return name === "sum" ? sum : calculate(context, "/", sum, { sql: `count(${terms})`, type: BIGINT });
+  const type = withScale(context, isFloat ? floatType : DECIMAL, scaleOf(context, from), from.hasHiddenDigits);
+  const sum = { sql: `sum_list(group_concat(${terms}${order}), ${typeText(type)})`, type };
+  if (name === "sum") return sum;
+  const count = { sql: `count(${terms})`, type: BIGINT };
+  const floatSql = isPostgres ? undefined : `(${cast(context, sum, FLOAT)} * 1.0 / ${count.sql})`;
+  return { ...calculate(context, "/", sum, count), floatSql };
 }
 
 function aggregate(context: SqlContext, name: string): SqlValue {
   const { tokens, scope, isPostgres } = context;
-  const { clause } = scope;
+  const { clause, outer = scope } = scope;
   const usedBefore = scope.used.length;
+  const outerUsedBefore = outer.used.length;
   const distinct = tokens.take("DISTINCT") ?? "";
   // Inside an aggregate, names refer to columns first, even in HAVING.
   scope.clause = "field list";
   const value = name === "count" && tokens.take("*") ? constantValue(1) : expression(context);
   scope.clause = clause;
-  scope.used.length = usedBefore;
-  scope.hasAggregate = true;
+  // An aggregate of only the outer query's columns belongs to that query.
+  const isOuter = scope.used.length === usedBefore && outer.used.length > outerUsedBefore;
+  const owner = isOuter ? outer : scope;
+  owner.used.length = isOuter ? outerUsedBefore : usedBefore;
+  owner.hasAggregate = true;
   if (name === "sum" || name === "avg") return sumOrAverage(context, name, distinct, value);
   if (name === "count")
     return { sql: `count(${distinct} ${value.sql}${distinct && collation(context, value.type)})`, type: BIGINT };
   if (isPostgres && /^(?:boolean|uuid|jsonb?|bytea)$/.test(familyOf(value.type))) noFunction(name, value);
-  const type = value.type.kind === "unknown" || value.type.values ? TEXT : padded(value.type);
+  let type = value.type.kind === "unknown" ? TEXT : padded(value.type);
+  // An ENUM is compared as text here. The results are still sorted by position.
+  if (type.values) type = { ...type, isUncertain: true };
   return { sql: `${name}(${value.sql}${collation(context, type, true)})`, type };
 }
 
@@ -139,7 +153,7 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
     fail("notSimulated", "adding digits to floor() or ceil()");
   if (value.type.kind === "decimal" || (isPostgres && digits)) {
     const decimal = cast(context, argument, DECIMAL);
-    const shown = product === "MySQL" ? Math.min(scale, scaleOf(value.type)) : scale;
+    const shown = product === "MySQL" ? Math.min(scale, scaleOf(context, value.type)) : scale;
     const direction = name === "floor" ? -1 : 1;
     const sql = name === "round" ? `round_decimal(${decimal}, ${shown})` : `round_toward(${decimal}, ${direction})`;
     return { sql, type: withScale(context, { ...DECIMAL, isUncertain: name !== "round" }, shown) };
@@ -150,20 +164,23 @@ function rounding(context: SqlContext, name: string, argument: SqlValue, digits?
 }
 
 function nullIf(context: SqlContext, value: SqlValue, other: SqlValue): SqlValue {
-  let type = commonType(context, [value]);
-  if (context.isPostgres) {
-    // PostgreSQL converts the value if it has no operator for the two types.
-    const compared = comparisonType(context, [value, other], "=");
-    if ((value.type.kind !== compared.kind && !isTemporal(value.type)) || compared.name === "text") type = compared;
-  }
-  return { sql: `iif(${compare(context, "=", value, other).sql}, NULL, ${cast(context, value, type)})`, type };
+  const isEqual = compare(context, "=", value, other).sql;
+  if (!context.isPostgres) return choice(context, [isEqual], [constantValue(null), value]);
+  // PostgreSQL converts the value if it has no operator for the two types.
+  const compared = comparisonType(context, [value, other], "=");
+  const isConverted = (value.type.kind !== compared.kind && !isTemporal(value.type)) || compared.name === "text";
+  const type = commonType(context, [isConverted ? { ...value, type: compared } : value]);
+  return { sql: `iif(${isEqual}, NULL, ${cast(context, value, type)})`, type };
 }
 
 function concat(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
   const texts = args.map(asText);
   const type = textTypeOf(args);
   if (name === "concat") return { sql: context.isPostgres ? `concat(${texts})` : `(${texts.join(" || ")})`, type };
-  return { sql: `concat_ws(${fillTemplate(context, name, "{text}", args)}, ${texts.slice(1)})`, type };
+  // SQLite's concat_ws drops empty strings at the start.
+  const separator = fillTemplate(context, name, "{text}", args);
+  const prefixed = texts.slice(1).map((text) => `${separator} || ${text}`);
+  return { sql: `substr(concat(${prefixed}), length(${separator}) + 1)`, type };
 }
 
 function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): SqlValue {
@@ -203,7 +220,7 @@ export function translateCall(context: SqlContext): SqlValue {
     /^(?:count|sum|avg|min|max)$/.test(name)
       ? aggregate(context, name)
       : scalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
-  const { sql, type, mapBranches } = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
+  const value = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
-  return { sql, type, mapBranches, name, isRequired: name === "count" };
+  return { ...value, name, isRequired: name === "count" };
 }

@@ -7,6 +7,7 @@ import {
   comparisonType,
   isNull,
   isWhole,
+  readsColumns,
   scaleOf,
   textTypeOf,
   withoutHiddenDigits,
@@ -14,6 +15,8 @@ import {
 } from "./coercion.js";
 import { fail } from "./errors.js";
 import type { SqlContext, SqlValue } from "./expressions.js";
+import type { SqlArithmetic } from "./runtime.js";
+import { quoteText } from "./tokens.js";
 import {
   BIGINT,
   BOOLEAN,
@@ -53,17 +56,22 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
     comparesShownDigits ? { ...value, sql: withoutHiddenDigits(value) } : value,
   );
   const [a, b] = comparable(context, operator, values, type);
-  // MySQL compares a FLOAT(M,D) with a tolerance of half its last digit.
-  const scale = Math.max(scaleOf(left.type), scaleOf(right.type));
-  return condition(
-    type.kind === "float" && scale >= 0 ? `round_float(${a} - ${b}, ${scale}) ${operator} 0` : `${a} ${operator} ${b}`,
-  );
+  const fixedFloat = values.find((value) => value.type.kind === "float" && value.type.scale !== undefined);
+  if (!fixedFloat) return condition(`${a} ${operator} ${b}`);
+  // MySQL compares numbers of fixed scales, such as FLOAT(M,D), with a tolerance of half the last digit.
+  const scale = Math.max(scaleOf(context, left.type), scaleOf(context, right.type));
+  if (scale >= 0) return condition(`round_float(${a} - ${b}, ${scale}) ${operator} 0`);
+  const isClose = `${a} <> ${b} AND round_float(${a} - ${b}, ${fixedFloat.type.scale}) = 0`;
+  return condition(`iif(${isClose}, refuse('comparing FLOAT(M,D) with a nearly equal value'), ${a} ${operator} ${b})`);
 }
 
 export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
   const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
-  // PostgreSQL finds one type for a list of constants. Otherwise, each item is compared in its own way.
-  const hasOneType = context.isPostgres ? !items.some(({ sql }) => sql.includes('"."')) : new Set(types).size === 1;
+  const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
+  // PostgreSQL finds one type for a list of constants, and MySQL for one with dates. Other items are compared singly.
+  const hasOneType = context.isPostgres
+    ? !items.some(({ sql }) => readsColumns(sql))
+    : new Set(types).size === 1 || hasMysqlDates;
   if (items.length === 1 || (!hasOneType && items.length < 500))
     return items.map((item) => compare(context, "=", left, item).sql).join(" OR ");
   const listType = context.isPostgres ? commonType(context, [left, ...items]) : undefined;
@@ -122,7 +130,7 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
     const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);
     return hasNoSign ? { ...BIGINT, name: "bigint unsigned" } : BIGINT;
   }
-  const [leftScale, rightScale] = [left, right].map((value) => (isNull(value) ? 0 : scaleOf(value.type)));
+  const [leftScale, rightScale] = [left, right].map((value) => (isNull(value) ? 0 : scaleOf(context, value.type)));
   const widerScale = Math.max(leftScale, rightScale);
   if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
     return withScale(context, FLOAT, operator === "/" ? widerScale + 4 : widerScale);
@@ -140,12 +148,18 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
 export function calculate(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
   const type = arithmeticType(context, operator, left, right);
   const [a, b] = [left, right].map((value) => (value.type === LARGE_UNSIGNED ? value.sql : cast(context, value, type)));
-  const rejectsZero = Number(context.isPostgres || context.scope.isStrict);
-  return { sql: `calculate(${a}, '${operator}', ${b}, ${typeText(type)}, ${rejectsZero})`, type };
+  const operation: SqlArithmetic = { operator, type, rejectsZero: context.isPostgres || context.scope.isStrict };
+  const sql = `calculate(${a}, ${b}, ${quoteText(JSON.stringify(operation))})`;
+  if (type.kind !== "integer" || /['(]/.test(a + b)) return { sql, type };
+  // On plain columns and constants, SQLite's much faster operators are right as long as nothing overflows.
+  const native = `${a} ${operator} ${b}`;
+  const safeMaximum = 2 ** Math.min((type.bits ?? 64) - 1, 52) - 1;
+  return { sql: `iif(${native} BETWEEN 0 AND ${safeMaximum}, ${native}, ${sql})`, type };
 }
 
 export function negate(context: SqlContext, value: SqlValue): SqlValue {
-  if (value.type === LARGE_UNSIGNED) return { sql: `('-' || ${value.sql})`, type: { ...DECIMAL, scale: 0 } };
+  const exceedsBigint = value.type === LARGE_UNSIGNED || value.sql === String(-(2n ** 63n));
+  if (exceedsBigint) return negate(context, { sql: asText(value), type: { ...DECIMAL, scale: 0 } });
   const signed = isWhole(value.type) && !context.isPostgres ? { ...value, type: BIGINT } : value;
   // With the operand's own type, the factor does not widen the result.
   const factorType = context.isPostgres ? value.type : BIGINT;

@@ -7,6 +7,7 @@ import {
   commonType,
   enumPosition,
   padded,
+  readsColumns,
   withoutHiddenDigits,
 } from "./coercion.js";
 import { fail, failAt } from "./errors.js";
@@ -39,19 +40,23 @@ const SYSTEM_TABLES: Readonly<Record<string, readonly [string, Readonly<Record<s
   "mysql.user": ["user:", { Host: "host", User: "name" }],
 };
 
+const AGGREGATE_CALL = /\b(?:count|sum_list|min|max)\(/;
+/** The least room that a float has in a text column of a MySQL UNION. */
+const UNION_TEXT = { ...TEXT, size: 22 };
 const JOINS = ["JOIN", "INNER JOIN", "CROSS JOIN", "LEFT JOIN", "LEFT OUTER JOIN", "RIGHT JOIN", "RIGHT OUTER JOIN"];
 
 /** The columns of a query, as a query around it sees them. */
 export const selectedValues = ({ isPostgres }: SqlContext, { columns }: SqlQuery): SqlQuery["columns"] =>
-  columns.map(({ name, type }, i) => ({
+  columns.map(({ sql, name, type }, i) => ({
     sql: `column${i + 1}`,
+    isConstant: !readsColumns(sql),
     name,
     type: isPostgres && type.kind === "unknown" ? TEXT : type,
   }));
 
 /** Like `selectedValues`, but literals still take their type from their use, as they do in UNION and INSERT. */
 export const untypedValues = ({ columns }: SqlQuery): SqlQuery["columns"] =>
-  columns.map((column, i) => ({ ...column, sql: `column${i + 1}`, mapBranches: undefined }));
+  columns.map(({ name, type, literal }, i) => ({ sql: `column${i + 1}`, name, type, literal }));
 
 export function readAlias({ tokens }: SqlContext): string | undefined {
   if (tokens.take("AS")) return tokens.peek().kind === "string" ? tokens.string() : tokens.name();
@@ -152,7 +157,7 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
     tokens.dialect.product === "MariaDB" ? value.sql.replace(/^TRUE$/, "1").replace(/^FALSE$/, "0") : value.sql;
   const isPosition = tokens.dialect.product === "MySQL" ? /^\d+$/.test(constant) : /^-?\d+$/.test(constant);
   if (isPosition && !value.name) return columns[Number(constant) - 1] ?? fail("noColumn", constant, scope.clause);
-  if (isPostgres && /^(?:'[^']*'|-?\w+)$/.test(constant) && !value.name)
+  if (isPostgres && /^(?:'(?:[^']|'')*'|-?\w+)$/.test(constant) && !value.name)
     fail("other", "non-integer constant in ORDER BY or GROUP BY");
   return value;
 }
@@ -231,10 +236,12 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
     return `${sql} AS column${i + 1}`;
   });
   const sql = `SELECT ${quantifier} ${list}${from}${where}${group}${having}`;
-  const usesTemporaryTable = group || quantifier === "DISTINCT";
+  // MySQL pads the decimals that pass through a temporary table. Aggregates do so only to be sorted.
+  const isPadded = ({ sql }: SqlValue): boolean =>
+    quantifier === "DISTINCT" || (group !== "" && (tokens.key() === "ORDER" || !AGGREGATE_CALL.test(sql)));
   return {
     sql,
-    columns: usesTemporaryTable ? columns.map((column) => ({ ...column, type: padded(column.type) })) : columns,
+    columns: columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column)),
   };
 }
 
@@ -261,8 +268,12 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
     const list = untypedValues(query).map((value, i) => {
       const { type } = columns[i];
       const isMysqlText = !context.isPostgres && type.name === "text";
+      // How many digits these keep depends on the width of the other branches.
+      const isMysqlSingle = tokens.dialect.product === "MySQL" && value.type.kind === "float" && value.type.bits === 32;
+      if (isMysqlText && (value.type.hasHiddenDigits || isMysqlSingle))
+        fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
       const sql = withoutHiddenDigits({
-        sql: isMysqlText ? asStoredText(context, value) : cast(context, value, type),
+        sql: isMysqlText ? asStoredText(context, value, UNION_TEXT) : cast(context, value, type),
         type,
       });
       return `${sql}${isDistinct ? collation(context, type) : ""} AS ${value.sql}`;
@@ -282,7 +293,8 @@ export function translateQuery(context: SqlContext): SqlQuery {
   checkGrouping(context);
   const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
   const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;
-  const isDistinctConstant = sql.startsWith("SELECT DISTINCT") && context.scope.used.length === 0;
+  const isDistinctConstant =
+    sql.startsWith("SELECT DISTINCT") && context.scope.used.every(({ value }) => value.isConstant);
   // MariaDB applies the offset before it removes the duplicates.
   if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
     fail("notSimulated", "an offset into DISTINCT constants");

@@ -3,6 +3,7 @@
  * checks and binary logs in data directories call them too, so their names and parameters must never change.
  */
 import { memoize } from "../../shell/memoize.js";
+import { parseMoment } from "./dates.js";
 import {
   calculateDecimal,
   calculateInteger,
@@ -16,6 +17,14 @@ import type { SqlProduct } from "./tokens.js";
 import { isLike, type SqlScalar, type SqlType } from "./types.js";
 import { checkInteger, convert, convertOrRefuse, formatValue, LEADING_NUMBER, roundFloat } from "./values.js";
 
+export interface SqlArithmetic {
+  readonly operator: string;
+  readonly type: SqlType;
+  /** Whether a division by zero is an error, instead of NULL. */
+  readonly rejectsZero: boolean;
+}
+
+const parseOperation = memoize((text) => JSON.parse(text) as SqlArithmetic);
 export const parseType = memoize((text) => JSON.parse(text) as SqlType);
 
 /** MySQL reads the number at the start of a text. In statements that write, the rest may or may not be an error. */
@@ -43,6 +52,7 @@ function calculate(a: string, operator: string, b: string, type: SqlType, produc
   const result = formatDecimal(calculateDecimal(parseDecimal(a), operator, parseDecimal(b), isPostgres));
   if (product === "MariaDB" && operator === "%" && Number(a) < 0 && Number(result) === 0)
     fail("notSimulated", "a decimal remainder of minus zero");
+  if (product === "MySQL" && "/%".includes(operator) && Number(result) === 0) return "0";
   return isPostgres || result.length <= 65 ? result : fail("notSimulated", "a decimal of more than 65 digits");
 }
 
@@ -65,9 +75,14 @@ export function runtimeFunctions(product: SqlProduct): Record<string, (...args: 
     format_as: (value: SqlScalar, type: string) => formatValue(value, parseType(type), product),
     leading_number: leadingNumber,
     convert_or_refuse: (value: SqlScalar, type: string) => convertOrRefuse(value, parseType(type), product),
-    calculate(a: string, operator: string, b: string, typeJson: string, rejectsZero: number) {
+    date_or_null(text: string, type: string) {
+      const isInvalid = /^\D*$|^[\d-]+$/.test(text) && parseMoment(text, parseType(type), product) === undefined;
+      return isInvalid ? null : convertOrRefuse(text, parseType(type), product);
+    },
+    calculate(a: string, b: string, operation: string) {
+      const { operator, type, rejectsZero } = parseOperation(operation);
       if ("/%".includes(operator) && Number(b) === 0) return rejectsZero ? fail("divisionByZero") : null;
-      return calculate(a, operator, b, parseType(typeJson), product);
+      return calculate(a, operator, b, type, product);
     },
     /** Adds up a list from `group_concat`. SQLite's own `sum` rounds differently from the servers. */
     sum_list(list: string, typeJson: string) {
@@ -77,7 +92,9 @@ export function runtimeFunctions(product: SqlProduct): Record<string, (...args: 
         return formatDecimal(
           terms.map(parseDecimal).reduce((sum, term) => calculateDecimal(sum, "+", term, isPostgres)),
         );
-      const total = terms.map(Number).reduce((sum, term) => (type.bits === 32 ? Math.fround(sum + term) : sum + term));
+      const total = terms
+        .map(Number)
+        .reduce((sum, term) => (type.bits === 32 ? Math.fround(sum + term) : sum + term), 0);
       return Number.isFinite(total) ? total : fail("notSimulated", "a sum that overflows");
     },
     refuse: (what: string) => fail("notSimulated", what),

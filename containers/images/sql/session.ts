@@ -271,7 +271,7 @@ export class SqlSession {
     const plan = translate({ ...context, constant }, this.user);
     tokens.end();
     const { tag, statements, columns, notice, records, autoIncrement } = plan;
-    const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !tag.startsWith("DROP");
+    const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !/^(?:DROP|TRUNCATE)/.test(tag);
     const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys, autoIncrement };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
     const isLogged = isWrite && context.constant("@@log_bin") === 1 && context.constant("@@sql_log_bin") !== 0;

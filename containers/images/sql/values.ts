@@ -60,6 +60,7 @@ function toText(text: string, type: SqlType, isPostgres: boolean, reject: ValueR
   const { name, size, values } = type;
   if (values) {
     const member = values.find((candidate) => candidate.toLowerCase() === text.trimEnd().toLowerCase());
+    if (!member && text === "0") fail("notSimulated", "the ENUM position 0");
     return member ?? values[Number(text) - 1] ?? reject("truncated");
   }
   if (name === "bytea") return parseBytes(text);
@@ -119,6 +120,8 @@ function shortenSingle(value: number, isPostgres: boolean): number {
 }
 
 function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolean): string {
+  // In a temporary table, MySQL clamps such a number to its display width.
+  if (scale !== undefined && Math.abs(value) >= 1e15) fail("notSimulated", "a rounded float of 1e15 or more");
   if (scale !== undefined) return parseDecimal(value).scale > scale ? value.toFixed(scale) : roundDecimal(value, scale);
   const shown = bits === 32 ? shortenSingle(value, isPostgres) : value;
   const scientific = shown.toExponential();

@@ -134,6 +134,35 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
     "CREATE TABLE t (a UUID); INSERT INTO t VALUES ('a0000000000040008000000000000001'), ('1000000000004000800000000000000f'); SELECT min(a) FROM t",
     { mariadb: "a0000000-0000-4000-8000-000000000001" },
   ],
+  [
+    "SELECT concat_ws('-', '', NULL, 'a'), (SELECT 1 WHERE FALSE) IS NULL",
+    { mysql: "-a|1", mariadb: "-a|1", postgres: "-a|t" },
+  ],
+  ["CREATE TABLE t (a INT); SELECT (SELECT 1 FROM t) IS NULL", { mysql: "1", mariadb: "1", postgres: "t" }],
+  [
+    "CREATE TABLE t (a INT PRIMARY KEY, b INT, FOREIGN KEY (b) REFERENCES t (a)); INSERT INTO t VALUES (1, NULL), (2, 1); DELETE FROM t WHERE a > 0",
+    { mysql: "ERROR", mariadb: "ERROR", postgres: "" },
+  ],
+  [
+    "CREATE TABLE t (a INT PRIMARY KEY, b INT, FOREIGN KEY (b) REFERENCES t (a)); INSERT INTO t VALUES (1, NULL), (2, 1); TRUNCATE t",
+    { mysql: "", mariadb: "", postgres: "" },
+  ],
+  [
+    "CREATE TABLE t (a INT, e ENUM('x','b')); INSERT INTO t VALUES (1, 'b'), (1, 'b'), (2, 'x'); SELECT avg(a) + 0e0, avg(DISTINCT a / 7), avg(e) FROM t",
+    { mysql: "1.3333333333333333|0.21430000|1.6666666666666667", mariadb: "1.3333333333333333|0.21430000|1.6667" },
+  ],
+  [
+    "SELECT date('tea'), CAST('2023-02-29' AS DATE), - -9223372036854775808",
+    { mysql: "NULL|NULL|9223372036854775808", mariadb: "NULL|NULL|9223372036854775808" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1); UPDATE t SET a = 2, a = 3; SELECT a AS b FROM t HAVING EXISTS (SELECT 1 FROM t x WHERE b = 3)",
+    { mysql: "3", mariadb: "3" },
+  ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT count(*) FROM t HAVING 1 = 1",
+    { mysql: "2", mariadb: "2", postgres: "2" },
+  ],
 ];
 
 const REFUSED = [
@@ -146,6 +175,10 @@ const REFUSED = [
   ["mysql", "CREATE TABLE t (a INT); INSERT INTO t VALUES ('1x' + 1)"],
   ["mariadb", "SELECT round(ceil(2.5), 2)"],
   ["mariadb", "SELECT DISTINCT 1 LIMIT 1, 2"],
+  ["mariadb", "SELECT 'a' UNION SELECT 1 / 3"],
+  ["mariadb", "SELECT round(1e30, 1)"],
+  ["mysql", "CREATE TABLE t (a FLOAT(5,2)); INSERT INTO t VALUES (0.1); SELECT * FROM t WHERE a = 1e-1"],
+  ["mysql", "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), ((SELECT max(a) FROM t x))"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
