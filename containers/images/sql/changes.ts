@@ -118,7 +118,8 @@ function completeRow(
 
 function readRows(context: SqlContext, target: InsertTarget): string[] {
   const { tokens } = context;
-  const readRow = () => (tokens.take("( )") ? [] : tokens.parenthesized(() => tokens.list(() => readValue(context))));
+  const readRow = () =>
+    !context.isPostgres && tokens.take("( )") ? [] : tokens.parenthesized(() => tokens.list(() => readValue(context)));
   return tokens.list(readRow).map((values, i) => `(${completeRow(context, target, values, i + 1)})`);
 }
 
@@ -142,7 +143,7 @@ export function translateInsert(context: SqlContext): SqlPlan {
   const rows = tokens.take("VALUES", "VALUE") ? readRows(context, { columns: listed, isListed }) : undefined;
   const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: listed, isListed });
   // MySQL's subqueries would see the rows that the statement has already inserted.
-  if (tokens.dialect.product === "MySQL" && rows?.slice(1).some((row) => readsTable(row, table)))
+  if (!context.isPostgres && rows?.slice(1).some((row) => readsTable(row, table)))
     fail("notSimulated", "a subquery on the target table after the first row of VALUES");
   const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
   const values = table.columns.map((column) => {

@@ -141,7 +141,7 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
   const mayBeNull = !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
   if (mayBeNull && value.type.name !== "uuid" && value.type.name !== "json")
-    return `date_or_null(${value.sql}, ${typeText(type)})`;
+    return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
   let sql = cast(context, value, isPostgres || type.kind !== "text" ? type : TEXT);
   const cutsText = type.kind === "text" && type.size !== undefined && (isPostgres || !context.scope.isStrict);
   if (cutsText) sql = `substr(${sql}, 1, ${type.size})`;
@@ -170,7 +170,7 @@ export function assignable(context: SqlContext, value: SqlValue, { name, type }:
   if ([from.name, type.name].includes("uuid") && ![from, type].every(isTextual))
     fail("other", `Cannot cast '${from.name}' as '${type.name}' in assignment`);
   if (type.kind !== "text" || isTextual(from)) return sql;
-  if (isMysqlJson(context, type)) return `(${sql} || ' is not JSON text')`;
+  if (isMysqlJson(context, type)) return `iif(${sql} IS NULL, NULL, refuse('writing ${from.name} to a JSON column'))`;
   // A number selects an ENUM value by its position. The plus sign keeps it from matching a value by name.
   if (type.values) return `('+' || CAST(${sql} AS INT))`;
   return asStoredText(context, value, type);

@@ -47,6 +47,8 @@ export interface SqlValue {
   readonly isConstant?: boolean;
   /** The value as a float, if MySQL computes that separately instead of converting the decimal. */
   readonly floatSql?: string;
+  /** Whether the value is a column on which a real server may have an index. */
+  readonly mayBeIndexed?: boolean;
   readonly literal?: { readonly text: string; readonly at: number };
 }
 
@@ -70,6 +72,8 @@ export class SqlScope {
   /** The columns that were used outside of aggregate functions. */
   readonly used: { readonly source: SqlSource; readonly value: SqlValue; readonly at: number }[] = [];
   hasAggregate = false;
+  /** Whether a `sum` or `avg` has terms with hidden digits, whose rounding depends on GROUP BY. */
+  sumsQuotients = false;
   clause = "field list";
 
   /** The keys of GROUP BY. */
@@ -114,7 +118,7 @@ export function constantValue(value: SqlScalar): SqlValue {
 }
 
 export function columnValue(source: SqlSource, column: SqlSource["columns"][number]): SqlValue {
-  const { name, type, isRequired, isConstant } = column;
+  const { name, type, isRequired, isConstant, mayBeIndexed } = column;
   const sqlName = source.isDerived ? `column${source.columns.indexOf(column) + 1}` : name;
   const value = {
     sql: `${source.sql ?? quoteName(source.alias)}.${quoteName(sqlName)}`,
@@ -122,6 +126,7 @@ export function columnValue(source: SqlSource, column: SqlSource["columns"][numb
     name,
     isRequired,
     isConstant,
+    mayBeIndexed,
   };
   if (type.kind !== "decimal" || type.isExact) return value;
   return { ...value, sql: asText(value), type: { ...type, isExact: true } };
@@ -139,8 +144,8 @@ function column(context: SqlContext): SqlValue {
   const findAlias = ({ aliases }: SqlScope) => aliases.find((alias) => !table && isSameName(context, name, alias.name));
   const aliased = findAlias(scope);
   // In MySQL's HAVING, a name from the select list hides a column, unless the query is grouped by that column.
-  const isGrouped = scope.keys.some((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
-  if (aliased && scope.clause === "having clause" && !isGrouped) return aliased;
+  const groupedColumn = scope.keys.find((key) => key.sql.toLowerCase().endsWith(quoteName(name.toLowerCase())));
+  if (aliased && scope.clause === "having clause") return groupedColumn ?? aliased;
   let isPartial = false;
   for (let level: SqlScope | undefined = scope; level; level = level.outer) {
     isPartial ||= level.sources.some((source) => source.isPartial);

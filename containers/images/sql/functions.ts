@@ -19,6 +19,7 @@ import {
 import { fail } from "./errors.js";
 import { constantValue, expression, type SqlContext, type SqlValue } from "./expressions.js";
 import { calculate, choice, compare, isPlainText } from "./operators.js";
+import { isAtLeast } from "./tokens.js";
 import {
   BIGINT,
   DATE,
@@ -81,7 +82,7 @@ function fillTemplate(context: SqlContext, name: string, template: string, args:
 export function numericOperand(context: SqlContext, name: string, value: SqlValue): SqlValue {
   const { sql, type } = value;
   if (isTemporal(type)) fail("notSimulated", "arithmetic with dates and times");
-  if (context.isPostgres && isNumeric(type)) return { sql, type };
+  if (context.isPostgres && isNumeric(type)) return { sql: `(${sql})`, type };
   if (context.isPostgres && type.kind !== "unknown") noFunction(name, value);
   if (type.kind === "boolean") return { sql, type: INTEGER };
   if (type.kind === "integer" || type.kind === "decimal")
@@ -89,12 +90,22 @@ export function numericOperand(context: SqlContext, name: string, value: SqlValu
   return { sql: cast(context, value, FLOAT), type: withScale(context, FLOAT, scaleOf(context, type)) };
 }
 
+/** MySQL rounds each quotient if it groups in a temporary table. It may group by an index instead, if there is one. */
+function summedTerm({ scope }: SqlContext, value: SqlValue): string {
+  if (!value.type.hasHiddenDigits) return value.sql;
+  scope.sumsQuotients = true;
+  if (scope.keys.length === 0) return value.sql;
+  const rounded = withoutHiddenDigits(value);
+  if (!scope.keys.some((key) => key.mayBeIndexed)) return rounded;
+  return `iif(${rounded} COLLATE decimal <> ${value.sql}, refuse('adding up inexact quotients by an indexed column'), ${rounded})`;
+}
+
 function sumOrAverage(context: SqlContext, name: string, distinct: string, argument: SqlValue): SqlValue {
   const { isPostgres } = context;
   if (isPostgres && argument.type.kind === "unknown") fail("other", `function ${name}(unknown) is not unique`);
   const { sql, type: from } = numericOperand(context, name, argument);
   const isFloat = from.kind === "float";
-  const term = distinct ? withoutHiddenDigits({ sql, type: from }) : sql;
+  const term = distinct ? withoutHiddenDigits({ sql, type: from }) : summedTerm(context, { sql, type: from });
   // Unlike a conversion to text, quote() keeps all digits of a float.
   const terms = `${distinct} ${isFloat ? `nullif(quote(${term} * 1.0), 'NULL')` : term}${collation(context, from)}`;
   if (isPostgres && name === "sum" && isWhole(from) && from.bits !== 64) return { sql: `sum(${terms})`, type: BIGINT };
@@ -189,7 +200,10 @@ function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): S
   const spellings = [signature, `${context.isPostgres ? "pg" : "my"}:${signature}`];
   const entry = TEMPLATES.find(([names]) => names.split(" ").some((spelling) => spellings.includes(spelling)));
   if (entry) {
-    const [, template, type] = entry;
+    const { product, version } = context.tokens.dialect;
+    const [, template, listedType] = entry;
+    const isUnsigned = name === "year" && product === "MySQL" && isAtLeast(version, "8");
+    const type = isUnsigned ? { ...INTEGER, name: "int unsigned" } : listedType;
     return {
       sql: fillTemplate(context, name, template, args),
       type: type === TEXT ? textTypeOf(args.slice(0, 1)) : type,

@@ -67,7 +67,10 @@ export function compare(context: SqlContext, operator: string, left: SqlValue, r
 
 export function isInList(context: SqlContext, left: SqlValue, items: readonly SqlValue[]): string {
   const types = items.map((item) => typeText(comparisonType(context, [left, item], "=")));
-  const hasMysqlDates = context.tokens.dialect.product === "MySQL" && items.some(({ type }) => isTemporal(type));
+  const hasMysqlDates =
+    context.tokens.dialect.product === "MySQL" &&
+    items.some(({ type }) => isTemporal(type)) &&
+    !items.some(({ type }) => isNumeric(type));
   // PostgreSQL finds one type for a list of constants, and MySQL for one with dates. Other items are compared singly.
   const hasOneType = context.isPostgres
     ? !items.some(({ sql }) => readsColumns(sql))

@@ -198,6 +198,18 @@ function checkGrouping({ scope, tokens: { dialect } }: SqlContext): void {
       failAt(at, "ungrouped", `${source.alias}.${value.name}`);
 }
 
+/** Translates the select list again, now that the keys of GROUP BY are known. */
+function rereadColumns(context: SqlContext, start: number): SqlQuery["columns"] {
+  const { tokens, scope } = context;
+  // Each level of nesting doubles the work.
+  if (scope.outer?.outer?.outer?.outer) fail("limit", "the nesting of grouped sums");
+  const end = tokens.position;
+  tokens.position = start;
+  const columns = readColumns(context);
+  tokens.position = end;
+  return columns;
+}
+
 /** Parses a single SELECT, and leaves its scope in the context for ORDER BY. */
 function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const { tokens } = context;
@@ -215,12 +227,13 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const fromEnd = tokens.position;
   tokens.position = start;
   scope.used.length = 0;
-  const columns = readColumns(context);
+  let columns = readColumns(context);
   if (fromEnd > fromStart) tokens.position = tokens.position === fromStart ? fromEnd : tokens.unexpected();
   const usedBefore = scope.used.length;
   const where = readCondition(context, "WHERE");
   scope.clause = "group statement";
   if (tokens.take("GROUP BY")) scope.keys = tokens.list(() => readKey(context, columns));
+  if (scope.sumsQuotients && scope.keys.length > 0) columns = rereadColumns(context, start);
   scope.used.length = usedBefore;
   if (!context.isPostgres) scope.aliases = columns;
   const keys = scope.keys.map((key) => keySql(key) + collation(context, key.type));

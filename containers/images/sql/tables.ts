@@ -64,9 +64,13 @@ export const tableKey = ({ database, name }: SqlTableName): string => `table:${d
 export const sqliteName = ({ database, name }: SqlTableName): string => quoteName(`${database}.${name}`);
 
 /** Describes a table as an item of FROM, so that expressions can refer to its columns. */
-export const sourceOf = ({ name, columns, indexes }: SqlTable): SqlSource => ({
+export const sourceOf = ({ name, columns, indexes, parents }: SqlTable): SqlSource => ({
   alias: name,
-  columns,
+  columns: columns.map((column) => {
+    // MySQL also indexes foreign keys, whose columns the catalog does not record.
+    const mayBeForeignKey = parents.length > 0 && column.type.kind === "integer";
+    return { ...column, mayBeIndexed: mayBeForeignKey || indexes.some((index) => index.columns[0] === column.name) };
+  }),
   primaryKey: indexes.find(({ kind }) => kind === "PRIMARY KEY")?.columns,
 });
 

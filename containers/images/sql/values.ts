@@ -119,10 +119,16 @@ function shortenSingle(value: number, isPostgres: boolean): number {
   return candidates.find((candidate) => !isPostgres || Math.fround(candidate) === value) ?? value;
 }
 
-function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolean): string {
+function formatFixed(value: number, scale: number): string {
   // In a temporary table, MySQL clamps such a number to its display width.
-  if (scale !== undefined && Math.abs(value) >= 1e15) fail("notSimulated", "a rounded float of 1e15 or more");
-  if (scale !== undefined) return parseDecimal(value).scale > scale ? value.toFixed(scale) : roundDecimal(value, scale);
+  if (Math.abs(value) >= 1e15) fail("notSimulated", "a rounded float of 1e15 or more");
+  if (parseDecimal(value).scale <= scale) return roundDecimal(value, scale);
+  const isExactlyHalfway = Number.isInteger(value * 2 ** (scale + 1));
+  return (isExactlyHalfway ? roundFloat(value, scale) : value).toFixed(scale);
+}
+
+function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolean): string {
+  if (scale !== undefined) return formatFixed(value, scale);
   const shown = bits === 32 ? shortenSingle(value, isPostgres) : value;
   const scientific = shown.toExponential();
   const exponent = Number(scientific.split("e")[1]);

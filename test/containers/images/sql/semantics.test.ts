@@ -163,6 +163,15 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
     "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (2); SELECT count(*) FROM t HAVING 1 = 1",
     { mysql: "2", mariadb: "2", postgres: "2" },
   ],
+  [
+    "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), (1), (1); SELECT sum(a / 3) FROM t; SELECT sum(a / 3), avg(a / 3) FROM t GROUP BY a",
+    { mysql: "1.0000\n0.9999|0.33330000", mariadb: "1.0000\n0.9999|0.33330000" },
+  ],
+  [
+    "CREATE TABLE t (a FLOAT(9,2)); INSERT INTO t VALUES (1234740.12); SELECT a, month('1999-12-31 23:59:59.9') FROM t",
+    { mysql: "1234740.12|12", mariadb: "1234740.12|12" },
+  ],
+  ["SELECT 1 - year('2021-01-01')", { mysql: "ERROR", mariadb: "-2020" }],
 ];
 
 const REFUSED = [
@@ -179,6 +188,7 @@ const REFUSED = [
   ["mariadb", "SELECT round(1e30, 1)"],
   ["mysql", "CREATE TABLE t (a FLOAT(5,2)); INSERT INTO t VALUES (0.1); SELECT * FROM t WHERE a = 1e-1"],
   ["mysql", "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), ((SELECT max(a) FROM t x))"],
+  ["mariadb", "CREATE TABLE t (a INT, KEY (a)); INSERT INTO t VALUES (1); SELECT avg(a / 3) FROM t GROUP BY a"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
