@@ -133,7 +133,8 @@ class ComponentNotes implements DecisionNotes {
         : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
-      return { ...statement, by: this.by, of, since };
+      // with a spread, Node 20 would create a hidden class for each of these objects
+      return Object.assign({}, statement, { by: this.by, of, since });
     });
     if (!before && this.decisions.size >= this.maxKeys)
       this.decisions.delete(this.decisions.keys().next().value as string);

@@ -1,4 +1,5 @@
 /** The conditions that the scheduler writes into a pod's status. Pure. */
+import type { PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 import { timestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
@@ -16,7 +17,7 @@ export function withPodScheduled(
   const conditions = pod.status?.conditions ?? [];
   const before = conditions.find((condition) => condition.type === "PodScheduled");
   const observedGeneration = pod.metadata.generation;
-  const { nominatedNodeName, ...status } = pod.status ?? {};
+  const { nominatedNodeName, ...otherStatus } = pod.status ?? {};
   const node = nominated ?? nominatedNodeName;
   const unchanged =
     before?.status === "False" &&
@@ -33,12 +34,8 @@ export function withPodScheduled(
     reason,
     message,
   };
-  return {
-    ...pod,
-    status: {
-      ...status,
-      ...(node ? { nominatedNodeName: node } : {}),
-      conditions: before ? conditions.map((c) => (c === before ? condition : c)) : [...conditions, condition],
-    },
-  };
+  const status: PodStatus = otherStatus;
+  if (node) status.nominatedNodeName = node;
+  status.conditions = before ? conditions.with(conditions.indexOf(before), condition) : [...conditions, condition];
+  return { ...pod, status };
 }

@@ -85,7 +85,8 @@ function interpretTypeMeta(text: {
       );
   }
   if (firstError) throw firstError;
-  return { ...groupVersion(typeMeta.apiVersion), kind: typeMeta.kind };
+  const { group, version } = groupVersion(typeMeta.apiVersion);
+  return { group, version, kind: typeMeta.kind };
 }
 
 function groupVersion(apiVersion: string): { group: string; version: string } {
@@ -99,7 +100,7 @@ function withDefaults(actual: GroupVersionKind, expected: GroupVersionKind): Gro
   const kind = actual.kind || expected.kind;
   if (!actual.version && (!actual.group || actual.group === expected.group))
     return { group: expected.group, version: expected.version, kind };
-  return { ...actual, kind };
+  return { group: actual.group, version: actual.version, kind };
 }
 
 const SCHEMES: Readonly<Record<string, string>> = {

@@ -106,7 +106,8 @@ export function validateNewObject(
   const { kind, object } = attributes;
   const stored = canonicalize(kind, object);
   const name = stored.metadata.name ?? "";
-  services.admission.validate({ ...attributes, name, object: stored, decoded: object }, ctx, services);
+  // `decoded` comes first: adding a property after a leading spread makes Node 20 create a hidden class per call
+  services.admission.validate({ decoded: object, ...attributes, name, object: stored }, ctx, services);
   const next = kind.readBack ? readBackObject(kind, object) : stored;
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
 }
