@@ -218,6 +218,11 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    * `now` is given for the client's object, but not after admission has changed it.
    */
   defaults?(object: T, release: Release, now?: number): void;
+  /**
+   * The part of `defaults` for metadata and status, which must not read the spec. If a kind has it, the status updates
+   * of built-in components need not copy and default the unchanged spec.
+   */
+  defaultsWithoutSpec?(object: T): void;
   /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
   conversionFault?(object: T): string | undefined;
   /**

@@ -57,9 +57,11 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
     transform(current: Unstructured | undefined, services) {
       const next: Unstructured | undefined = edit(current as ApiObject);
       if (!next || next === current) return current as ApiObject;
+      const skipsSpec = subresource === "status" && kind.defaultsWithoutSpec && next.spec === current?.spec;
       // copy first, because `next` may share parts with `current` and later steps edit in place
-      const object = copyToEdit(next);
-      kind.defaults?.(object, services.kinds.release, services.now());
+      const object: Unstructured = copyToEdit(skipsSpec ? { ...next, spec: undefined } : next);
+      if (skipsSpec) kind.defaultsWithoutSpec?.(object);
+      else kind.defaults?.(object, services.kinds.release, services.now());
       // For a status update, reuse the unchanged top-level fields of `current`, so that comparisons can skip them by
       // identity.
       if (subresource === "status")

@@ -210,6 +210,11 @@ export function defaultPod(pod: Pod, { features }: Release): void {
       for (const port of container.ports ?? []) port.hostPort ||= port.containerPort;
   defaultPodSpec(spec);
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
+  defaultPodWithoutSpec(pod);
+}
+
+/** Defaults a Pod's metadata and status. */
+export function defaultPodWithoutSpec(pod: Pick<Pod, "metadata" | "status">): void {
   dropInitContainerAnnotations(pod.metadata?.annotations);
   const status = pod.status;
   if (!status) return;

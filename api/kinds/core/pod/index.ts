@@ -3,7 +3,7 @@
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import type { Pod } from "../../schema/api/core.v1.js";
-import { defaultPod } from "./defaults.js";
+import { defaultPod, defaultPodWithoutSpec } from "./defaults.js";
 import { podPrinter } from "./printer.js";
 import { podStatusView } from "./status.js";
 import { podDeletion, podSpecChanged, preparePodForCreate, preparePodForUpdate } from "./strategy.js";
@@ -17,6 +17,7 @@ export const pod: Kind<Pod> = {
   categories: ["all"],
   namespaced: true,
   defaults: defaultPod,
+  defaultsWithoutSpec: defaultPodWithoutSpec,
   prepareForCreate: preparePodForCreate,
   prepareForUpdate: preparePodForUpdate,
   validate: validatePod,

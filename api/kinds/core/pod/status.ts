@@ -307,21 +307,27 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   return errors;
 }
 
+function validateAnnotationsUpdate({ metadata, spec }: Pod, old: Pod, release: Release): FieldError[] {
+  // computing the options reads the whole spec
+  if (!metadata.annotations && !old.metadata.annotations) return [];
+  const options = podValidationOptions(release, true, old.spec, old.metadata);
+  return validatePodAnnotationsUpdate(
+    metadata.annotations,
+    old.metadata.annotations,
+    spec,
+    "metadata.annotations",
+    options,
+  );
+}
+
 function validateStatusUpdate(pod: Pod, oldObject: Pod, release: Release): FieldError[] {
   const { features } = release;
   const old = oldObject;
   const status = pod.status ?? {};
   const before = old.status ?? {};
-  const options = podValidationOptions(release, true, old.spec, oldObject.metadata);
   const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, oldObject.metadata),
-    ...validatePodAnnotationsUpdate(
-      pod.metadata.annotations,
-      oldObject.metadata.annotations,
-      pod.spec,
-      "metadata.annotations",
-      options,
-    ),
+    ...validateAnnotationsUpdate(pod, old, release),
     ...validateConditions(status),
   ];
   const nominated = status.nominatedNodeName ?? "";

@@ -9,7 +9,7 @@ import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { ObjectMeta } from "../../../../api/kinds/schema/api/meta.v1.js";
 import type { KindSchema } from "../../../../api/kinds/schema/schema.js";
 import { type Comparison, compare } from "./compare.js";
-import { difference, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
+import { difference, EMPTY, type FieldSet, isEmpty, setOfFields } from "./field-set.js";
 import { cachedFieldSet, cachedUnion } from "./fieldset-cache.js";
 import { getMergeType } from "./from-schema.js";
 import { capUpdateManagers, decodeManaged, encodeManaged, type ManagedFields, managerIdentifier } from "./managed.js";
@@ -237,7 +237,7 @@ export function trackUpdate(
       operation: "Update",
       apiVersion: context.apiVersion,
       subresource,
-      set: previous ? cachedUnion(previous.set, acquired) : acquired,
+      set: fresh ? acquired : cachedUnion(previous?.set ?? EMPTY, acquired),
       time: truncateToSeconds(context.nowIso),
     });
   }
