@@ -14,6 +14,7 @@ import {
 } from "../../../machinery/field.js";
 import { IS_NEGATIVE, isQualifiedName } from "../../../machinery/names.js";
 import {
+  addQuantity,
   canonicalQuantity,
   compareQuantity,
   formatQuantity,
@@ -21,9 +22,11 @@ import {
   inUnits,
   isZeroQuantity,
   parseQuantity,
+  type Quantity,
+  signQuantity,
 } from "../../../machinery/quantity.js";
 import { DEFAULT_RELEASE } from "../../releases/index.js";
-import { addLists, amountOf, sortedAmounts as entries } from "../../resource-list.js";
+import { amountOf, sortedAmounts as entries } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import type { PodValidationOptions } from "./options.js";
@@ -67,7 +70,7 @@ const isContainerResource = (name: string): boolean =>
 const isPodLevelResource = (name: string): boolean => ["cpu", "memory"].includes(name) || isHugePageName(name);
 
 export const isNegativeAmount = (quantity: string): boolean => compareQuantity(String(quantity), "0") < 0;
-const isPositive = (quantity: string): boolean => compareQuantity(quantity, "0") > 0;
+const isPositive = (quantity: string): boolean => signQuantity(quantity) > 0;
 
 /**
  * Rounds a quantity up to a multiple of 10^scale, away from zero; a value that needs no rounding keeps its text.
@@ -333,33 +336,21 @@ function qosOfResource(resources: ResourceRequirements | undefined, name: string
   return isZeroQuantity(request) ? "BestEffort" : "Guaranteed";
 }
 
+/** The rule of older versions, which compares the pod's total requests with its total limits. */
 function qosOfSums(spec: PodSpec): QOSClass {
-  const pickCpuAndMemory = (list: ResourceAmounts | undefined): Record<string, string> =>
-    Object.fromEntries(
-      entries(list).filter(([name, quantity]) => ["cpu", "memory"].includes(name) && isPositive(quantity)),
-    );
-  let requests: ResourceAmounts = {};
-  let limits: ResourceAmounts = {};
-  let guaranteed = true;
-  if (spec.resources) {
-    requests = addLists(requests, pickCpuAndMemory(spec.resources.requests as ResourceAmounts));
-    limits = addLists(limits, pickCpuAndMemory(spec.resources.limits as ResourceAmounts));
-    if (Object.keys(spec.resources.limits ?? {}).length > 0 && Object.keys(limits).length < 2) guaranteed = false;
-  } else
-    for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])]) {
-      if (container.resources?.requests) requests = addLists(requests, pickCpuAndMemory(container.resources.requests));
-      if (!container.resources?.limits) {
-        guaranteed = false;
-        continue;
-      }
-      const amount = pickCpuAndMemory(container.resources.limits);
-      limits = addLists(limits, amount);
-      if (Object.keys(amount).length < 2) guaranteed = false;
-    }
-  const names = Object.keys(requests);
-  if (names.length === 0 && Object.keys(limits).length === 0) return "BestEffort";
-  const matched = names.every(
-    (name) => limits[name] !== undefined && compareQuantity(limits[name], requests[name]) === 0,
-  );
-  return guaranteed && matched && names.length === Object.keys(limits).length ? "Guaranteed" : "Burstable";
+  const consumers = spec.resources ? [spec] : [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
+  const positiveAmounts = (list: "requests" | "limits", name: string): string[] =>
+    consumers.map(({ resources }) => String(resources?.[list]?.[name] ?? "0")).filter(isPositive);
+  const classOf = (name: string): QOSClass => {
+    const requests = positiveAmounts("requests", name);
+    const limits = positiveAmounts("limits", name);
+    if (requests.length === 0 && limits.length === 0) return "BestEffort";
+    if (requests.length === 0 || limits.length < consumers.length) return "Burstable";
+    return compareQuantity(sumOf(requests), sumOf(limits)) === 0 ? "Guaranteed" : "Burstable";
+  };
+  const cpuClass = classOf("cpu");
+  return cpuClass === classOf("memory") ? cpuClass : "Burstable";
 }
+
+/** `amounts` must not be empty. */
+const sumOf = (amounts: readonly string[]): Quantity => amounts.map(parseQuantity).reduce(addQuantity);
