@@ -115,6 +115,7 @@ export class KeyIndex {
   }
 
   count(prefix: string): number {
+    if (prefix === resourcePrefix(prefix)) return this.#keyCounts.get(prefix) ?? 0;
     return this.#isEmpty(prefix) ? 0 : this.#leaves.count(prefix);
   }
 

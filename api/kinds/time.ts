@@ -101,7 +101,12 @@ function parseInstant(text: string, layout: string): Instant {
 const ZERO = new Date("0001-01-01T00:00:00Z").getTime();
 const formatToSeconds = (millis: number): string => new Date(millis).toISOString().slice(0, 19);
 
-const CANONICAL = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+/** The days that every year has: 1 to 28 of any month, 29 and 30 except in February, and 31 of the long months. */
+const MONTH_AND_DAY = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/;
+const DATE_AND_TIME = String.raw`[1-9]\d{3}-(?:${MONTH_AND_DAY.source})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d`;
+// Times that match these patterns are valid and canonical, so they need no parsing.
+const CANONICAL = new RegExp(`^${DATE_AND_TIME}Z$`);
+const CANONICAL_MICRO = new RegExp(String.raw`^${DATE_AND_TIME}\.\d{6}Z$`);
 
 // a one-entry cache: objects that are written together usually have the same timestamps
 let lastCanonical = "";
@@ -109,7 +114,7 @@ let lastCanonical = "";
 /** Normalizes a metav1.Time to UTC and whole seconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalTime(text: string): string | null {
   if (text === lastCanonical) return text;
-  if (CANONICAL.test(text) && !text.startsWith("0")) {
+  if (CANONICAL.test(text)) {
     lastCanonical = text;
     return text;
   }
@@ -119,6 +124,7 @@ export function canonicalTime(text: string): string | null {
 
 /** Normalizes a metav1.MicroTime to UTC and microseconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalMicroTime(text: string): string | null {
+  if (CANONICAL_MICRO.test(text)) return text;
   const { millis, nanos } = parseInstant(text, RFC3339_MICRO);
   if (millis === ZERO && nanos === 0) return null;
   return `${formatToSeconds(millis)}.${String(Math.trunc(nanos / 1000)).padStart(6, "0")}Z`;

@@ -48,6 +48,8 @@ interface FieldSlot {
   readonly name: string;
   readonly field: FieldFact;
   readonly decode: Decoder;
+  /** Whether the field is a plain string. Most fields are, and fast mode accepts them without calling `decode`. */
+  readonly isString: boolean;
   readonly write: FieldPresence;
   readonly zero: () => unknown;
   /** The Go names of the embedded structs around the field, and its JSON name. */
@@ -108,6 +110,7 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
     name: field.name,
     field,
     decode: seesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
+    isString: type.k === "scalar" && type.name === "string",
     write,
     zero: field.pointer || collection ? nothing : zeroValueFactory(type),
     context: [...embedded, field.name],
@@ -413,7 +416,9 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
         fastDecodeState.unknown++;
         continue;
       }
-      read[i] = fastDecodeState.kept?.has(item) ? item : slots[i].decode(item, undefined);
+      const slot = slots[i];
+      const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.kept?.has(item);
+      read[i] = isCanonical ? item : slot.decode(item, undefined);
       pendingBits |= 1 << i;
     }
   const result: Record<string, unknown> = {};

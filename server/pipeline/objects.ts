@@ -321,12 +321,11 @@ export function canonicalize(
   object: ApiObject,
   stored?: ApiObject,
 ): ApiObject {
-  const {
-    kind: _,
-    apiVersion: __,
-    ...rest
-  } = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as ApiObject;
-  return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as ApiObject;
+  const result = canonical(kind.schema, object, stored && sharedMembers(object, stored)) as ApiObject;
+  // the decoder of a built-in kind already puts these two fields first
+  if (kind.schema.builtIn && result.kind === kind.kind && result.apiVersion === apiVersionOf(kind)) return result;
+  const { kind: _, apiVersion: __, ...rest } = result;
+  return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest };
 }
 
 /** Drops the fields that a custom object's schema does not define. Canonical built-in objects have no such fields. */

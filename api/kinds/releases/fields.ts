@@ -46,14 +46,20 @@ function findInStruct(plan: RemovalPlan, value: unknown, path: (string | number)
     path.push(name);
     if (!nested) found.push([...path]);
     else if (type.k === "struct") findInStruct(nested, child, path, found);
-    else
-      for (const [key, item] of Array.isArray(child) ? child.entries() : Object.entries(isObject(child) ? child : {})) {
-        path.push(key);
-        findInStruct(nested, item, path, found);
-        path.pop();
-      }
+    else findInCollection(nested, child, path, found);
     path.pop();
   }
+}
+
+/** Calls `findInStruct` for each item of a list or map. */
+function findInCollection(plan: RemovalPlan, items: unknown, path: (string | number)[], found: FieldSteps[]): void {
+  const visit = (item: unknown, step: string | number): void => {
+    path.push(step);
+    findInStruct(plan, item, path, found);
+    path.pop();
+  };
+  if (Array.isArray(items)) items.forEach(visit);
+  else if (isObject(items)) for (const key of Object.keys(items)) visit(items[key], key);
 }
 
 /** Returns the paths of the named fields in a value. Parts with an unexpected type are skipped. */

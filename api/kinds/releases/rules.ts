@@ -2,7 +2,7 @@
 import type { Kind } from "../kind.js";
 import { type ApiObject, overwriteObject } from "../object.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
-import type { KindSchema } from "../schema/schema.js";
+import { type KindSchema, memoizePerSchema } from "../schema/schema.js";
 import { type FieldSteps, findFields, findPodSpec, replaceFields, valueAt } from "./fields.js";
 import { collectGatedFields, type Release } from "./index.js";
 import type { FieldNames } from "./types.js";
@@ -86,11 +86,24 @@ function selectDisabledFields({ disabledFields, features }: Release, schema: Kin
     : disabledFields;
 }
 
+const getUnknownAndDisabledFields = memoizePerSchema(({ unknownFields, disabledFields }: Release): FieldNames => {
+  const merged = { ...unknownFields };
+  for (const [struct, names = []] of Object.entries(disabledFields))
+    merged[struct] = [...(merged[struct] ?? []), ...names];
+  return merged;
+});
+
+/** Most objects have nothing to drop, which this finds out in one traversal and without the stored object. */
+const mayHaveFieldsToDrop = (release: Release, schema: KindSchema, object: ApiObject): boolean =>
+  findFields(getUnknownAndDisabledFields(release), schema, object).length > 0 ||
+  withoutDependents(release, release.disabledFields, schema, object) !== object;
+
 /**
  * Drops the fields whose feature gates are off, and unknown fields that admission has added. Returns whether a disabled
  * field had content. Source: the strategies' dropDisabledFields.
  */
 export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject, old?: ApiObject): boolean {
+  if (!mayHaveFieldsToDrop(release, schema, object)) return false;
   const disabled = selectDisabledFields(release, schema, old);
   const pruned = withoutDependents(release, disabled, schema, withoutUnknownFields(release, schema, object));
   const paths = findFields(disabled, schema, pruned)

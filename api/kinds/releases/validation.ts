@@ -119,6 +119,7 @@ export function adjustErrors(
     ? withDeclarativeErrors(revised, kind.schema.name, object, old)
     : revised;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
+  if (found.length === 0) return releaseErrors;
   const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
   const kept = found.filter(
     ({ field, message }) =>

@@ -49,7 +49,8 @@ function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   return keys;
 }
 
-export function validateLabels(labels: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
+export function validateLabels(labels: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
+  if (!labels) return [];
   const errors: FieldError[] = [];
   for (const key of sortedKeys(labels)) {
     const value = labels[key];
@@ -60,7 +61,11 @@ export function validateLabels(labels: Readonly<Record<string, string>> = {}, pa
 }
 
 /** Validates annotations. Keys follow the label key rules, ignoring case, and the total size is limited to 256 KiB. */
-export function validateAnnotations(annotations: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
+export function validateAnnotations(
+  annotations: Readonly<Record<string, string>> | undefined,
+  path: string,
+): FieldError[] {
+  if (!annotations) return [];
   const errors: FieldError[] = [];
   let size = 0;
   for (const key of sortedKeys(annotations)) {
@@ -115,9 +120,10 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
 }
 
 function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
+  if (!refs) return [];
   const errors: FieldError[] = [];
   let controller = "";
-  for (const [index, ref] of (refs ?? []).entries()) {
+  for (const [index, ref] of refs.entries()) {
     errors.push(...validateOwnerReference(ref, path, index));
     if (ref.controller !== true) continue;
     const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
@@ -126,7 +132,7 @@ function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, pa
       errors.push(
         invalid(
           path,
-          (refs ?? []).map(printReference),
+          refs.map(printReference),
           `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`,
         ),
       );
@@ -139,8 +145,9 @@ export function validateFinalizerName(name: string, path: string): FieldError[] 
 }
 
 function validateFinalizers(finalizers: readonly string[] | undefined, path: string): FieldError[] {
-  const errors = (finalizers ?? []).flatMap((name) => validateFinalizerName(name, path));
-  if (finalizers?.includes("orphan") && finalizers.includes("foregroundDeletion"))
+  if (!finalizers) return [];
+  const errors = finalizers.flatMap((name) => validateFinalizerName(name, path));
+  if (finalizers.includes("orphan") && finalizers.includes("foregroundDeletion"))
     errors.push(invalid(path, finalizers, "finalizer orphan and foregroundDeletion cannot be both set"));
   return errors;
 }
@@ -286,7 +293,7 @@ export function validateKubeFinalizerName(name: string, path: string): FieldErro
 }
 
 const kubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
-  (meta.finalizers ?? []).flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`));
+  meta.finalizers?.flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`)) ?? [];
 
 /**
  * Validates metadata on create as the strategies of built-in kinds do: validateObjectMeta and the finalizer names.

@@ -22,6 +22,16 @@ describe("timestamps and durations", () => {
     ["2024-01-01T00:00:00Zz", 'parsing time "2024-01-01T00:00:00Zz": extra text: "z"'],
   ])("rejects the timestamp %s", (text, message) => expect(() => canonicalTime(text)).toThrow(message));
 
+  it("accepts the last day of each month and rejects the day after it", () => {
+    for (const [index, days] of [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31].entries()) {
+      const noonOf = (day: number): string => `2023-${String(index + 1).padStart(2, "0")}-${day}T12:00:00`;
+      expect(canonicalTime(`${noonOf(days)}Z`)).toBe(`${noonOf(days)}Z`);
+      expect(canonicalMicroTime(`${noonOf(days)}.000001Z`)).toBe(`${noonOf(days)}.000001Z`);
+      expect(() => canonicalTime(`${noonOf(days + 1)}Z`)).toThrow("day out of range");
+      expect(() => canonicalMicroTime(`${noonOf(days + 1)}.000001Z`)).toThrow("day out of range");
+    }
+  });
+
   it("requires exactly six fractional digits in a MicroTime", () => {
     expect(canonicalMicroTime("2024-01-01T00:00:00.123456+00:00")).toBe("2024-01-01T00:00:00.123456Z");
     expect(() => canonicalMicroTime("2024-01-01T00:00:00Z")).toThrow('cannot parse "Z" as ".000000"');

@@ -38,7 +38,8 @@ function shapeKey(value: unknown): string | undefined {
     if (item === undefined) continue;
     const shape = shapeKey(item);
     if (shape === undefined || text.length > MAX_TEXT) return undefined;
-    text += `${JSON.stringify(key)}:${shape},`;
+    // the length marks the end of the key, which may contain any character
+    text += `${key.length}:${key}${shape},`;
   }
   return `${text}}`;
 }
