@@ -69,7 +69,8 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
       return {};
     },
     async "POST board/start"(query) {
-      const [wanted, round] = [requiredParameter(query, "lab"), requiredParameter(query, "round")];
+      const wanted = requiredParameter(query, "lab");
+      const round = requiredParameter(query, "round");
       // Accept only the offered labs, because a lab runs commands on this machine.
       if (!(await labs()).some((lab) => labReference(lab) === wanted)) throw new UserError("there is no such lab");
       await classroom.startLab(await findByReference(wanted), Number(round));

@@ -102,7 +102,8 @@ export async function openClass({
   const ports = await assignPorts(all, port, roster, address.listen);
 
   const homes = path.join(folder, "homes");
-  const [schedule, preparing] = [createCheckLimiter(), createLimiter(MAX_CONCURRENT_SETUPS)];
+  const schedule = createCheckLimiter();
+  const preparing = createLimiter(MAX_CONCURRENT_SETUPS);
   const roundFor = (lab: Lab, number: number): ClassRound => ({
     number,
     lesson: { lab, language, isLanguageSet, schedule, preparing },

@@ -146,7 +146,12 @@ function offsetOf(document: Document, field: LabFieldPath): number {
 }
 
 const formatField = (field: LabFieldPath): string =>
-  field.map((part, i) => (typeof part === "number" ? `[${part}]` : i === 0 ? part : `.${part}`)).join("");
+  field
+    .map((part, i) => {
+      if (typeof part === "number") return `[${part}]`;
+      return i === 0 ? part : `.${part}`;
+    })
+    .join("");
 
 /** Makes each `prints` value the text that was written. YAML would read `1.10` as the number 1.1, and `007` as 7. */
 function keepPrintsAsText(document: Document): void {

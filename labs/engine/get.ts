@@ -34,7 +34,8 @@ const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = 
 export function parseGetArgs(text: string): GetRequest | undefined {
   if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
   const words = text.trim().split(/\s+/);
-  const [plain, request]: [string[], Partial<GetRequest>] = [[], {}];
+  const plain: string[] = [];
+  const request: Partial<GetRequest> = {};
   while (words.length > 0) {
     const word = words.shift() as string;
     const [flag, value] = /^(--[\w-]+)=(.+)$/.exec(word)?.slice(1) ?? [word];

@@ -55,7 +55,8 @@ function splitSections(text: string): Section[] {
  */
 export function parseLabTexts(text: string): LabTexts {
   const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];
-  let [title, intro] = ["", ""];
+  let title = "";
+  let intro = "";
   for (const section of splitSections(text)) {
     const step = steps.at(-1);
     if (section.depth === 1) [title, intro] = [section.title, section.text];

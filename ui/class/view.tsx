@@ -55,7 +55,8 @@ function LastCheck({ of, board, texts }: Omit<LearnerProps, "actions">) {
 
 function Learner({ of, board, texts, actions }: LearnerProps) {
   const { name, code, page, quietMs, hasCome, hints, solutions, isStarting, error } = of;
-  const [isDone, stuck] = [isFinished(of, board), isStuck(of, board)];
+  const isDone = isFinished(of, board);
+  const stuck = isStuck(of, board);
   const help = [hints > 0 && texts.hints(hints), solutions > 0 && texts.solutions(solutions)].filter(Boolean);
   return (
     <tr class={stuck ? "stuck" : isDone ? "finished" : undefined}>

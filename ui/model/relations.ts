@@ -55,7 +55,8 @@ function relationByKind(kind: string, other: string): Relation {
 
 /** Whether a workload is related to a policy as an allowed peer, rather than as its target. */
 function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): boolean {
-  const [networkPolicy, object] = [snapshot.get(policy), snapshot.get(key)];
+  const networkPolicy = snapshot.get(policy);
+  const object = snapshot.get(key);
   return (
     networkPolicy?.kind === "NetworkPolicy" &&
     object?.kind !== "Pod" &&

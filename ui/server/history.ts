@@ -39,7 +39,8 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
   const handlers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
     const onObject = (object: Parameters<typeof summarize>[0]): void => {
       const now = summarize(object);
-      const [key, text] = [summaryKey(now), JSON.stringify(now)];
+      const key = summaryKey(now);
+      const text = JSON.stringify(now);
       if (texts.get(key) === text) return;
       texts.set(key, text);
       record({ at: Date.now(), key, now });

@@ -24,7 +24,8 @@ const NONE: ReadonlySet<string> = new Set();
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);
-  const [snapshot, key] = [snapshotOf(state), state.details?.key];
+  const snapshot = snapshotOf(state);
+  const key = state.details?.key;
   // The live snapshot is mutated in place, so depend on the last change too.
   const find = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
   const now = useMemo(() => (key ? find(key) : NONE), [find, key]);

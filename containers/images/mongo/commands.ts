@@ -48,7 +48,8 @@ function insert(call: MongoCall): MongoDocument {
 function update(call: MongoCall): MongoDocument {
   const { server, command } = call;
   const collection = collectionNamespace(call);
-  let [n, nModified] = [0, 0];
+  let n = 0;
+  let nModified = 0;
   const upserted: MongoDocument[] = [];
   for (const [index, { q, u, multi, upsert }] of asDocuments(command.updates).entries()) {
     const found = find(call, q).slice(0, multi ? undefined : 1);

@@ -36,7 +36,8 @@ export const isSame = (a: MongoValue, b: MongoValue): boolean =>
 
 /** Compares two values, returning a negative number if `a` comes first. Returns undefined if their types differ. */
 export function compare(a: MongoValue, b: MongoValue): number | undefined {
-  const [left, right] = [keyOf(a), keyOf(b)];
+  const left = keyOf(a);
+  const right = keyOf(b);
   if (typeof left === "number" && typeof right === "number") return left - right;
   if (typeof left !== "string" || typeof right !== "string" || specialType(a) !== specialType(b)) return undefined;
   return left < right ? -1 : Number(left > right);

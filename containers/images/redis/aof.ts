@@ -86,7 +86,8 @@ export class AppendOnlyFile {
       return [place.name];
     }
     files.write(incrementalPath, "");
-    const [baseName, incrementalName] = [posix.basename(basePath), posix.basename(incrementalPath)];
+    const baseName = posix.basename(basePath);
+    const incrementalName = posix.basename(incrementalPath);
     const manifest = `file ${baseName} seq ${sequence} type b\nfile ${incrementalName} seq ${sequence} type i\n`;
     replaceFile(process, this.pathWithSuffix(".manifest"), manifest);
     const oldPaths = this.dataPaths();

@@ -32,12 +32,10 @@ class RedisConsole {
   ) {}
 
   private async show(words: readonly string[], reply: RedisReply): Promise<void> {
-    const text =
-      isReport(words) && typeof reply === "string"
-        ? reply
-        : this.isRaw
-          ? `${formatRawReply(reply)}\n`
-          : formatReply(reply);
+    let text: string;
+    if (isReport(words) && typeof reply === "string") text = reply;
+    else if (this.isRaw) text = `${formatRawReply(reply)}\n`;
+    else text = formatReply(reply);
     if (isUnsimulated(reply)) this.process.trace?.onOutput(text);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }

@@ -36,14 +36,10 @@ export class RedisClient {
     try {
       this.connection = await connect(this.process, host, port);
     } catch (error) {
-      const reason =
-        error instanceof NameError
-          ? isGnu(this.process.files)
-            ? "Name or service not known"
-            : "Name does not resolve"
-          : error instanceof Unreachable
-            ? error.message
-            : undefined;
+      let reason: string | undefined;
+      if (error instanceof NameError)
+        reason = isGnu(this.process.files) ? "Name or service not known" : "Name does not resolve";
+      else if (error instanceof Unreachable) reason = error.message;
       if (reason === undefined) throw error;
       throw new RedisConnectionError(`Could not connect to Redis at ${host}:${port}: ${reason}\n`);
     }

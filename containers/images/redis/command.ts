@@ -73,17 +73,18 @@ export function parseInteger(text: string, errorMessage = "ERR value is not an i
 }
 
 export function parseDouble(text: string, errorMessage = "ERR value is not a valid float"): number {
-  const number = /^[+-]?inf(?:inity)?$/i.test(text)
-    ? text.startsWith("-")
-      ? Number.NEGATIVE_INFINITY
-      : Number.POSITIVE_INFINITY
-    : Number(text);
+  let number: number;
+  if (/^[+-]?inf(?:inity)?$/i.test(text))
+    number = text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+  else number = Number(text);
   if (text.trim() !== "" && !Number.isNaN(number)) return number;
   throw new RedisError(errorMessage);
 }
 
-export const formatFloat = (number: number): string =>
-  Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf";
+export const formatFloat = (number: number): string => {
+  if (Number.isFinite(number)) return String(number);
+  return number > 0 ? "inf" : "-inf";
+};
 
 /** Converts an inclusive Redis range to `slice` arguments. Negative numbers count from the end. */
 export function toSliceRange(length: number, first: string, last: string): [from: number, to: number] {

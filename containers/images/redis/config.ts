@@ -131,7 +131,8 @@ export class RedisConfig {
   readOptions(files: ProcessFiles, args: readonly string[]): void {
     const starts = args.flatMap((word, i) => (word.startsWith("--") ? [i] : []));
     for (const [i, start] of starts.entries()) {
-      const [name, words] = [args[start].slice(2), args.slice(start + 1, starts[i + 1])];
+      const name = args[start].slice(2);
+      const words = args.slice(start + 1, starts[i + 1]);
       if (name === "include") for (const path of words) this.readFile(files, path);
       else this.put(name, words);
     }

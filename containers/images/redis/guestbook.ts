@@ -51,7 +51,8 @@ async function answer({ path, query }: WebRequest, process: Process): Promise<We
   const html = { "Content-Type": "text/html" };
   if (path === "/" || path === "/index.html") return { headers: html, body: PAGE };
   if (path !== "/guestbook.php") return { status: 404, headers: html, body: "Not Found\n" };
-  const [key, value] = [query.get("key") ?? "", query.get("value") ?? ""];
+  const key = query.get("key") ?? "";
+  const value = query.get("value") ?? "";
   try {
     const isSet = query.get("cmd") === "set";
     const data = await queryRedis(

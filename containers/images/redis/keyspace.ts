@@ -13,16 +13,12 @@ export interface RedisEntry {
 
 const WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
-export const typeOf = (data: RedisData): string =>
-  typeof data === "string"
-    ? "string"
-    : Array.isArray(data)
-      ? "list"
-      : data instanceof Set
-        ? "set"
-        : data instanceof Hash
-          ? "hash"
-          : "zset";
+export const typeOf = (data: RedisData): string => {
+  if (typeof data === "string") return "string";
+  if (Array.isArray(data)) return "list";
+  if (data instanceof Set) return "set";
+  return data instanceof Hash ? "hash" : "zset";
+};
 
 /** The estimated overhead per value, in bytes. */
 const OVERHEAD = 16;

@@ -105,7 +105,8 @@ export class ReplicationLink {
     if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
       throw new LinkLostError(`Error reply to PING from master: '-${pong.message}'`);
     log("*", "Master replied to PING, replication can continue...");
-    const [user, password] = [config.get("masteruser"), config.get("masterauth")];
+    const user = config.get("masteruser");
+    const password = config.get("masterauth");
     const welcome = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
     if (welcome instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${welcome.message}`);
     const portReply = await sendCommand("REPLCONF", "listening-port", config.get("port"));

@@ -32,7 +32,8 @@ export class RedisDisk {
   constructor(private readonly server: RedisServer) {
     const { process, config, isSince } = server;
     this.savedAt = Math.floor(process.now() / 1000);
-    const [folder, name] = [config.get("appenddirname"), config.get("appendfilename")];
+    const folder = config.get("appenddirname");
+    const name = config.get("appendfilename");
     this.aof = new AppendOnlyFile(process, { name, ...(isSince(7) ? { folder } : {}) });
   }
 
@@ -65,7 +66,8 @@ export class RedisDisk {
   loadSnapshot(snapshot: string): ReturnType<typeof parseRdb> {
     const { databases, log, process } = this.server;
     for (const db of databases) db.clear();
-    let [loaded, expired] = [0, 0];
+    let loaded = 0;
+    let expired = 0;
     const found = parseRdb(snapshot, ({ db, key, data, until }) => {
       if (until !== undefined && until <= process.now()) expired++;
       else {
@@ -89,7 +91,8 @@ export class RedisDisk {
       if (config.get("appendonly") === "yes") this.loadAof();
       else if (process.files.kind(this.path) === "file") {
         const { auxFields: facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
-        const [id, offset] = [facts.get("repl-id"), Number(facts.get("repl-offset"))];
+        const id = facts.get("repl-id");
+        const offset = Number(facts.get("repl-offset"));
         if (id !== undefined) stream.adopt(id, offset);
         if (id !== undefined && !this.server.link.master) stream.rotateId();
         log("*", "DB loaded from disk: 0.000 seconds");
@@ -128,11 +131,10 @@ export class RedisDisk {
   /** `appendonly yes`: writes every change from now on. */
   startAof(when = ""): void {
     const { log, isSince, databases } = this.server;
-    const data = isSince(7)
-      ? this.snapshot(true)
-      : databases.some((db) => db.entries().size > 0)
-        ? this.snapshot(true)
-        : "";
+    let data: string;
+    if (isSince(7)) data = this.snapshot(true);
+    else if (databases.some((db) => db.entries().size > 0)) data = this.snapshot(true);
+    else data = "";
     const names = this.aof.rewrite(data);
     if (isSince(7))
       for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${when}`);

@@ -142,7 +142,8 @@ export class RedisReader {
       return undefined;
     }
     const line = text.slice(from, text[stop - 1] === "\r" ? stop - 1 : stop);
-    const [rest, end] = [line.slice(1), stop + 1];
+    const rest = line.slice(1);
+    const end = stop + 1;
     switch (line[0]) {
       case "+":
         return { value: new StatusReply(rest), end };

@@ -100,12 +100,15 @@ class RdbReader {
   data(type: number): RedisData {
     if (type === TYPES.string) return this.text();
     const list: string[] = [];
-    const [hash, scores] = [new Hash(), new Scores()];
+    const hash = new Hash();
+    const scores = new Scores();
     if (type === TYPES.list || type === TYPES.set) this.each(() => list.push(this.text()));
     else if (type === TYPES.hash) this.each(() => hash.set(this.text(), this.text()));
     else if (type === TYPES.scores) this.each(() => scores.set(this.text(), this.double()));
     else throw new RdbError(`Unknown RDB encoding type ${type}`);
-    return type === TYPES.list ? list : type === TYPES.set ? new Set(list) : type === TYPES.hash ? hash : scores;
+    if (type === TYPES.list) return list;
+    if (type === TYPES.set) return new Set(list);
+    return type === TYPES.hash ? hash : scores;
   }
 }
 

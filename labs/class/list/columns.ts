@@ -44,7 +44,8 @@ export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
  * must follow below it.
  */
 function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
-  const [row, below] = [rows[index], rows.slice(index + 1, index + 3)];
+  const row = rows[index];
+  const below = rows.slice(index + 1, index + 3);
   return (
     row.every((cell) => !/^\d+$|@/.test(cell)) &&
     row.some((cell, column) => OTHER.test(keyOf(cell)) && below.some((next) => /[\d@]/.test(next[column] ?? "")))
@@ -80,7 +81,9 @@ function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
  * Finds columns with weaker headings, such as "Student". These could also be data, so the row must look like a header.
  */
 function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
-  const [row, isFirst, isHeader] = [rows[index], index === 0, hasOtherHeading(rows, index)];
+  const row = rows[index];
+  const isFirst = index === 0;
+  const isHeader = hasOtherHeading(rows, index);
   const people = indexesOf(row, (cell, column) => PERSON.test(keyOf(cell)) && (isHeader || (isFirst && column === 0)));
   if (people.length > 0) return separately(people);
   return isHeader || isFirst ? separately(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];

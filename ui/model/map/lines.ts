@@ -56,7 +56,8 @@ export function linesBetween(
   // Nested maps, because building a string key for each of thousands of folded pods would be slow.
   const lines = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
   const draw = (fromKey: string, toKey: string, isUnready = false): void => {
-    const [from, to] = [ends.get(fromKey), ends.get(toKey)];
+    const from = ends.get(fromKey);
+    const to = ends.get(toKey);
     if (!from || !to) return;
     const own = lines.get(from) ?? new Map<MapAnchor, MapLine>();
     if (own.size === 0) lines.set(from, own);
@@ -116,7 +117,8 @@ export function buildStrokes(lines: readonly MapLine[], columns: number): readon
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;
-    const [begin, end] = [rounded(from.middle), rounded(to.middle)];
+    const begin = rounded(from.middle);
+    const end = rounded(to.middle);
     // A line within one column loops out to the right and back.
     const path =
       from.column === to.column

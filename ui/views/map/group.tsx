@@ -20,11 +20,10 @@ function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly te
   const [first] = of;
   if (!first) return null;
   const sources = [...new Set(of.flatMap((policy) => policy.sources ?? []))].join(", ");
-  const text = of.some(({ isOpen }) => isOpen)
-    ? texts.reachedFromEverywhere
-    : sources
-      ? texts.reachedFrom(sources)
-      : texts.reachedFromNowhere;
+  let text: string;
+  if (of.some(({ isOpen }) => isOpen)) text = texts.reachedFromEverywhere;
+  else if (sources) text = texts.reachedFrom(sources);
+  else text = texts.reachedFromNowhere;
   return (
     <ObjectButton
       of={first.key}

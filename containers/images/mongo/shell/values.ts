@@ -37,14 +37,12 @@ export class ScriptError extends Error {
 }
 
 export const isTrue = (value: ScriptValue): boolean => Boolean(value);
-export const valueToString = (value: ScriptValue): string =>
-  value instanceof ScriptObject
-    ? value.text()
-    : typeof value === "object" && value !== null
-      ? specialType(value as MongoDocument)
-        ? String(Object.values(value)[0])
-        : JSON.stringify(value)
-      : String(value);
+export const valueToString = (value: ScriptValue): string => {
+  if (value instanceof ScriptObject) return value.text();
+  if (typeof value === "object" && value !== null)
+    return specialType(value as MongoDocument) ? String(Object.values(value)[0]) : JSON.stringify(value);
+  return String(value);
+};
 
 export const call = (value: ScriptValue, name: string): MongoshFunction => {
   if (typeof value !== "function") throw new ScriptError("TypeError", unsimulatedOrUnknown(`${name}()`));

@@ -54,7 +54,8 @@ interface StoredCluster {
 /** Parses `nodes.conf`. Returns undefined if the file is corrupt. */
 export function readNodesFile(text: string): StoredCluster | undefined {
   const nodes: StoredNode[] = [];
-  let [epoch, lastVote] = [0, 0];
+  let epoch = 0;
+  let lastVote = 0;
   for (const line of text.split("\n").filter(Boolean)) {
     const fields = line.trim().split(" ");
     if (fields[0] === "vars") {

@@ -39,7 +39,8 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
     { length: pairs.length / 2 },
     (_, i): ScoredMember => [pairs[2 * i + 1], parseDouble(pairs[2 * i])],
   );
-  let [fresh, other] = [0, 0];
+  let fresh = 0;
+  let other = 0;
   for (const [member, given] of entries) {
     const old = db.scores(key)?.get(member);
     const score = options.has("INCR") ? given + (old ?? 0) : given;
@@ -67,7 +68,8 @@ function limit(word: string): (score: number) => number {
 }
 
 function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
-  const [from, to] = [limit(min), limit(max)];
+  const from = limit(min);
+  const to = limit(max);
   return sorted(db, key).filter(([, score]) => from(score) >= 0 && to(score) <= 0);
 }
 
@@ -100,7 +102,8 @@ const rank =
     parseCommandOptions(words, {});
     const entries = sorted(db, key);
     const at = entries.findIndex(([name]) => name === member);
-    return at < 0 ? null : isReversed ? entries.length - 1 - at : at;
+    if (at < 0) return null;
+    return isReversed ? entries.length - 1 - at : at;
   };
 
 const pop =

@@ -152,11 +152,10 @@ export class ClusterManager {
       rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
     const shown = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
     const replicas = this.replicasOf(id);
-    const more = main
-      ? `${indent}   replicates ${main}\n`
-      : replicas > 0 && !isPlanned
-        ? `${indent}   ${replicas} additional replica(s)\n`
-        : "";
+    let more: string;
+    if (main) more = `${indent}   replicates ${main}\n`;
+    else if (replicas > 0 && !isPlanned) more = `${indent}   ${replicas} additional replica(s)\n`;
+    else more = "";
     return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
   }
 

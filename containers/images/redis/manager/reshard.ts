@@ -150,7 +150,8 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
     `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
   );
   for (let [to, from] = [0, balances.length - 1]; to < from; ) {
-    const [target, source] = [balances[to], balances[from]];
+    const target = balances[to];
+    const source = balances[from];
     const count = Math.min(Math.abs(target.more), Math.abs(source.more));
     if (count > 0) {
       await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
