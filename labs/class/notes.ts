@@ -81,7 +81,7 @@ export function recordStep(
   return { ...kept, step, begun, vain: 0, since: now };
 }
 
-/** Records a check. Fewer failures than last time count as progress. */
+/** Records a check. Fewer failures than last time count as progress, and `vain` counts the checks without progress. */
 export function recordCheck(notes: LearnerNotes, missing: readonly string[], now: number): LearnerNotes {
   const isForward = missing.length === 0 || missing.length < (notes.missing?.length ?? 0);
   return { ...notes, missing, ...(isForward ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };

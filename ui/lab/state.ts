@@ -76,10 +76,12 @@ export interface ExamSummary {
   /** The percentage of points that is needed to pass. */
   readonly pass: number;
   readonly points: number;
+  /** The maximum number of points. */
   readonly all: number;
   readonly steps: readonly {
     readonly title: string;
     readonly points: number;
+    /** The maximum points for this task. */
     readonly of: number;
     readonly missing: readonly string[];
     readonly isNotBegun?: true;
