@@ -11,7 +11,7 @@ export interface Actions {
   pause(): void;
   setSpeed(speed: number): void;
   /** Streams a container's log. Returns a function that stops the stream. */
-  followLog(asked: LogRequest): () => void;
+  followLog(request: LogRequest): () => void;
   queryDns(name: string, from: string, type: string): void;
   check(): void;
   hint(): void;
@@ -23,7 +23,7 @@ export interface Actions {
   finish(): void;
   setLanguage(language: string): void;
   /** Opens the terminal of a tab in an element, and returns a function that closes it. */
-  openTerminal(id: number, place: HTMLElement): () => void;
+  openTerminal(id: number, container: HTMLElement): () => void;
   /** Adds a tab with a new shell, and puts the commands at its prompt without running them. */
   addTerminal(commands?: string): void;
   showTerminal(id: number): void;

@@ -38,7 +38,7 @@ function initialState(token: string): PageState {
     isPlaying: false,
     speed: 1,
     reasonLog: [],
-    asked: undefined,
+    dnsLookup: undefined,
     lab: undefined,
     terminals: FIRST_TAB,
   };
@@ -84,7 +84,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     set({
       reasonLog: appendReasons(state.reasonLog, {
         at: history.changes.at(-1)?.at ?? history.startTime,
-        waits: reasonLog,
+        waitReasons: reasonLog,
       }),
     });
   });
@@ -146,7 +146,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       const asked = await server
         .request<DnsLookup>(`/mockube/dns/query?${new URLSearchParams({ name, from, type })}`)
         .catch((error: Error) => ({ answers: [], tried: [], rule: error.message }));
-      set({ asked: { ...asked, name, from, type } });
+      set({ dnsLookup: { ...asked, name, from, type } });
     },
   };
 

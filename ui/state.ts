@@ -56,7 +56,7 @@ export interface PageState {
   readonly speed: number;
   /** The wait reasons recorded since the page was opened. */
   readonly reasonLog: readonly RecordedReasons[];
-  readonly asked: DnsLookup | undefined;
+  readonly dnsLookup: DnsLookup | undefined;
   /** The lab panel's state. Undefined if no lab is running. */
   readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;

@@ -83,8 +83,8 @@ export function recordStep(
 
 /** Records a check. Fewer failures than last time count as progress, and `vain` counts the checks without progress. */
 export function recordCheck(notes: LearnerNotes, missing: readonly string[], now: number): LearnerNotes {
-  const isForward = missing.length === 0 || missing.length < (notes.missing?.length ?? 0);
-  return { ...notes, missing, ...(isForward ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };
+  const isProgress = missing.length === 0 || missing.length < (notes.missing?.length ?? 0);
+  return { ...notes, missing, ...(isProgress ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };
 }
 
 /** Records an opened hint or solution. Help is not counted in exams, which offer it only after they end. */

@@ -6,7 +6,7 @@ import { requestedLanguage } from "../engine/routes.js";
 import { type LabSession, localized } from "../engine/steps.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
-  let opened = { begun: 0, count: 0 };
+  let openedByTeacher = { begun: 0, count: 0 };
   /** Returns the step's hints, and how many of them the learner or the teacher has opened. */
   async function hintsFor(query: URLSearchParams) {
     const current = { ...(await session()), language: requestedLanguage(query) };
@@ -14,7 +14,7 @@ export function withTeacherHints(routes: ControlRoutes, session: () => Promise<L
     const isLocked = lab.exam !== undefined && progress.finished === 0;
     return {
       all: isLocked ? [] : (textsAt(lab, localized(current))?.hints ?? []),
-      count: Math.max(progress.hints, opened.begun === progress.begun ? opened.count : 0),
+      count: Math.max(progress.hints, openedByTeacher.begun === progress.begun ? openedByTeacher.count : 0),
       begun: progress.begun,
     };
   }
@@ -22,16 +22,16 @@ export function withTeacherHints(routes: ControlRoutes, session: () => Promise<L
     ...routes,
     async "GET lab"(query, body): Promise<LabCourse> {
       const course = (await routes["GET lab"](query, body)) as LabCourse;
-      const { all, count } = await hintsFor(query);
-      const hints = all.slice(0, count);
-      return hints.length > 0 ? { ...course, hints, hasNoMoreHints: hints.length === all.length } : course;
+      const { all: stepHints, count } = await hintsFor(query);
+      const hints = stepHints.slice(0, count);
+      return hints.length > 0 ? { ...course, hints, hasNoMoreHints: hints.length === stepHints.length } : course;
     },
     async "POST lab/hint"(query, body) {
-      const { all, count, begun } = await hintsFor(query);
+      const { all: stepHints, count, begun } = await hintsFor(query);
       // Delegate to the normal route, which explains why there is no hint.
-      if (all.length === 0) return routes["POST lab/hint"](query, body);
-      opened = { begun, count: Math.min(count + 1, all.length) };
-      return { text: all[opened.count - 1], isLast: opened.count === all.length };
+      if (stepHints.length === 0) return routes["POST lab/hint"](query, body);
+      openedByTeacher = { begun, count: Math.min(count + 1, stepHints.length) };
+      return { text: stepHints[openedByTeacher.count - 1], isLast: openedByTeacher.count === stepHints.length };
     },
   };
 }

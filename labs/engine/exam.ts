@@ -18,13 +18,13 @@ export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
 /** Returns the result of a finished exam, in the learner's language. */
 export function computeExamResult(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
   const texts = inLanguage(lab, language).steps;
-  const steps = lab.steps.map(({ points: of = 1, checks, lesson }, i) => {
+  const steps = lab.steps.map(({ points: taskPoints = 1, checks, lesson }, i) => {
     const failed = score[i];
     const isSolved = failed?.length === 0;
     return {
       title: texts[i]?.title ?? "",
-      points: isSolved ? of : 0,
-      of,
+      points: isSolved ? taskPoints : 0,
+      of: taskPoints,
       missing: (failed ?? [])
         .flatMap((check) => checks[check]?.name ?? [])
         .map((name) => texts[i]?.missing.get(name) ?? name),
@@ -33,8 +33,16 @@ export function computeExamResult(lab: Lab, { language, started, finished, score
     };
   });
   const points = steps.reduce((sum, step) => sum + step.points, 0);
-  const all = steps.reduce((sum, step) => sum + step.of, 0);
+  const maxPoints = steps.reduce((sum, step) => sum + step.of, 0);
   const took = Math.ceil((finished - started) / MINUTE_MS);
   const { minutes, exam: { pass } = { pass: 0 } } = lab;
-  return { passed: points * 100 >= all * pass && took <= minutes, points, all, took, minutes, pass, steps };
+  return {
+    passed: points * 100 >= maxPoints * pass && took <= minutes,
+    points,
+    all: maxPoints,
+    took,
+    minutes,
+    pass,
+    steps,
+  };
 }

@@ -342,7 +342,7 @@ describe("a lab on the page", () => {
         namespace: "",
         details: { key },
         reasonLog: [],
-        asked: undefined,
+        dnsLookup: undefined,
         lab,
       };
       const actions = {

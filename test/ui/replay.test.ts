@@ -135,7 +135,7 @@ describe("a wait reason in a replay", () => {
     );
   const told = [100, 100, 200].reduce(
     (all, time, i) =>
-      appendReasons(all, { at: time, waits: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
+      appendReasons(all, { at: time, waitReasons: new Map([["Pod/default/web", reason(`web is not Ready ${i}`)]]) }),
     [] as ReturnType<typeof appendReasons>,
   );
   it("is the last one that the server sent before that time", () => {

@@ -34,10 +34,10 @@ const KEPT_CHANGES = MAX_CHANGES / 2;
 const MAX_INITIAL_EVENTS = 1000;
 
 function withoutOldEvents(snapshot: ClusterSnapshot): HistoryStart["scene"] {
-  const all = [...snapshot];
-  const times = all.flatMap(([, object]) => (object.kind === "Event" ? object.last : [])).sort((a, b) => b - a);
+  const entries = [...snapshot];
+  const times = entries.flatMap(([, object]) => (object.kind === "Event" ? object.last : [])).sort((a, b) => b - a);
   const oldest = times[MAX_INITIAL_EVENTS - 1] ?? 0;
-  return all.filter(([, object]) => object.kind !== "Event" || object.last >= oldest);
+  return entries.filter(([, object]) => object.kind !== "Event" || object.last >= oldest);
 }
 
 function apply(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryChange[]): void {
@@ -49,7 +49,7 @@ function apply(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryCh
 export class ClusterHistory {
   #startTime: number;
   readonly #first: Map<string, ObjectSummary>;
-  readonly #now: Map<string, ObjectSummary>;
+  readonly #current: Map<string, ObjectSummary>;
   #changes: HistoryChange[];
   /** Caches the last two snapshots, because all components request the same times. */
   #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
@@ -57,9 +57,9 @@ export class ClusterHistory {
   constructor({ at, scene, changes }: HistoryStart) {
     this.#startTime = at;
     this.#first = new Map(scene);
-    this.#now = new Map(scene);
+    this.#current = new Map(scene);
     this.#changes = [...changes];
-    apply(this.#now, changes);
+    apply(this.#current, changes);
   }
 
   /** The oldest moment that can be shown. */
@@ -71,7 +71,7 @@ export class ClusterHistory {
     return this.#first;
   }
   get now(): ClusterSnapshot {
-    return this.#now;
+    return this.#current;
   }
   get changes(): readonly HistoryChange[] {
     return this.#changes;
@@ -80,7 +80,7 @@ export class ClusterHistory {
   add(changes: readonly HistoryChange[]): void {
     for (const change of changes) this.#changes.push(change);
     this.#cache = [];
-    apply(this.#now, changes);
+    apply(this.#current, changes);
     if (this.#changes.length <= MAX_CHANGES) return;
     const old = this.#changes.slice(0, -KEPT_CHANGES);
     this.#changes = this.#changes.slice(-KEPT_CHANGES);
@@ -93,8 +93,8 @@ export class ClusterHistory {
     const cached = this.#cache.find(([at]) => at === moment);
     if (cached) return cached[1];
     const snapshot = new Map(this.#first);
-    const later = this.#changes.findIndex(({ at }) => at > moment);
-    apply(snapshot, later < 0 ? this.#changes : this.#changes.slice(0, later));
+    const firstLaterIndex = this.#changes.findIndex(({ at }) => at > moment);
+    apply(snapshot, firstLaterIndex < 0 ? this.#changes : this.#changes.slice(0, firstLaterIndex));
     this.#cache = [...this.#cache.slice(-1), [moment, snapshot]];
     return snapshot;
   }

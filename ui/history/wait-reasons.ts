@@ -7,20 +7,23 @@ export type WaitReasons = ReadonlyMap<string, WaitReason>;
 /** The reasons that the server reported for the state at time `at`. */
 export interface RecordedReasons {
   readonly at: number;
-  readonly waits: WaitReasons;
+  readonly waitReasons: WaitReasons;
 }
 
 const MAX_RECORDS = 2000;
 const NONE: WaitReasons = new Map();
 
 /** Appends a record, replacing any earlier record for the same moment. Such records differ only in their countdowns. */
-export function appendReasons(before: readonly RecordedReasons[], record: RecordedReasons): readonly RecordedReasons[] {
-  const earlier = before.at(-1)?.at === record.at ? before.slice(0, -1) : before;
+export function appendReasons(
+  records: readonly RecordedReasons[],
+  record: RecordedReasons,
+): readonly RecordedReasons[] {
+  const earlier = records.at(-1)?.at === record.at ? records.slice(0, -1) : records;
   return [...earlier.slice(-MAX_RECORDS), record];
 }
 
-export const recordedAt = (all: readonly RecordedReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
-  all.findLast(({ at }) => at <= moment)?.waits ?? NONE;
+export const recordedAt = (records: readonly RecordedReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
+  records.findLast(({ at }) => at <= moment)?.waitReasons ?? NONE;
 
 export interface ShownReason {
   readonly text: string;
@@ -35,12 +38,12 @@ export interface ShownReason {
  * update will follow.
  */
 export function reasonsAt(
-  all: readonly RecordedReasons[],
+  records: readonly RecordedReasons[],
   snapshot: ClusterSnapshot,
   moment: number | undefined,
 ): ReadonlyMap<string, ShownReason> {
   const shown = new Map<string, ShownReason>();
-  for (const [key, reason] of recordedAt(all, moment)) {
+  for (const [key, reason] of recordedAt(records, moment)) {
     const isOld = isOutdated(reason, snapshot);
     if (!isOld || moment === undefined)
       shown.set(key, { text: reason.text, short: reason.short, isStuck: reason.isStuck, isOld });

@@ -5,20 +5,20 @@ import type { ExamSummary } from "./state.js";
 interface ResultProps {
   readonly of: ExamSummary;
   /** The command that restarts the exam, unless this is a class, where only the teacher starts labs. */
-  readonly again: string | undefined;
+  readonly restartCommand: string | undefined;
   readonly texts: Texts;
 }
 
 /** Renders the result of an exam that has ended: the points of each task, and what was missing. */
-export const Result = ({ of: { steps, points, all, passed, pass }, again, texts }: ResultProps) => (
+export const Result = ({ of: { steps, points, all: maxPoints, passed, pass }, restartCommand, texts }: ResultProps) => (
   <div class={passed ? "result passed" : "result"}>
     <p>
       <strong>
-        {points} / {all} · {passed ? `✓ ${texts.passed}` : `✕ ${texts.notPassed(pass)}`}
+        {points} / {maxPoints} · {passed ? `✓ ${texts.passed}` : `✕ ${texts.notPassed(pass)}`}
       </strong>
     </p>
     <p>
-      {texts.resultStays} {again && renderInline(texts.examAgain(again))}
+      {texts.resultStays} {restartCommand && renderInline(texts.examAgain(restartCommand))}
     </p>
     <ol>
       {steps.map(({ title, points: reached, of, missing, isNotBegun, lesson }) => (
@@ -34,7 +34,7 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, texts 
           )}
           {lesson && (
             <div>
-              {texts.practise} <code>{again ? `mockube lab start ${lesson}` : lesson}</code>
+              {texts.practise} <code>{restartCommand ? `mockube lab start ${lesson}` : lesson}</code>
             </div>
           )}
         </li>

@@ -179,7 +179,7 @@ export function Lab({ of, texts, actions }: LabProps) {
         )}
         {result && (
           <Revealed>
-            <Result of={result} again={course.again} texts={texts} />
+            <Result of={result} restartCommand={course.again} texts={texts} />
           </Revealed>
         )}
       </div>

@@ -45,26 +45,26 @@ function stateOf(object: ObjectSummary | undefined): string {
 function describeChange(
   key: string,
   before: ObjectSummary | undefined,
-  now: ObjectSummary | undefined,
+  after: ObjectSummary | undefined,
 ): ChangeDescription[] {
-  const object = now ?? before;
+  const object = after ?? before;
   if (object?.kind === "Pod") {
-    const look = now?.kind === "Pod" ? displayStateOf(now) : undefined;
-    const status = now?.kind === "Pod" ? now.status : undefined;
+    const look = after?.kind === "Pod" ? displayStateOf(after) : undefined;
+    const status = after?.kind === "Pod" ? after.status : undefined;
     const isSame = before?.kind === "Pod" && look === displayStateOf(before) && status === before.status;
     return isSame ? [] : [{ key, name: object.name, look, status }];
   }
   if (object?.kind === "EndpointSlice") {
-    const answers = readyEndpoints(now);
+    const answers = readyEndpoints(after);
     return answers === readyEndpoints(before)
       ? []
       : [{ key: keyOf("Service", object.namespace, object.service), name: object.service, answers }];
   }
-  const status = stateOf(now);
+  const status = stateOf(after);
   return !object || status === "" || status === stateOf(before) ? [] : [{ key, name: object.name, status }];
 }
 
-const orderOf = ({ key }: ChangeDescription): number => (key.startsWith("Pod/") ? 0 : 1);
+const podsFirst = ({ key }: ChangeDescription): number => (key.startsWith("Pod/") ? 0 : 1);
 
 /** Summarizes the changes after `from`, up to and including `moment`. */
 export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
@@ -74,13 +74,13 @@ export function summarizeChanges(history: ClusterHistory, { from, moment, isShow
   const changes: ChangeDescription[] = [];
   const events: EventSummary[] = [];
   for (const key of keys) {
-    const now = snapshot.get(key);
-    if (!isShown((now ?? before.get(key))?.namespace ?? "")) continue;
-    if (now?.kind === "Event") events.push(now);
-    else changes.push(...describeChange(key, before.get(key), now));
+    const after = snapshot.get(key);
+    if (!isShown((after ?? before.get(key))?.namespace ?? "")) continue;
+    if (after?.kind === "Event") events.push(after);
+    else changes.push(...describeChange(key, before.get(key), after));
   }
   return {
-    changes: changes.sort((a, b) => orderOf(a) - orderOf(b)).slice(0, MAX_ITEMS),
+    changes: changes.sort((a, b) => podsFirst(a) - podsFirst(b)).slice(0, MAX_ITEMS),
     events: events.slice(-MAX_ITEMS),
   };
 }

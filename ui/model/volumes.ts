@@ -26,15 +26,15 @@ export interface VolumesModel {
 }
 
 /** Sorts names naturally, so that `data-web-10` follows `data-web-2`. Intl.Collator is about three times slower. */
-function sortNaturally<T>(all: readonly T[], nameOf: (item: T) => string): T[] {
-  const named = all.map((item) => ({
+function sortNaturally<T>(items: readonly T[], nameOf: (item: T) => string): T[] {
+  const sortable = items.map((item) => ({
     item: item,
     order: nameOf(item).replace(/\d+/g, (digits) => digits.padStart(10, "0")),
   }));
-  return named.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ item }) => item);
+  return sortable.sort((a, b) => (a.order < b.order ? -1 : 1)).map(({ item }) => item);
 }
 
-function conditionOf(
+function claimCondition(
   snapshot: ClusterSnapshot,
   { deleting, status, storageClass = "" }: ClaimSummary,
   pods: readonly string[],
@@ -42,8 +42,10 @@ function conditionOf(
   if (deleting) return "leaving";
   if (status === "Bound") return "bound";
   if (status === "Lost") return "lost";
-  const by = snapshot.get(keyOf("StorageClass", "", storageClass));
-  return by?.kind === "StorageClass" && by.waitsForPod && pods.length === 0 ? "waitsForPod" : "unbound";
+  const classSummary = snapshot.get(keyOf("StorageClass", "", storageClass));
+  return classSummary?.kind === "StorageClass" && classSummary.waitsForPod && pods.length === 0
+    ? "waitsForPod"
+    : "unbound";
 }
 
 function unboundVolumeCondition({ deleting, status, claim }: VolumeSummary): VolumeCondition {
@@ -57,7 +59,7 @@ export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace
   const users = new Map<string, string[]>();
   const claims: [string, ClaimSummary][] = [];
   const volumes: [string, VolumeSummary][] = [];
-  const taken = new Set<string>();
+  const boundVolumes = new Set<string>();
   for (const [key, object] of snapshot) {
     if (object.kind === "Pod")
       for (const name of object.claims) {
@@ -68,19 +70,19 @@ export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace
       }
     else if (object.kind === "PersistentVolume") volumes.push([key, object]);
     else if (object.kind === "PersistentVolumeClaim") {
-      if (object.volume) taken.add(object.volume);
+      if (object.volume) boundVolumes.add(object.volume);
       if (isShown(object.namespace)) claims.push([key, object]);
     }
   }
-  const pictures = claims.map(([key, claim]): ClaimModel => {
+  const claimModels = claims.map(([key, claim]): ClaimModel => {
     const pods = sortNaturally(users.get(key) ?? [], (pod) => pod);
-    return { key, claim, condition: conditionOf(snapshot, claim, pods), pods };
+    return { key, claim, condition: claimCondition(snapshot, claim, pods), pods };
   });
   const unbound = volumes
-    .filter(([, { name, claim }]) => !taken.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
+    .filter(([, { name, claim }]) => !boundVolumes.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
     .map(([key, volume]): UnboundVolume => ({ key, volume, condition: unboundVolumeCondition(volume) }));
   return {
-    claims: sortNaturally(pictures, ({ key }) => key),
+    claims: sortNaturally(claimModels, ({ key }) => key),
     unbound: sortNaturally(unbound, ({ key, volume }) => volume.claim ?? key),
   };
 }

@@ -30,7 +30,7 @@ export function Card({ of: slot, notes, texts }: CardProps) {
   const { namespace } = parseSummaryKey(key);
   return (
     <li class={`slot ${look}`}>
-      <ObjectButton of={key} class="pod">
+      <ObjectButton objectKey={key} class="pod">
         <span class="sign" aria-hidden="true">
           {SYMBOLS[look]}
         </span>
@@ -48,7 +48,9 @@ export function Card({ of: slot, notes, texts }: CardProps) {
         {claims.map((claim) => (
           <li key={claim.name}>
             PVC{" "}
-            <ObjectButton of={keyOf("PersistentVolumeClaim", namespace, claim.name)}>{claimText(claim)}</ObjectButton>
+            <ObjectButton objectKey={keyOf("PersistentVolumeClaim", namespace, claim.name)}>
+              {claimText(claim)}
+            </ObjectButton>
           </li>
         ))}
       </List>

@@ -42,19 +42,24 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
     const events = filterEvents(latestEvents(state), filter);
     return events.length > 0 && <Events of={events} texts={texts} />;
   }
-  const waits = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
+  const waitReasons = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
   const searchResults = search(fullModel, filter.query);
-  const model = filter.problemsOnly ? filterToProblems(searchResults, waits, view === "map") : searchResults;
+  const model = filter.problemsOnly ? filterToProblems(searchResults, waitReasons, view === "map") : searchResults;
   const { groups, services, ingresses, volumes, nodes } = model;
   switch (view) {
     case "map":
       return (
         countMaps(model) > 0 && (
-          <NamespaceMaps model={model} waits={waits} texts={texts} showsNamespaces={countMaps(fullModel) > 1} />
+          <NamespaceMaps
+            model={model}
+            waitReasons={waitReasons}
+            texts={texts}
+            showsNamespaces={countMaps(fullModel) > 1}
+          />
         )
       );
     case "workloads":
-      return groups.length > 0 && <Workloads state={state} model={model} waits={waits} />;
+      return groups.length > 0 && <Workloads state={state} model={model} waitReasons={waitReasons} />;
     case "services":
       return services.length + ingresses.length > 0 && <Services state={state} model={model} />;
     case "volumes":

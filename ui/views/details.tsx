@@ -48,7 +48,7 @@ function RelatedObjects({ of, state }: { readonly of: string; readonly state: Pa
               <List class="chips">
                 {keys.slice(0, MAX_RELATED).map((key) => (
                   <li key={key}>
-                    <ObjectButton of={key} title={parseSummaryKey(key).name}>
+                    <ObjectButton objectKey={key} title={parseSummaryKey(key).name}>
                       <ShortName of={key} snapshot={snapshot} />
                     </ObjectButton>{" "}
                     <small>{SHORT_KINDS[parseSummaryKey(key).kind] ?? parseSummaryKey(key).kind}</small>

@@ -31,7 +31,7 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
           <p key={record}>
             <code>{record}</code>
             {pod && " → "}
-            {pod && <ObjectButton of={pod}>{pod.split("/")[2]}</ObjectButton>}
+            {pod && <ObjectButton objectKey={pod}>{pod.split("/")[2]}</ObjectButton>}
           </p>
         );
       })}
@@ -46,7 +46,7 @@ interface DnsQueryFormProps {
 }
 
 export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
-  const { texts, namespace, asked } = state;
+  const { texts, namespace, dnsLookup: asked } = state;
   const submit = (event: TargetedSubmitEvent<HTMLFormElement>): void => {
     event.preventDefault();
     const { elements } = event.currentTarget;

@@ -20,7 +20,7 @@ class Dot extends Component<DotProps> {
     const label = `${name}: ${texts.looks[look]}`;
     return (
       <li>
-        <ObjectButton of={of} class={`dot ${look}`} aria-label={label} title={label}>
+        <ObjectButton objectKey={of} class={`dot ${look}`} aria-label={label} title={label}>
           {SYMBOLS[look]}
         </ObjectButton>
       </li>

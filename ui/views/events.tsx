@@ -8,7 +8,7 @@ import { usePaging } from "./paging.js";
 import { clockTime } from "./timeline.js";
 import type { ViewFilter } from "./toolbar.js";
 
-const PAGE = 50;
+const PAGE_SIZE = 50;
 
 /** Whether to list an Event. Normal node Events are hidden, because they would crowd out pod Events. */
 const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
@@ -38,7 +38,7 @@ function Line({ last, about, warning, reason, message, count }: EventSummary) {
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
-      <time>{clockTime(last)}</time> {name === "" ? <span /> : <ObjectButton of={about}>{name}</ObjectButton>}
+      <time>{clockTime(last)}</time> {name === "" ? <span /> : <ObjectButton objectKey={about}>{name}</ObjectButton>}
       {name !== "" && " "}
       <strong>
         {warning && "⚠\u00a0"}
@@ -59,11 +59,11 @@ export const EventList = ({ events }: { readonly events: readonly EventSummary[]
 );
 
 export function Events({ of, texts }: { readonly of: readonly EventSummary[]; readonly texts: Texts }) {
-  const [shown, more] = usePaging(of, PAGE, texts);
+  const [shown, showMoreButton] = usePaging(of, PAGE_SIZE, texts);
   return (
     <>
       <EventList events={shown} />
-      {more}
+      {showMoreButton}
     </>
   );
 }

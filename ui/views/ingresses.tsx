@@ -5,7 +5,7 @@ import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
-const PAGE = 60;
+const PAGE_SIZE = 60;
 
 interface RouteProps {
   readonly of: RouteModel;
@@ -16,7 +16,7 @@ const Route = ({ of: { from, to, name, isMissing }, texts }: RouteProps) => (
   <li>
     <code>{from}</code>
     {to && " → "}
-    {to && <ObjectButton of={to}>{name}</ObjectButton>}
+    {to && <ObjectButton objectKey={to}>{name}</ObjectButton>}
     {isMissing && <span class="nobody"> ({texts.notThere})</span>}
   </li>
 );
@@ -28,7 +28,7 @@ interface IngressProps {
 
 const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
   <li>
-    <ObjectButton of={key} class="name">
+    <ObjectButton objectKey={key} class="name">
       {ingress.name}
     </ObjectButton>{" "}
     <small>{namespaceShown(state, ingress.namespace)}</small>
@@ -41,9 +41,15 @@ const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
 );
 
 /** Renders the hosts and paths of each Ingress, with the Services that they lead to. */
-export function Ingresses({ all, state }: { readonly all: readonly IngressModel[]; readonly state: PageState }) {
-  const [shown, more] = usePaging(all, PAGE, state.texts);
-  if (all.length === 0) return null;
+export function Ingresses({
+  ingresses,
+  state,
+}: {
+  readonly ingresses: readonly IngressModel[];
+  readonly state: PageState;
+}) {
+  const [shown, showMoreButton] = usePaging(ingresses, PAGE_SIZE, state.texts);
+  if (ingresses.length === 0) return null;
   return (
     <div class="ingresses">
       <h3>{state.texts.ingresses}</h3>
@@ -52,7 +58,7 @@ export function Ingresses({ all, state }: { readonly all: readonly IngressModel[
           <Ingress key={ingress.key} of={ingress} state={state} />
         ))}
       </List>
-      {more}
+      {showMoreButton}
     </div>
   );
 }

@@ -6,7 +6,7 @@ import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
-const PAGE = 36;
+const PAGE_SIZE = 36;
 
 interface NodeProps {
   readonly of: NodeModel;
@@ -19,7 +19,7 @@ function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
   return (
     <li class={(node && !problem) || name === "" ? "machine" : "machine down"}>
       <h3>
-        {name === "" ? texts.noNode : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
+        {name === "" ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
         <small>{texts.podCount(pods.length)}</small>
       </h3>
       {problem && <span class="state">✕ {texts[problem]}</span>}
@@ -31,7 +31,7 @@ function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
 }
 
 export function Nodes({ model: { nodes }, texts }: { readonly model: ViewModel; readonly texts: Texts }) {
-  const [shown, more] = usePaging(nodes, PAGE, texts);
+  const [shown, showMoreButton] = usePaging(nodes, PAGE_SIZE, texts);
   const podsInView = nodes.reduce((sum, { pods }) => sum + pods.length, 0);
   return (
     <div class="nodes">
@@ -40,7 +40,7 @@ export function Nodes({ model: { nodes }, texts }: { readonly model: ViewModel; 
           <Node key={node.key} of={node} podsInView={podsInView} texts={texts} />
         ))}
       </List>
-      {more}
+      {showMoreButton}
     </div>
   );
 }

@@ -8,14 +8,16 @@ export const SelectedKey = createContext<string | undefined>(undefined);
 
 interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   /** The key of the object whose details the button opens. */
-  readonly of: string;
+  readonly objectKey: string;
 }
 
 /** Renders a button with the name of an object. One listener for the whole page handles all clicks. */
-export function ObjectButton({ of, class: look, ...more }: ObjectButtonProps) {
-  const isHighlighted = useContext(RelatedKeys).has(of);
-  const isChosen = useContext(SelectedKey) === of;
+export function ObjectButton({ objectKey, class: className, ...attributes }: ObjectButtonProps) {
+  const isHighlighted = useContext(RelatedKeys).has(objectKey);
+  const isSelected = useContext(SelectedKey) === objectKey;
   const tabIndex = useContext(Roving) ? -1 : undefined;
-  const classes = [look, isHighlighted && "lit", isChosen && "chosen"].filter(Boolean).join(" ");
-  return <button {...more} type="button" tabIndex={tabIndex} class={classes || undefined} data-choose={of} />;
+  const classes = [className, isHighlighted && "lit", isSelected && "chosen"].filter(Boolean).join(" ");
+  return (
+    <button {...attributes} type="button" tabIndex={tabIndex} class={classes || undefined} data-choose={objectKey} />
+  );
 }

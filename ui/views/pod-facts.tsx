@@ -42,7 +42,9 @@ export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps
       <dt>{facts.ports}</dt>
       <dd>{containers && (ports.join(", ") || texts.noPorts)}</dd>
       <dt>{facts.node}</dt>
-      <dd>{pod.node ? <ObjectButton of={keyOf("Node", "", pod.node)}>{pod.node}</ObjectButton> : texts.noNode}</dd>
+      <dd>
+        {pod.node ? <ObjectButton objectKey={keyOf("Node", "", pod.node)}>{pod.node}</ObjectButton> : texts.noNode}
+      </dd>
       <dt>{facts.address}</dt>
       <dd>{pod.ip ?? "–"}</dd>
       {(dnsNames.length > 0 || problem) && (

@@ -38,7 +38,7 @@ function Pods({
       <List class="list compared">
         {of.slice(0, MAX_LISTED).map(({ key, labels, dnsName }) => (
           <li key={key}>
-            <ObjectButton of={key} class="pod-name">
+            <ObjectButton objectKey={key} class="pod-name">
               {parseSummaryKey(key).name}
             </ObjectButton>
             <Labels of={labels} texts={texts} /> {dnsName && <DnsName of={dnsName} />}

@@ -8,7 +8,7 @@ import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
-const PAGE = 60;
+const PAGE_SIZE = 60;
 /** The maximum number of endpoints listed per Service. */
 const MAX_ENDPOINTS = 6;
 
@@ -31,7 +31,7 @@ function Endpoint({ of: { key, name, ready, dnsName }, texts }: EndpointProps) {
   return key === "" ? (
     <span class={look}>{text}</span>
   ) : (
-    <ObjectButton of={key} class={look}>
+    <ObjectButton objectKey={key} class={look}>
       {text}
     </ObjectButton>
   );
@@ -50,7 +50,7 @@ function Service({ of: { key, service, condition, endpoints }, state }: ServiceP
     <li>
       <span>
         <Icon of={serviceIcon(service)} />{" "}
-        <ObjectButton of={key} class="name">
+        <ObjectButton objectKey={key} class="name">
           {name}
         </ObjectButton>
       </span>{" "}
@@ -79,7 +79,7 @@ interface ServicesProps {
 }
 
 export function Services({ state, model: { services, ingresses } }: ServicesProps) {
-  const [shown, more] = usePaging(services, PAGE, state.texts);
+  const [shown, showMoreButton] = usePaging(services, PAGE_SIZE, state.texts);
   return (
     <div class="services">
       <List class="list rows">
@@ -87,8 +87,8 @@ export function Services({ state, model: { services, ingresses } }: ServicesProp
           <Service key={service.key} of={service} state={state} />
         ))}
       </List>
-      {more}
-      <Ingresses all={ingresses} state={state} />
+      {showMoreButton}
+      <Ingresses ingresses={ingresses} state={state} />
     </div>
   );
 }

@@ -151,7 +151,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
       <p class="caption" tabIndex={0}>
         {changes.length + events.length === 0 && (before === undefined ? texts.recordingBegins : texts.minorChange)}
         {changes.map((change) => (
-          <ObjectButton key={change.key} of={change.key} class={change.look}>
+          <ObjectButton key={change.key} objectKey={change.key} class={change.look}>
             {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {formatChange(change, texts)}
           </ObjectButton>
         ))}

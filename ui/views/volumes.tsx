@@ -8,7 +8,7 @@ import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 import { isGenerated } from "./short-name.js";
 
-const PAGE = 100;
+const PAGE_SIZE = 100;
 /** The maximum number of pods to name for a claim. */
 const MAX_LISTED_PODS = 8;
 
@@ -40,7 +40,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
   const { name, namespace, size, storageClass, volume } = claim;
   return (
     <li>
-      <ObjectButton of={key} class="name">
+      <ObjectButton objectKey={key} class="name">
         {name}
       </ObjectButton>{" "}
       <small>{[namespaceShown(state, namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
@@ -52,7 +52,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
         )}
         {volume && (
           <ObjectButton
-            of={keyOf("PersistentVolume", "", volume)}
+            objectKey={keyOf("PersistentVolume", "", volume)}
             class={condition === "bound" ? "state ready" : undefined}
             title={volume}
           >
@@ -65,7 +65,7 @@ function Claim({ of: { key, claim, condition, pods }, state }: ClaimProps) {
           {pods.length === 0 ? texts.noUser : texts.usedBy}{" "}
           {pods.slice(0, MAX_LISTED_PODS).map((pod) => (
             <>
-              <ObjectButton of={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
+              <ObjectButton objectKey={pod}>{parseSummaryKey(pod).name}</ObjectButton>{" "}
             </>
           ))}
           {pods.length > MAX_LISTED_PODS && texts.more(pods.length - MAX_LISTED_PODS)}
@@ -87,11 +87,11 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   const text = texts.volumeStates[condition](before.name);
   return (
     <li>
-      <ObjectButton of={key} class="name">
+      <ObjectButton objectKey={key} class="name">
         {name}
       </ObjectButton>{" "}
       <small>{[namespaceShown(state, before.namespace), size, storageClass].filter(Boolean).join(" · ")}</small>{" "}
-      {claim ? <ObjectButton of={claim}>{text}</ObjectButton> : text}
+      {claim ? <ObjectButton objectKey={claim}>{text}</ObjectButton> : text}
     </li>
   );
 }
@@ -100,7 +100,7 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { texts } = state;
   const { claims, unbound } = model.volumes;
-  const [shown, more] = usePaging([...claims, ...unbound], PAGE, texts);
+  const [shown, showMoreButton] = usePaging([...claims, ...unbound], PAGE_SIZE, texts);
   return (
     <div class="volumes">
       <List class="list rows">
@@ -112,7 +112,7 @@ export function Volumes({ state, model }: { readonly state: PageState; readonly 
           ),
         )}
       </List>
-      {more}
+      {showMoreButton}
     </div>
   );
 }

@@ -16,31 +16,31 @@ import { Reason } from "./reason.js";
 
 /** The maximum number of pods that are shown as cards; more are shown as dots. */
 const MAX_CARDS = 24;
-const PAGE = 60;
+const PAGE_SIZE = 60;
 
 interface WorkloadProps {
-  readonly of: WorkloadModel;
+  readonly workload: WorkloadModel;
   readonly state: PageState;
   readonly model: ViewModel;
   readonly maxCards: number;
   readonly podsInView: number;
-  readonly waits: ReadonlyMap<string, ShownReason>;
+  readonly waitReasons: ReadonlyMap<string, ShownReason>;
 }
 
 function Title({
-  of: { key, kind, name, namespace, ready, wanted },
+  workload: { key, kind, name, namespace, ready, wanted },
   state,
-  look,
-}: Pick<WorkloadProps, "of" | "state"> & { readonly look: string }) {
+  countClass,
+}: Pick<WorkloadProps, "workload" | "state"> & { readonly countClass: string }) {
   const { texts } = state;
   const shownNamespace = namespaceShown(state, namespace);
   if (name === "") return <h3>{[texts.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
   return (
     <h3>
-      <Icon of={kind} /> <ObjectButton of={key}>{name}</ObjectButton>{" "}
+      <Icon of={kind} /> <ObjectButton objectKey={key}>{name}</ObjectButton>{" "}
       <small>{[kind, shownNamespace].filter(Boolean).join(" · ")}</small>{" "}
       {kind !== "CronJob" && (
-        <span class={`count ${look}`}>
+        <span class={`count ${countClass}`}>
           {kind === "Job" ? texts.doneOf(ready, wanted) : texts.readyOf(ready, wanted)}
         </span>
       )}
@@ -48,17 +48,17 @@ function Title({
   );
 }
 
-function Workload({ of, state, model, maxCards, podsInView, waits }: WorkloadProps) {
-  const { kind, slots, wanted, ready, retainedClaims } = of;
+function Workload({ workload, state, model, maxCards, podsInView, waitReasons }: WorkloadProps) {
+  const { kind, slots, wanted, ready, retainedClaims } = workload;
   const { texts } = state;
-  const isFault = findFailingPod(of) !== undefined;
-  const reasons = findWaitingKeys([of]).flatMap((waiting) => waits.get(waiting) ?? []);
+  const isFault = findFailingPod(workload) !== undefined;
+  const reasons = findWaitingKeys([workload]).flatMap((waiting) => waitReasons.get(waiting) ?? []);
   return (
     <section class={`group ${kind}`}>
       <Title
-        of={of}
+        workload={workload}
         state={state}
-        look={isFault ? "lost" : reasons.length > 0 || (wanted !== undefined && ready < wanted) ? "lacks" : ""}
+        countClass={isFault ? "lost" : reasons.length > 0 || (wanted !== undefined && ready < wanted) ? "lacks" : ""}
       />
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
@@ -77,7 +77,7 @@ function Workload({ of, state, model, maxCards, podsInView, waits }: WorkloadPro
           {texts.keptClaims}:{" "}
           {retainedClaims.map((claim) => (
             <>
-              <ObjectButton of={summaryKey(claim)}>{claim.name}</ObjectButton>{" "}
+              <ObjectButton objectKey={summaryKey(claim)}>{claim.name}</ObjectButton>{" "}
             </>
           ))}
         </p>
@@ -86,9 +86,9 @@ function Workload({ of, state, model, maxCards, podsInView, waits }: WorkloadPro
   );
 }
 
-export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "maxCards" | "podsInView">) {
+export function Workloads({ state, model, waitReasons }: Omit<WorkloadProps, "workload" | "maxCards" | "podsInView">) {
   const { groups } = model;
-  const [shown, more] = usePaging(groups, PAGE, state.texts);
+  const [shown, showMoreButton] = usePaging(groups, PAGE_SIZE, state.texts);
   const isCrowded = groups.length > 1 && isLarge(groups);
   const podsInView = countPods(groups);
   const maxCards = isCrowded ? 0 : MAX_CARDS;
@@ -98,16 +98,16 @@ export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "m
         {shown.map((group) => (
           <Workload
             key={group.key}
-            of={group}
+            workload={group}
             state={state}
             model={model}
             maxCards={maxCards}
             podsInView={podsInView}
-            waits={waits}
+            waitReasons={waitReasons}
           />
         ))}
       </div>
-      {more}
+      {showMoreButton}
     </>
   );
 }

@@ -16,11 +16,13 @@ async function probeMember(process: Process, host: string, set: string): Promise
   try {
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
-      const { id, set: theirs } = await client.runCommand("admin", { replSetTest: 1 });
+      const { id, set: remoteSet } = await client.runCommand("admin", { replSetTest: 1 });
       const problem =
-        theirs === set
+        remoteSet === set
           ? {}
-          : { problem: `Our set name of ${set} does not match the remote host's set name of ${String(theirs ?? "")}` };
+          : {
+              problem: `Our set name of ${set} does not match the remote host's set name of ${String(remoteSet ?? "")}`,
+            };
       return { host, id: String(id), ...problem };
     } finally {
       client.close();
@@ -55,10 +57,10 @@ export async function checkQuorum(
   const command = isInitial ? "replSetInitiate" : "replSetReconfig";
   const me = answers.find((answer) => answer.id === id);
   if (!me) {
-    const where = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
+    const configLabel = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
     throw new MongoError(
       "InvalidReplicaSetConfig",
-      `No host described in new configuration with ${where} maps to this node`,
+      `No host described in new configuration with ${configLabel} maps to this node`,
     );
   }
   const failed = answers.filter(({ problem }) => problem);

@@ -99,10 +99,10 @@ export class RedisKeyspace {
     return data;
   }
 
-  /** Records an in-place change of `more` bytes, and removes the key if its collection is now empty. */
-  recordChange(key: string, more: number): void {
+  /** Records an in-place change of `deltaBytes` bytes, and removes the key if its collection is now empty. */
+  recordChange(key: string, deltaBytes: number): void {
     const item = this.items.get(key);
-    this.size += more;
+    this.size += deltaBytes;
     this.changes++;
     if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }

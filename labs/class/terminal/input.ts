@@ -14,17 +14,17 @@ export const readsInput = (args: readonly string[]): boolean =>
 export const needsTerminal = (args: readonly string[]): boolean =>
   argsBeforeSeparator(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
 
-const FILES = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
+const FILE_FLAG = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
 
 /**
  * Lists the local files that arguments refer to, as in `-f web.yaml`, `--from-file=key=web.yaml` or `cp notes web:/`.
  */
 export function findFileArguments([command, ...args]: readonly string[]): readonly string[] {
   const copied = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
-  const named = argsBeforeSeparator(args).flatMap((arg, i, all) => {
+  const flagValues = argsBeforeSeparator(args).flatMap((arg, i, flags) => {
     const [option, ...value] = arg.split("=");
-    if (!FILES.test(option)) return [];
-    return value.length > 0 ? (value.at(-1) ?? []) : (all[i + 1] ?? []);
+    if (!FILE_FLAG.test(option)) return [];
+    return value.length > 0 ? (value.at(-1) ?? []) : (flags[i + 1] ?? []);
   });
-  return [...copied, ...named].filter((file) => file !== "-" && !/^https?:/.test(file));
+  return [...copied, ...flagValues].filter((file) => file !== "-" && !/^https?:/.test(file));
 }

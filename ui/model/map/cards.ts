@@ -17,7 +17,7 @@ export interface MapCard {
 /** The height of a two-line Service or Ingress card, including the gap below it. */
 const TALL_CARD_HEIGHT = 3.15;
 /** The height of each extra text line in a card. */
-export const LINE = 1.1;
+export const LINE_HEIGHT = 1.1;
 export const GAP = 0.3;
 const MAX_CARDS = 60;
 
@@ -29,15 +29,15 @@ export const targetsPods = ({ endpoints }: ServiceModel): boolean =>
 function spread(
   cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
 ): MapCard[] {
-  let free = 0;
+  let nextFreeTop = 0;
   return cards.map(({ key, middle, height }) => {
-    const top = Math.max(free, middle - (height - GAP) / 2);
-    free = top + height;
+    const top = Math.max(nextFreeTop, middle - (height - GAP) / 2);
+    nextFreeTop = top + height;
     return { key, top, height };
   });
 }
 
-const mean = (all: readonly number[]): number => all.reduce((sum, value) => sum + value, 0) / all.length;
+const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 
 interface CardTargets {
   readonly key: string;
@@ -47,12 +47,12 @@ interface CardTargets {
 }
 
 /** Centres each card on its targets. Cards without targets go below the others. */
-function placeBeside(all: readonly CardTargets[]): MapCard[] {
+function placeBeside(cards: readonly CardTargets[]): MapCard[] {
   // Deduplicate positions, so that the pods of a collapsed section count once.
-  const connected = all.flatMap((card) =>
+  const connected = cards.flatMap((card) =>
     card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
   );
-  const rest = all.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
+  const rest = cards.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
   return spread([...connected.sort((a, b) => a.middle - b.middle), ...rest]);
 }
 
@@ -66,19 +66,23 @@ export function placeServicesAndIngresses(
   { services, ingresses, selected }: ViewModel,
   { middleOf, middlesBehind }: PodPlaces,
 ) {
-  const inside = services.filter(targetsPods).slice(0, MAX_CARDS);
-  const targets = inside.map(({ key, service, condition, endpoints }): CardTargets => {
+  const visibleServices = services.filter(targetsPods).slice(0, MAX_CARDS);
+  const targets = visibleServices.map(({ key, service, condition, endpoints }): CardTargets => {
     const middles = endpoints.flatMap((pod) => middleOf(pod.key) ?? []);
     const lines =
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
-    return { key, height: TALL_CARD_HEIGHT + lines * LINE, middles: middles.length > 0 ? middles : middlesBehind(key) };
+    return {
+      key,
+      height: TALL_CARD_HEIGHT + lines * LINE_HEIGHT,
+      middles: middles.length > 0 ? middles : middlesBehind(key),
+    };
   });
   const placed = placeBeside(targets);
-  const places = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
+  const serviceMiddles = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
   const routes = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
     key: ingress.key,
     height: TALL_CARD_HEIGHT,
-    middles: ingress.routes.flatMap(({ to }) => places.get(to ?? "") ?? []),
+    middles: ingress.routes.flatMap(({ to }) => serviceMiddles.get(to ?? "") ?? []),
   }));
   return { services: placed, ingresses: placeBeside(routes) };
 }

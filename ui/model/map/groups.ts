@@ -10,7 +10,7 @@ import type { PolicyModel } from "../policies.js";
 import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
 import type { ViewModel } from "../view-model.js";
 import type { PodSlot, WorkloadModel } from "../workloads.js";
-import { GAP as CARD_GAP, LINE } from "./cards.js";
+import { GAP as CARD_GAP, LINE_HEIGHT } from "./cards.js";
 
 /** The height of a pod's row. */
 export const ROW = 1.95;
@@ -134,7 +134,7 @@ function layOutSections(model: ViewModel, group: WorkloadModel, from: number, fo
     let next = top;
     const places = slots.map((slot): MapSlot => {
       const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
-      const height = ROW + (notes ? countCardLines(slot, notes) * LINE : 0);
+      const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
       const place = { slot, top: next, height: height - CARD_GAP, isKept: retainedClaims.has(slot), notes };
       // a pod with several claims has a row for each of them
       if (notes) next += Math.max(height, ROW * slot.claims.length);
@@ -142,7 +142,7 @@ function layOutSections(model: ViewModel, group: WorkloadModel, from: number, fo
     });
     const labels = form === "names" ? [] : closestLabels(model, slots);
     const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(countStates(slots) / 2);
-    const height = form === "names" ? next - top : DOT * rows + labels.length * LINE;
+    const height = form === "names" ? next - top : DOT * rows + labels.length * LINE_HEIGHT;
     nextTop = top + height + (form === "names" ? 0 : END);
     return { key, labelTop, top, height, form, slots: places, labels };
   });
@@ -194,7 +194,10 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
     const folds = isHuge || group.slots.length > foldThreshold !== toggled.has(group.key);
     const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
     const from =
-      top + TITLE + (groupPolicies.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
+      top +
+      TITLE +
+      (groupPolicies.length > 0 ? LABEL : 0) +
+      (causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE.padding : 0);
     const sections = layOutSections(model, group, from, folds ? folded : "names");
     const last = sections.at(-1);
     const height = (last ? last.top + last.height : from) + END - top;

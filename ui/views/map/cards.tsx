@@ -30,7 +30,7 @@ function Card({
   const { detail, look = "", icon = kind, ports, warning, selector } = text;
   const isTall = kind === "Service" || kind === "Ingress";
   return (
-    <ObjectButton of={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
+    <ObjectButton objectKey={of} class={`tile ${isTall ? "tall" : "flat"} ${look}`} title={name}>
       <span class="line">
         <Icon of={icon} />
         <strong>

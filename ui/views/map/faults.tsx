@@ -15,7 +15,7 @@ export const faultText = (fault: FaultModel, reason: ShownReason | undefined, { 
 
 interface FaultsProps {
   readonly groups: readonly WorkloadModel[];
-  readonly waits: ReadonlyMap<string, ShownReason>;
+  readonly waitReasons: ReadonlyMap<string, ShownReason>;
   readonly showsNamespaces: boolean;
   readonly texts: Texts;
 }
@@ -33,13 +33,13 @@ const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
     : [group];
 
 /** Lists the failing workloads, followed by the stuck workloads. */
-function listProblems({ groups, waits, texts }: FaultsProps) {
+function listProblems({ groups, waitReasons, texts }: FaultsProps) {
   const broken: ProblemItem[] = [];
   const stuck: ProblemItem[] = [];
   for (const group of groups.flatMap(splitStandalonePods)) {
     const { key } = group;
     const fault = findFailingPod(group);
-    const recorded = waits.get(key);
+    const recorded = waitReasons.get(key);
     const reason = recorded?.isOld ? undefined : recorded;
     if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, texts) });
     else if (reason?.isStuck) stuck.push({ key, look: "starting", text: reason.short });
@@ -57,7 +57,7 @@ export function Faults(props: FaultsProps) {
     <List class="faults">
       {problems.slice(0, MAX_LISTED).map(({ key, look, text }) => (
         <li key={key}>
-          <ObjectButton of={key} class={look}>
+          <ObjectButton objectKey={key} class={look}>
             <span aria-hidden="true">{SYMBOLS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
           </ObjectButton>
         </li>

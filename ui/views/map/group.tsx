@@ -1,6 +1,6 @@
 /** The pods of a workload in a map. */
 import { parseSummaryKey } from "../../history/summary.js";
-import { LINE } from "../../model/map/cards.js";
+import { LINE_HEIGHT } from "../../model/map/cards.js";
 import type { MapGroup, MapSection, MapSlot } from "../../model/map/groups.js";
 import { SYMBOLS } from "../../model/pods.js";
 import type { PolicyModel } from "../../model/policies.js";
@@ -16,7 +16,7 @@ import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
 /** Shows the sources allowed to reach the pods, if NetworkPolicies restrict them. Policies are additive. */
-function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
+function AllowedSources({ of, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
   const [first] = of;
   if (!first) return null;
   const sources = [...new Set(of.flatMap((policy) => policy.sources ?? []))].join(", ");
@@ -26,7 +26,7 @@ function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly te
   else text = texts.reachedFromNowhere;
   return (
     <ObjectButton
-      of={first.key}
+      objectKey={first.key}
       class="reach"
       title={`NetworkPolicy ${of.map(({ policy }) => policy.name).join(", ")}: ${text}`}
     >
@@ -38,7 +38,7 @@ function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly te
 function Pod({ of: { slot, isKept, notes }, texts }: { readonly of: MapSlot; readonly texts: Texts }) {
   const { key, name, look, pod, nodeTrouble } = slot;
   return (
-    <ObjectButton of={key} class={`tile slot-tile ${look}`} title={name}>
+    <ObjectButton objectKey={key} class={`tile slot-tile ${look}`} title={name}>
       <span class="line">
         <span class="sign" aria-hidden="true">
           {SYMBOLS[look]}
@@ -82,18 +82,18 @@ function Section({
   const { kind, name } = parseSummaryKey(key);
   const owner = model.snapshot.get(key);
   const revision = owner && "revision" in owner ? owner.revision : undefined;
-  const style = (at: number) => ({ top: lengthOf(at - group.top) });
+  const positionAt = (absoluteTop: number) => ({ top: lengthOf(absoluteTop - group.top) });
   return (
     <>
       {labelTop !== undefined && (
-        <ObjectButton of={key} class="owner" style={style(labelTop)}>
+        <ObjectButton objectKey={key} class="owner" style={positionAt(labelTop)}>
           <span class="kind">{kind} </span>
           <b>{name.startsWith(`${group.group.name}-`) ? name.slice(group.group.name.length + 1) : name}</b>
           {revision !== undefined && ` · ${texts.revision(revision)}`}
         </ObjectButton>
       )}
       {form !== "names" && (
-        <div class="many" style={style(top)}>
+        <div class="many" style={positionAt(top)}>
           {form === "counts" ? (
             <Counts pods={slots.map(({ slot }) => slot)} texts={texts} />
           ) : (
@@ -105,7 +105,7 @@ function Section({
       {form === "names" && (
         <List class="cards">
           {slots.map((entry) => (
-            <li key={entry.slot.key} style={{ ...style(entry.top), height: lengthOf(entry.height) }}>
+            <li key={entry.slot.key} style={{ ...positionAt(entry.top), height: lengthOf(entry.height) }}>
               <Pod of={entry} texts={texts} />
             </li>
           ))}
@@ -119,7 +119,7 @@ export function Group({ of, model, texts, onToggle }: GroupProps) {
   const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = of;
   const { key, kind, name, ready, wanted } = group;
   const isFolded = sections.some(({ form }) => form !== "names");
-  const lacks = reason !== undefined || (wanted !== undefined && ready < wanted);
+  const isDegraded = reason !== undefined || (wanted !== undefined && ready < wanted);
   return (
     <li
       class={fault ? "box broken" : reason?.isStuck ? "box stuck" : "box"}
@@ -127,13 +127,15 @@ export function Group({ of, model, texts, onToggle }: GroupProps) {
     >
       <p class="title">
         <Icon of={kind} />
-        {name === "" ? <b>{texts.loosePods}</b> : <ObjectButton of={key}>{name}</ObjectButton>}{" "}
+        {name === "" ? <b>{texts.loosePods}</b> : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
         <small class="note">
           <span />
           <span>{name !== "" && kind}</span>
         </small>
         {name !== "" && kind !== "CronJob" && (
-          <span class={lacks ? "count lacks" : "count"}>{wanted === undefined ? ready : `${ready}/${wanted}`}</span>
+          <span class={isDegraded ? "count lacks" : "count"}>
+            {wanted === undefined ? ready : `${ready}/${wanted}`}
+          </span>
         )}
         {canFold && (
           <button
@@ -148,11 +150,11 @@ export function Group({ of, model, texts, onToggle }: GroupProps) {
           </button>
         )}
       </p>
-      <Reach of={policies} texts={texts} />
+      <AllowedSources of={policies} texts={texts} />
       {(fault || reason) && (
         <p
           class={reason?.isOld && !fault?.name ? "cause old" : "cause"}
-          style={{ height: lengthOf(causeLines * LINE), "--lines": causeLines }}
+          style={{ height: lengthOf(causeLines * LINE_HEIGHT), "--lines": causeLines }}
           title={reason?.text}
         >
           <span>{fault ? faultText(fault, reason, texts) : reason?.short}</span>

@@ -154,7 +154,7 @@ const MAX_OBJECTS_FOR_HOVER = 3000;
 
 interface MapProps {
   readonly model: ViewModel;
-  readonly waits: ReadonlyMap<string, ShownReason>;
+  readonly waitReasons: ReadonlyMap<string, ShownReason>;
   /** Whether there are several namespaces, even if a filter leaves only one. */
   readonly showsNamespaces: boolean;
   readonly texts: Texts;
@@ -168,7 +168,7 @@ function useHovered() {
   return { pointed, onPointerOver: onHover, onPointerLeave: () => setPointed(undefined) };
 }
 
-export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps) {
+export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: MapProps) {
   const chosen = useContext(RelatedKeys);
   const { pointed, ...pointer } = useHovered();
   const lit =
@@ -178,8 +178,8 @@ export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
-    () => layOutMaps({ model, waits, toggled, pages }),
-    [model, waits, toggled, pages],
+    () => layOutMaps({ model, waits: waitReasons, toggled, pages }),
+    [model, waitReasons, toggled, pages],
   );
   const onToggle = (key: string): void =>
     setToggled((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
@@ -187,7 +187,9 @@ export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps
   return (
     <div class={isDense ? "map dense" : "map"} {...pointer}>
       <RelatedKeys.Provider value={lit}>
-        {isDense && <Faults showsNamespaces={showsNamespaces} groups={model.groups} waits={waits} texts={texts} />}
+        {isDense && (
+          <Faults showsNamespaces={showsNamespaces} groups={model.groups} waitReasons={waitReasons} texts={texts} />
+        )}
         <div class="lands">
           {maps.map((map) => (
             <NamespaceSection

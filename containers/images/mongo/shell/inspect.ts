@@ -7,9 +7,9 @@ import { ScriptObject, type ScriptValue } from "./values.js";
 
 const WIDTH = 80;
 /** An object nested deeper than this is printed on several lines. */
-const LEVELS = 3;
+const MAX_INLINE_LEVELS = 3;
 const MAX_DEPTH = 6;
-const LETTERS: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
+const ESCAPES: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t", "\\": "\\\\" };
 const TYPES: Readonly<Record<string, (inner: ScriptValue) => string>> = {
   $oid: (inner) => `ObjectId('${String(inner)}')`,
   $date: (inner) => `ISODate('${String(inner)}')`,
@@ -25,10 +25,10 @@ interface FormattedValue {
 
 function quoted(text: string): string {
   const quote = !text.includes("'") ? "'" : !text.includes('"') ? '"' : "`";
-  return quote + text.replace(/[\n\r\t\\]/g, (letter) => LETTERS[letter]) + quote;
+  return quote + text.replace(/[\n\r\t\\]/g, (letter) => ESCAPES[letter]) + quote;
 }
 
-const nameOf = (key: string): string => (/^[a-zA-Z_]\w*$/.test(key) ? key : quoted(key));
+const formatKey = (key: string): string => (/^[a-zA-Z_]\w*$/.test(key) ? key : quoted(key));
 
 function format(value: ScriptValue, depth: number, indent: number): FormattedValue {
   if (typeof value === "string") return { text: quoted(value), levels: 0 };
@@ -41,14 +41,14 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   if (depth > MAX_DEPTH) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
   const inner = Object.entries(value).map(([key, item]) => {
     const { text, levels } = format(item as ScriptValue, depth + 1, indent + 2);
-    return { text: isList ? text : `${nameOf(key)}: ${text}`, levels };
+    return { text: isList ? text : `${formatKey(key)}: ${text}`, levels };
   });
   if (inner.length === 0) return { text: open + close, levels: 0 };
-  const inside = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
-  const levels = inside + 1;
+  const childLevels = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
+  const levels = childLevels + 1;
   const texts = inner.map(({ text }) => text);
   const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);
-  if (inside < LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n")))
+  if (childLevels < MAX_INLINE_LEVELS && width <= WIDTH && !texts.some((text) => text.includes("\n")))
     return { text: `${open} ${texts.join(", ")} ${close}`, levels };
   const line = `\n${" ".repeat(indent)}`;
   return { text: `${open}${line}  ${texts.join(`,${line}  `)}${line}${close}`, levels };

@@ -4,8 +4,8 @@ import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 import {
   call,
+  getMember,
   isTrue,
-  member,
   numberOf,
   OPERATORS,
   ScriptError,
@@ -146,7 +146,7 @@ export class ScriptRunner {
       case "member": {
         const of = await this.evaluate(node.of, scope);
         if (node.isOptional && (of ?? undefined) === undefined) return undefined;
-        return member(of, valueToString(await this.evaluate(node.name, scope)));
+        return getMember(of, valueToString(await this.evaluate(node.name, scope)));
       }
       case "call": {
         const callee = await this.evaluate(node.callee, scope);

@@ -53,43 +53,44 @@ type Method = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptV
 
 /** Array methods. They are asynchronous, because a callback may query the server. */
 function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Method>> {
-  const each = async (
-    run: ScriptValue,
-    use: (result: ScriptValue, item: ScriptValue) => boolean = () => true,
+  const iterate = async (
+    callback: ScriptValue,
+    shouldContinue: (result: ScriptValue, item: ScriptValue) => boolean = () => true,
   ): Promise<undefined> => {
-    for (const [i, item] of list.entries()) if (!use(await call(run, "callback")(item, i), item)) return undefined;
+    for (const [i, item] of list.entries())
+      if (!shouldContinue(await call(callback, "callback")(item, i), item)) return undefined;
     return undefined;
   };
-  const pick = async (run: ScriptValue, isOne: boolean): Promise<readonly ScriptValue[]> => {
+  const pick = async (callback: ScriptValue, stopsAtFirst: boolean): Promise<readonly ScriptValue[]> => {
     const found: ScriptValue[] = [];
-    await each(run, (result, item) => {
+    await iterate(callback, (result, item) => {
       if (isTrue(result)) found.push(item);
-      return !(isOne && found.length > 0);
+      return !(stopsAtFirst && found.length > 0);
     });
     return found;
   };
   return {
-    async map(run) {
+    async map(callback) {
       const results: ScriptValue[] = [];
-      await each(run, (result) => results.push(result) > 0);
+      await iterate(callback, (result) => results.push(result) > 0);
       return results;
     },
-    forEach: (run) => each(run),
-    filter: (run) => pick(run, false),
-    find: async (run) => (await pick(run, true))[0],
-    some: async (run) => (await pick(run, true)).length > 0,
-    every: async (run) => (await pick(run, false)).length === list.length,
+    forEach: (callback) => iterate(callback),
+    filter: (callback) => pick(callback, false),
+    find: async (callback) => (await pick(callback, true))[0],
+    some: async (callback) => (await pick(callback, true)).length > 0,
+    every: async (callback) => (await pick(callback, false)).length === list.length,
     includes: (item) => list.includes(item),
     indexOf: (item) => list.indexOf(item),
-    join: (between = ",") => list.map(valueToString).join(valueToString(between)),
+    join: (separator = ",") => list.map(valueToString).join(valueToString(separator)),
     slice: (from, to) => list.slice(Number(from ?? 0), to === undefined ? undefined : Number(to)),
-    concat: (...more) => list.concat(...(more as readonly ScriptValue[])),
-    push: (...more) => (list as ScriptValue[]).push(...more),
+    concat: (...items) => list.concat(...(items as readonly ScriptValue[])),
+    push: (...items) => (list as ScriptValue[]).push(...items),
   };
 }
 
 const textMethods = (text: string): Readonly<Record<string, Method>> => ({
-  split: (between) => text.split(valueToString(between)),
+  split: (separator) => text.split(valueToString(separator)),
   includes: (part) => text.includes(valueToString(part)),
   startsWith: (part) => text.startsWith(valueToString(part)),
   endsWith: (part) => text.endsWith(valueToString(part)),
@@ -101,17 +102,22 @@ const textMethods = (text: string): Readonly<Record<string, Method>> => ({
   toUpperCase: () => text.toUpperCase(),
 });
 
-export function member(of: ScriptValue, name: string): ScriptValue {
-  if (of === null || of === undefined)
-    throw new ScriptError("TypeError", `Cannot read properties of ${String(of)} (reading '${name}')`);
-  if (of instanceof ScriptObject) return of.get(name);
-  if (name === "length" && (typeof of === "string" || Array.isArray(of))) return of.length;
-  if (typeof of === "object" && Object.hasOwn(of, name)) return (of as Readonly<Record<string, ScriptValue>>)[name];
+export function getMember(object: ScriptValue, name: string): ScriptValue {
+  if (object === null || object === undefined)
+    throw new ScriptError("TypeError", `Cannot read properties of ${String(object)} (reading '${name}')`);
+  if (object instanceof ScriptObject) return object.get(name);
+  if (name === "length" && (typeof object === "string" || Array.isArray(object))) return object.length;
+  if (typeof object === "object" && Object.hasOwn(object, name))
+    return (object as Readonly<Record<string, ScriptValue>>)[name];
   const methods =
-    typeof of === "string" ? textMethods(of) : Array.isArray(of) ? listMethods(of as readonly ScriptValue[]) : {};
+    typeof object === "string"
+      ? textMethods(object)
+      : Array.isArray(object)
+        ? listMethods(object as readonly ScriptValue[])
+        : {};
   if (Object.hasOwn(methods, name)) return methods[name];
-  if (name === "toString" || name === "toISOString") return () => valueToString(of);
-  if (name === "getTime" && isDocument(of)) return () => Date.parse(valueToString(of));
+  if (name === "toString" || name === "toISOString") return () => valueToString(object);
+  if (name === "getTime" && isDocument(object)) return () => Date.parse(valueToString(object));
   return undefined;
 }
 

@@ -11,7 +11,7 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
   const address = `${view.nodes.size > 1 ? host : ""}:${port}@${busPort}${hostname === "" ? "" : `,${hostname}`}`;
   const flags = [...(isMe ? ["myself"] : []), main ? "slave" : "master", ...(health === "" ? [] : [health])].join(",");
   const epoch = view.nodes.get(main ?? "")?.epoch ?? node.epoch;
-  const times = isMe ? "0 0" : isLinked ? `0 ${now}` : `${since} ${since}`;
+  const pingAndPongTimes = isMe ? "0 0" : isLinked ? `0 ${now}` : `${since} ${since}`;
   const moves = isMe
     ? [
         ...[...view.migrating].map(([slot, to]) => `[${slot}->-${to}]`),
@@ -23,7 +23,7 @@ export function describeNode(view: ClusterView, node: RedisNode, now: number): s
     address,
     flags,
     main ?? "-",
-    times,
+    pingAndPongTimes,
     epoch,
     isLinked ? "connected" : "disconnected",
     ...view.slots.rangesFor(id).map(formatRange),

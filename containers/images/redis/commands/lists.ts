@@ -43,9 +43,9 @@ function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
 }
 
 const pushCommand =
-  (end: ListEnd, isOnlyThere = false): RedisHandler =>
+  (end: ListEnd, requiresExisting = false): RedisHandler =>
   ({ db }, key, ...values) =>
-    isOnlyThere && !db.list(key) ? 0 : push(db, key, end, values);
+    requiresExisting && !db.list(key) ? 0 : push(db, key, end, values);
 
 const popCommand =
   (end: ListEnd): RedisHandler =>
@@ -57,10 +57,10 @@ const popCommand =
     return length === undefined ? null : Array.from({ length: Math.min(count, length) }, () => pop(db, key, end));
   };
 
-function move({ db }: RedisCall, from: string, to: string, out: ListEnd, into: ListEnd): string | null {
+function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toEnd: ListEnd): string | null {
   db.list(to);
-  const value = pop(db, from, out);
-  if (value !== null) push(db, to, into, [value]);
+  const value = pop(db, from, fromEnd);
+  if (value !== null) push(db, to, toEnd, [value]);
   return value;
 }
 
@@ -92,13 +92,13 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
   return removed;
 }
 
-function insert({ db }: RedisCall, key: string, place: string, pivot: string, value: string): number {
-  const where = ["BEFORE", "AFTER"].indexOf(place.toUpperCase());
-  if (where < 0) throw syntaxError();
+function insert({ db }: RedisCall, key: string, side: string, pivot: string, value: string): number {
+  const offset = ["BEFORE", "AFTER"].indexOf(side.toUpperCase());
+  if (offset < 0) throw syntaxError();
   const list = db.list(key);
-  const at = list?.indexOf(pivot) ?? -1;
-  if (!list || at < 0) return list ? -1 : 0;
-  list.splice(at + where, 0, value);
+  const position = list?.indexOf(pivot) ?? -1;
+  if (!list || position < 0) return list ? -1 : 0;
+  list.splice(position + offset, 0, value);
   db.recordChange(key, estimateBytes([value]));
   return list.length;
 }
@@ -116,8 +116,8 @@ export const LISTS: CommandGroup = {
   },
   writes: {
     "LINSERT key place pivot element": insert,
-    "LMOVE source destination from to": (call, from, to, out, into) =>
-      move(call, from, to, parseListEnd(out), parseListEnd(into)),
+    "LMOVE source destination from to": (call, from, to, fromEnd, toEnd) =>
+      move(call, from, to, parseListEnd(fromEnd), parseListEnd(toEnd)),
     "LPOP key ...": popCommand("LEFT"),
     "LPUSH key element ...": pushCommand("LEFT"),
     "LPUSHX key element ...": pushCommand("LEFT", true),
@@ -125,10 +125,10 @@ export const LISTS: CommandGroup = {
     "LSET key index element": ({ db }, key, index, element) => {
       const list = db.list(key);
       if (!list) throw new RedisError("ERR no such key");
-      const at = parseInteger(index) < 0 ? parseInteger(index) + list.length : parseInteger(index);
-      const old = list[at];
+      const position = parseInteger(index) < 0 ? parseInteger(index) + list.length : parseInteger(index);
+      const old = list[position];
       if (old === undefined) throw new RedisError("ERR index out of range");
-      list[at] = element;
+      list[position] = element;
       db.recordChange(key, element.length - old.length);
       return OK;
     },

@@ -25,9 +25,9 @@ function randomMembers(set: ReadonlySet<string>, count: number): string[] {
   const members = [...set];
   const chosen: string[] = [];
   while (chosen.length < count && members.length > 0) {
-    const at = Math.floor(Math.random() * members.length);
-    chosen.push(members[at]);
-    members[at] = members[members.length - 1];
+    const index = Math.floor(Math.random() * members.length);
+    chosen.push(members[index]);
+    members[index] = members[members.length - 1];
     members.pop();
   }
   return chosen;
@@ -39,7 +39,7 @@ const inter: Combine = (first, others) => [...first].filter((member) => others.e
 const union: Combine = (first, others) => [...new Set([first, ...others].flatMap((set) => [...set]))];
 const diff: Combine = (first, others) => [...first].filter((member) => !others.some((other) => other.has(member)));
 
-const combined = (db: RedisKeyspace, combine: Combine, keys: readonly string[]): string[] => {
+const combineSets = (db: RedisKeyspace, combine: Combine, keys: readonly string[]): string[] => {
   const [first, ...others] = keys.map((key) => db.set(key) ?? new Set<string>());
   return combine(first, others);
 };
@@ -47,12 +47,12 @@ const combined = (db: RedisKeyspace, combine: Combine, keys: readonly string[]):
 const combineCommand =
   (combine: Combine): RedisHandler =>
   ({ db }, ...keys) =>
-    combined(db, combine, keys);
+    combineSets(db, combine, keys);
 
 const combineAndStoreCommand =
   (combine: Combine): RedisHandler =>
   ({ db }, target, ...keys) => {
-    const members = combined(db, combine, keys);
+    const members = combineSets(db, combine, keys);
     db.drop(target);
     if (members.length > 0) db.put(target, new Set(members));
     return members.length;
