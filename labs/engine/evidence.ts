@@ -24,7 +24,7 @@ export function firstError({ error = "" }: CheckFailure): string[] {
 /** Returns the expected and the actual output of a `run` check, on one line each. */
 export function compareOutput({ check, output }: CheckFailure, phrases: LabPhrases): string[] {
   if (output === undefined) return [];
-  const onOneLine = (text: string): string => shorten(text.trim()).replace(/\r?\n/g, " ⏎ ") || phrases.noOutput;
+  const onOneLine = (text: string): string => shorten(text.trim().replace(/\r?\n/g, " ⏎ ")) || phrases.noOutput;
   return [phrases.expected(onOneLine(String(check.prints))), phrases.found(onOneLine(output))];
 }
 

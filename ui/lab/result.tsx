@@ -23,7 +23,7 @@ export const Result = ({ of: { steps, points, all: maxPoints, passed, pass }, re
     <ol>
       {steps.map(({ title, points: reached, of, missing, isNotBegun, lesson }) => (
         <li key={title}>
-          {title}: {reached}/{of}
+          {renderInline(title)}: {reached}/{of}
           {isNotBegun && ` · ${texts.notBegun}`}
           {missing.length > 0 && (
             <ul>

@@ -154,7 +154,7 @@ export function Lab({ of, texts, actions }: LabProps) {
     <section class="lab" aria-labelledby="lab">
       <div class="lab-heading">
         <p class="course" title={title}>
-          {title}
+          {renderInline(title)}
         </p>
         <div class="lab-progress">
           {now && <p>{texts.step(stepNumber, steps)}</p>}

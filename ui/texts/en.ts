@@ -60,7 +60,7 @@ export const en = {
   stopped: "stopped",
   notNoticed: "The control plane has not noticed it yet.",
   workloads: "Workloads",
-  noWorkloads: "No pods. What you create with kubectl appears here at once.",
+  noWorkloads: "No pods. Workloads that you create with kubectl appear here at once.",
   loosePods: "Standalone pods",
   readyOf: (ready: number, wanted: number | undefined) =>
     wanted === undefined ? `${ready} ready` : `${ready} of ${wanted} ready`,

@@ -61,7 +61,7 @@ export const ko: PageTexts = {
   stopped: "중지됨",
   notNoticed: "컨트롤 플레인은 아직 모릅니다.",
   workloads: "워크로드",
-  noWorkloads: "파드가 없습니다. kubectl로 만들면 바로 여기에 나타납니다.",
+  noWorkloads: "파드가 없습니다. kubectl로 워크로드를 만들면 바로 여기에 나타납니다.",
   loosePods: "단독 파드",
   readyOf: (ready, wanted) => (wanted === undefined ? `${ready}개 준비됨` : `${wanted}개 중 ${ready}개 준비됨`),
   doneOf: (done, wanted) => (wanted === undefined ? `${done}개 완료` : `${wanted}개 중 ${done}개 완료`),
