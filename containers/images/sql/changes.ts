@@ -2,7 +2,7 @@
 import { assignable, stored } from "./coercion.js";
 import { fail, SqlError } from "./errors.js";
 import { expression, type SqlContext, type SqlValue } from "./expressions.js";
-import { readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
+import { constantChecks, readAlias, readColumns, readCondition, translateQuery, untypedValues } from "./queries.js";
 import {
   findColumn,
   findTable,
@@ -50,8 +50,8 @@ function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue
   return isNullNow ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
 }
 
-/** Returns the SET clause, and the condition under which it changes a row. */
-function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string] {
+/** Returns the SET clause, the condition under which it changes a row, and the assigned values. */
+function readAssignments(context: SqlContext, table: SqlTable): readonly [string, string, string[]] {
   const { tokens, scope, isPostgres } = context;
   const values = new Map<SqlColumn, string>();
   tokens.list(() => {
@@ -78,7 +78,8 @@ function readAssignments(context: SqlContext, table: SqlTable): readonly [string
   const changes = [...values].map(([{ name }, sql]) => `${quoteName(name)} COLLATE BINARY IS NOT ${sql}`);
   for (const column of table.columns)
     if (column.onUpdate && !values.has(column)) values.set(column, stored(column.onUpdate, column));
-  return [`SET ${[...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`)}`, changes.join(" OR ")];
+  const assignments = [...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`);
+  return [`SET ${assignments}`, changes.join(" OR "), [...values.values()]];
 }
 
 /** Whether translated SQL has a subquery on the table. */
@@ -166,12 +167,15 @@ export function translateUpdate(context: SqlContext): SqlPlan {
   addToScope(context, table, readAlias(context));
   context.scope.isStrict = true;
   context.tokens.expect("SET");
-  const [assignments, changes] = readAssignments(context, table);
+  const [assignments, changes, values] = readAssignments(context, table);
   const where = readCondition(context, "WHERE") || " WHERE TRUE";
   // With a FROM clause, SQLite computes all new rows first, so subqueries do not see the statement's own changes.
   const from = readsTable(assignments + where, table) ? " FROM (SELECT 1)" : "";
   const sql = `UPDATE ${sqliteName(table)} ${assignments}${from}${where}`;
-  if (context.isPostgres) return withReturning(context, "UPDATE", table, sql);
+  if (context.isPostgres) {
+    const plan = withReturning(context, "UPDATE", table, sql);
+    return { ...plan, statements: [...constantChecks(context, values), ...plan.statements] };
+  }
   // MySQL counts the rows that match, and touches only those that change
   const matching = `SELECT count(*) FROM ${sqliteName(table)}${where}`;
   return {

@@ -38,8 +38,11 @@ export const padded = (type: SqlType): SqlType => ({ ...type, isUnpadded: undefi
 export const converted = (sql: string, type: SqlType): string => `convert(${sql}, ${typeText(type)})`;
 
 /** The type of a text that is built from these values. */
-export const textTypeOf = (values: readonly SqlValue[]): SqlType =>
-  values.some(({ type }) => isBinary(type)) ? { ...TEXT, isBinary: true } : TEXT;
+export const textTypeOf = (values: readonly SqlValue[]): SqlType => ({
+  ...TEXT,
+  isBinary: values.some(({ type }) => isBinary(type)),
+  isNational: values.some(({ type }) => type.isNational),
+});
 
 /** The text that a client would receive. */
 export const asText = ({ sql, type }: SqlValue): string =>
@@ -98,7 +101,7 @@ function asMysqlNumber(context: SqlContext, value: SqlValue, { kind }: SqlType):
 }
 
 /** In MariaDB, JSON is just text. */
-export const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
+const isMysqlJson = ({ tokens }: SqlContext, { name }: SqlType): boolean =>
   name === "json" && tokens.dialect.product === "MySQL";
 
 /** Returns SQL that converts a value to a type, without applying the type's length or scale. */
@@ -116,10 +119,14 @@ export function cast(context: SqlContext, value: SqlValue, target: SqlType): str
   if (isPostgres && literal) return castLiteral(context, literal, type);
   if (isNumeric(type) || type.kind === "boolean") {
     if (value.floatSql && type.kind === "float") return value.floatSql;
-    if (value.mapBranches) return value.mapBranches((branch) => cast(context, branch, type));
+    if (value.mapBranches && !(from.isUncertain && type.kind === "integer"))
+      return value.mapBranches((branch) => cast(context, branch, type));
     if (isNumeric(from) || from.kind === "boolean") return castNumber(context, value, type);
     return isPostgres ? converted(sql, type) : castNumber(context, asMysqlNumber(context, value, type), type);
   }
+  // In a comparison, MariaDB treats an invalid cast as the zero date instead of NULL.
+  if (context.tokens.dialect.product === "MariaDB" && sql.startsWith("date_or_null("))
+    return cast(context, { ...value, sql: sql.replace("date_or_null", "convert_or_refuse") }, target);
   if (from.kind === type.kind && familyOf(from) === familyOf(type)) return sql;
   if (from.name === "uuid") fail("notSimulated", `using a UUID as a ${type.kind}`);
   if (literal) return constantValue(convertOrRefuse(literal.text, type, context.tokens.dialect.product)).sql;
@@ -139,6 +146,14 @@ export function explicitCast(context: SqlContext, value: SqlValue, type: SqlType
   const { isPostgres } = context;
   if (isPostgres && !canCastInPostgres(value.type, type))
     fail("other", `cannot cast type ${value.type.name} to ${type.name}`);
+  // MySQL 8.4 reads such a text as an integer.
+  if (
+    value.name === "nullif" &&
+    context.tokens.dialect.product === "MySQL" &&
+    isTextual(value.type) &&
+    isTemporal(type)
+  )
+    fail("notSimulated", "casting a text from nullif() to a date or time");
   const mayBeNull = !isPostgres && !context.scope.isStrict && familyOf(type) === "date" && isTextual(value.type);
   if (mayBeNull && value.type.name !== "uuid" && value.type.name !== "json")
     return `date_or_null(${value.sql}, ${typeText(type.kind === "date" ? { ...type, size: 6 } : type)})`;
@@ -195,7 +210,7 @@ function widestType(types: readonly SqlType[]): SqlType {
 /** The digits that MySQL shows after the point, or NaN if their number varies. */
 export function scaleOf({ tokens }: SqlContext, type: SqlType): number {
   const isMariadbEnum = type.values && tokens.dialect.product === "MariaDB";
-  return isWhole(type) || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
+  return isWhole(type) || type.name === "null" || isMariadbEnum ? 0 : (type.scale ?? Number.NaN);
 }
 
 export function withScale(
@@ -256,6 +271,15 @@ export function comparisonType(context: SqlContext, values: readonly SqlValue[],
   if (types.some((type) => isMysqlJson(context, type)) && types.some(({ name }) => name !== "json"))
     fail("notSimulated", "comparing JSON with another type");
   if (types.some(isTemporal)) {
+    const hasOffset = typed.some(({ literal }) => /:.*[+-]/.test(literal?.text ?? ""));
+    if (hasOffset && types.some(({ kind }) => kind === "date"))
+      fail("notSimulated", "comparing a DATE with a time zone offset");
+    // Except in a simple comparison, MySQL compares times as text, in which the length of the fraction counts.
+    const isSimple = typed.length === 2 && typed.every(({ type, literal }) => literal || isTemporal(type));
+    const mixesFractions =
+      new Set(types.map(({ size }) => size)).size > 1 && types.some((type) => type.kind === "time" && type.size);
+    if (context.tokens.dialect.product === "MySQL" && mixesFractions && !isSimple)
+      fail("notSimulated", "this comparison of times with different precisions");
     const isDay = ({ type, literal }: SqlValue): boolean =>
       type.kind === "date" || /^[\d-]+$/.test(literal?.text ?? "");
     if (types.some(({ kind }) => kind === "time") || typed.every(isDay)) return widestType(types);
@@ -279,5 +303,6 @@ export function collation(context: SqlContext, type: SqlType, isOrder = false): 
   if (isPostgres && isOrder) return " COLLATE en_us";
   if (isPostgres) return type.name === PADDED.name ? " COLLATE RTRIM" : " COLLATE BINARY";
   if (!isOrder) return " COLLATE NOCASE";
+  if (type.isNational && product === "MySQL") return " COLLATE general_ci";
   return isAtLeast(version, product === "MySQL" ? "8" : "11.5") ? " COLLATE unicode_ci" : " COLLATE general_ci";
 }

@@ -139,7 +139,10 @@ class TableBuilder {
     const value = expression(context, precedenceOf("NOT"));
     if (value.sql === "NULL" && column.isRequired && !isPostgres) fail("badDefault", column.name);
     if (value.sql === "NULL") return;
-    if (column.type.values && !value.literal) fail("badDefault", column.name);
+    const isMember = column.type.values?.some(
+      (member) => member.toLowerCase() === value.literal?.text.trimEnd().toLowerCase(),
+    );
+    if (isMember === false && start.text !== "(") fail("badDefault", column.name);
     if (tokens.dialect.product === "MySQL" && start.text !== "(") {
       if (isLargeText(column)) fail("textDefault", column.name);
       if (value.name && value.type.kind !== "timestamp") fail("syntax", tokens.textSince(start), "MySQL", 1);

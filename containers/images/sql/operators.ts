@@ -5,7 +5,6 @@ import {
   collation,
   commonType,
   comparisonType,
-  isNull,
   isWhole,
   readsColumns,
   scaleOf,
@@ -133,7 +132,7 @@ function arithmeticType(context: SqlContext, operator: string, left: SqlValue, r
     const hasNoSign = operator === "%" ? isUnsigned(left.type) : types.some(isUnsigned);
     return hasNoSign ? { ...BIGINT, name: "bigint unsigned" } : BIGINT;
   }
-  const [leftScale, rightScale] = [left, right].map((value) => (isNull(value) ? 0 : scaleOf(context, value.type)));
+  const [leftScale, rightScale] = [left, right].map((value) => scaleOf(context, value.type));
   const widerScale = Math.max(leftScale, rightScale);
   if (!types.every((type) => isWhole(type) || type.kind === "decimal"))
     return withScale(context, FLOAT, operator === "/" ? widerScale + 4 : widerScale);

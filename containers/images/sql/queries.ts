@@ -58,6 +58,13 @@ export const selectedValues = ({ isPostgres }: SqlContext, { columns }: SqlQuery
 export const untypedValues = ({ columns }: SqlQuery): SqlQuery["columns"] =>
   columns.map(({ name, type, literal }, i) => ({ sql: `column${i + 1}`, name, type, literal }));
 
+/** PostgreSQL evaluates constants while it plans, so they fail even without a row. Returns statements that do so. */
+export function constantChecks({ isPostgres }: SqlContext, expressions: readonly string[]): string[] {
+  const isConstant = (sql: string): boolean =>
+    !readsColumns(sql) && !AGGREGATE_CALL.test(sql) && !/SELECT|column\d|nextval\(/.test(sql);
+  return isPostgres ? expressions.filter(isConstant).map((sql) => `SELECT (${sql}) IS NULL`) : [];
+}
+
 export function readAlias({ tokens }: SqlContext): string | undefined {
   if (tokens.take("AS")) return tokens.peek().kind === "string" ? tokens.string() : tokens.name();
   const { kind } = tokens.peek();
@@ -163,7 +170,7 @@ function readKey(context: SqlContext, columns: SqlQuery["columns"]): SqlValue {
 }
 
 /** SQLite would take an integer constant for the position of a column. */
-const keySql = (value: SqlValue): string => (/^-?\d+$/.test(value.sql) ? "NULL" : withoutHiddenDigits(value));
+const keySql = (value: SqlValue): string => (/^\(*-?\d+\)*$/.test(value.sql) ? "NULL" : withoutHiddenDigits(value));
 
 function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
   const { tokens, isPostgres } = context;
@@ -282,8 +289,8 @@ function readUnion(context: SqlContext, first: SqlQuery, outer: SqlScope): SqlQu
       const { type } = columns[i];
       const isMysqlText = !context.isPostgres && type.name === "text";
       // How many digits these keep depends on the width of the other branches.
-      const isMysqlSingle = tokens.dialect.product === "MySQL" && value.type.kind === "float" && value.type.bits === 32;
-      if (isMysqlText && (value.type.hasHiddenDigits || isMysqlSingle))
+      const isNarrowFloat = value.type.kind === "float" && (value.type.bits === 32 || value.type.scale !== undefined);
+      if (isMysqlText && (value.type.hasHiddenDigits || isNarrowFloat))
         fail("notSimulated", "a UNION of text with a quotient or a FLOAT");
       const sql = withoutHiddenDigits({
         sql: isMysqlText ? asStoredText(context, value, UNION_TEXT) : cast(context, value, type),

@@ -10,7 +10,7 @@ import { alterTable, createIndex, createTable, dropTable, truncateTable } from "
 import { fail, SqlError } from "./errors.js";
 import { type BinlogEvent, type DefinitionEvent, MAX_ROW_BYTES, RowRecorder, toLogText } from "./events.js";
 import { type SqlContext, SqlScope } from "./expressions.js";
-import { translateQuery } from "./queries.js";
+import { constantChecks, translateQuery } from "./queries.js";
 import type { SqlServer } from "./server.js";
 import { type SqlPlan, tableKey } from "./tables.js";
 import { isAtLeast, SqlTokens } from "./tokens.js";
@@ -57,7 +57,11 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   if (tokens.take("GRANT")) return translateGrant(context, user);
   tokens.take("CREATE", "ALTER", "DROP") && tokens.unexpected();
   const { sql, columns } = translateQuery(context);
-  return { tag: "SELECT", statements: [sql], columns };
+  const checks = constantChecks(
+    context,
+    columns.map((column) => column.sql),
+  );
+  return { tag: "SELECT", statements: [...checks, sql], columns };
 }
 
 export class SqlSession {

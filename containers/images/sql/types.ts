@@ -21,6 +21,8 @@ export interface SqlType {
   readonly isUnpadded?: boolean;
   /** MySQL picks the exact type by rules that are not simulated, so operations that depend on it are refused. */
   readonly isUncertain?: boolean;
+  /** MySQL's NCHAR and NVARCHAR keep the collation utf8mb3_general_ci. */
+  readonly isNational?: boolean;
   /** MySQL compares text that comes from JSON byte by byte. */
   readonly isBinary?: boolean;
   /** The values of an ENUM. */
@@ -70,8 +72,9 @@ export function readType(tokens: SqlTokens, isCast = false): SqlType {
   if (word === "ENUM") return { kind, name, values: tokens.parenthesized(() => tokens.list(() => tokens.string())) };
   const [size, scale] = tokens.key() === "(" ? tokens.parenthesized(() => tokens.list(() => tokens.integer())) : [];
   if (kind === "boolean" && !isPostgres) return { kind: "integer", name: "tinyint", size: 1, bits: 8 };
+  const isNational = /^N(?:VAR)?CHAR$/.test(word) || undefined;
   const isUnsigned = !isPostgres && tokens.take("UNSIGNED");
-  const type = { kind, name: isUnsigned ? `${name} unsigned` : name, size, scale, bits };
+  const type = { kind, name: isUnsigned ? `${name} unsigned` : name, size, scale, bits, isNational };
   if (word === "SERIAL" && !isPostgres) return { ...BIGINT, name: "bigint unsigned" };
   if (kind === "decimal")
     return size || !isPostgres ? { ...type, size: size ?? 10, scale: scale ?? 0, isExact: true } : DECIMAL;

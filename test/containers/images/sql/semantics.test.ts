@@ -172,6 +172,15 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
     { mysql: "1234740.12|12", mariadb: "1234740.12|12" },
   ],
   ["SELECT 1 - year('2021-01-01')", { mysql: "ERROR", mariadb: "-2020" }],
+  ["CREATE TABLE t (a SMALLINT); UPDATE t SET a = 99999", { mysql: "", mariadb: "", postgres: "ERROR" }],
+  ["SELECT 1 / 0 WHERE FALSE", { postgres: "ERROR" }],
+  [
+    "CREATE TABLE t (a NVARCHAR(1)); INSERT INTO t VALUES ('_'), ('@'); SELECT min(a) FROM t",
+    { mysql: "@", mariadb: "@" },
+  ],
+  ["CREATE TABLE t (a ENUM('x','y') DEFAULT '2')", { mysql: "ERROR", mariadb: "ERROR" }],
+  ["SELECT 1 ORDER BY + 4", { postgres: "1" }],
+  ["SELECT coalesce(abs(NULL), 1.50)", { mysql: "1.50", mariadb: "1.50" }],
 ];
 
 const REFUSED = [
@@ -189,6 +198,10 @@ const REFUSED = [
   ["mysql", "CREATE TABLE t (a FLOAT(5,2)); INSERT INTO t VALUES (0.1); SELECT * FROM t WHERE a = 1e-1"],
   ["mysql", "CREATE TABLE t (a INT); INSERT INTO t VALUES (1), ((SELECT max(a) FROM t x))"],
   ["mariadb", "CREATE TABLE t (a INT, KEY (a)); INSERT INTO t VALUES (1); SELECT avg(a / 3) FROM t GROUP BY a"],
+  ["mariadb", "SELECT date('tea') < '2024-01-01'"],
+  ["mysql", "SELECT date(nullif('2024-01-01', ''))"],
+  ["mysql", "SELECT date('2024-01-01') < '2024-01-01 03:00:00+09:00'"],
+  ["mysql", "SELECT '09:30:15' BETWEEN CAST('09:30:15' AS TIME(2)) AND '10:00:00'"],
 ];
 
 describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) => {
