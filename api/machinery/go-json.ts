@@ -9,16 +9,11 @@ const ESCAPED: Readonly<Record<string, string>> = {
   "\u2029": "\\u2029",
 };
 
-const ESCAPED_CHARACTERS = Object.keys(ESCAPED);
-
-/** Searches for each character separately, which is several times faster than a regular expression. */
-const needsEscapes = (text: string): boolean => ESCAPED_CHARACTERS.some((character) => text.includes(character));
-
 /**
  * Applies Go's extra escapes to JSON. The affected characters occur only inside strings, so a global replace is safe.
  */
 export const escaped = (text: string): string =>
-  needsEscapes(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
+  /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
 
 /** Serializes a value like Go's json.Marshal, or like MarshalIndent if `indent` is set. */
 export function goJson(value: unknown, indent?: string): string {

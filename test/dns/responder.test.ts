@@ -1,11 +1,12 @@
 import { createSocket } from "node:dgram";
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { networkInterfaces } from "node:os";
 import { afterEach, describe, expect, it } from "vitest";
 import { silentLog } from "../../client/component/context.js";
 import { type DnsResponder, startDns } from "../../dns/index.js";
+import { freePort } from "../support/ports.js";
 import { FakeInformers, namespace, service, slice } from "./support.js";
 
 const clock = { now: () => 1_700_000_000_000, setTimeout: () => undefined, clearTimeout: () => {} };
@@ -135,9 +136,9 @@ describe("DNS: responder", () => {
 describe("DNS: ports", () => {
   it("fails and removes its informer handlers if the TCP port is in use", async () => {
     const informers = fed();
-    const other = createServer().listen(0, HOST);
+    const port = await freePort();
+    const other = createServer().listen(port, HOST);
     await once(other, "listening");
-    const { port } = other.address() as AddressInfo;
     await expect(start(informers, port)).rejects.toMatchObject({ code: "EADDRINUSE", port });
     expect(informers.handlers()).toBe(0);
     other.close();
@@ -146,9 +147,9 @@ describe("DNS: ports", () => {
   });
 
   it("fails and releases the TCP port if the UDP port is in use", async () => {
-    const other = createSocket("udp4").bind(0, HOST);
+    const port = await freePort();
+    const other = createSocket("udp4").bind(port, HOST);
     await once(other, "listening");
-    const { port } = other.address();
     await expect(start(fed(), port)).rejects.toMatchObject({ code: "EADDRINUSE" });
     const probe = createServer().listen(port, HOST);
     await once(probe, "listening");
