@@ -33,7 +33,9 @@ describe("the API server under kills, clock jumps and a full disk", () => {
     `stays linearizable in ${HISTORIES} random histories (seed ${SEED})`,
     async () => {
       const seen = { answered: 0, open: 0, refused: 0, full: 0, told: 0 };
-      for (let i = 0; i < HISTORIES; i++) {
+      // On a busy machine, a short history can end before a write meets the full disk, so up to ten more may follow.
+      const lacksOutcome = () => Object.values(seen).includes(0);
+      for (let i = 0; i < HISTORIES + (lacksOutcome() ? 10 : 0); i++) {
         const state = path.join(folder, String(i));
         const history = await makeHistory(built, state, seededRandom(SEED + i), {
           clients: 4,

@@ -30,10 +30,12 @@ describe("bench", () => {
     await rm(server.state, { recursive: true, force: true });
   });
 
-  const bench = async (...flags: string[]): Promise<BenchReport> =>
-    JSON.parse(
-      (await exec(process.execPath, [main, "--runs", "1", "--scale", "0.002", "--json", "-", ...flags])).stdout,
-    ) as BenchReport;
+  const bench = async (...flags: string[]): Promise<BenchReport> => {
+    const args = [main, "--runs", "1", "--scale", "0.002", "--json", "-", ...flags];
+    // The reason for a failed measurement is in the report.
+    const { stdout } = await exec(process.execPath, args).catch((error) => expect.fail(error.message + error.stdout));
+    return JSON.parse(stdout) as BenchReport;
+  };
   const wellFormed = (report: BenchReport): void => {
     for (const figure of report.figures) {
       expect(figure, figure.note).toEqual(
