@@ -1,4 +1,8 @@
-/** Keeps the live keys sorted, in leaves of a few hundred, so that inserts and counts are cheap. */
+/**
+ * Keeps the live keys sorted, in runs of a few hundred ("leaves"), so that inserts and counts are cheap. A leaf is an
+ * array of slots, a PackedLeaf (a compact form without slots), or a LazyKeyRange (keys that are counted, but not yet
+ * read from the file). The KeyIndex that owns the leaves also finds slots through maps.
+ */
 import { compareKeys, prefixEnd } from "./keys.js";
 import { LazyKeyRange } from "./large/lazy-key-range.js";
 import {
@@ -16,7 +20,10 @@ import type { KeyValue } from "./store.js";
  */
 export interface KeySlot {
   readonly key: string;
-  /** Undefined if the key was deleted. Such a slot belongs to no leaf, and only shadows the shared map's slot. */
+  /**
+   * Undefined if the key was deleted. Such a slot belongs to no leaf; it only hides the key's slot in a map that is
+   * shared with a fork.
+   */
   entry: KeyValue | undefined;
   /** Identifies the KeyIndex that may modify the slot. Slots from before a fork are shared, and read-only. */
   readonly owner: object;
@@ -30,7 +37,9 @@ interface Position {
   readonly offset: number;
 }
 
+/** A leaf with more slots is split in two. */
 const LEAF_LIMIT = 512;
+/** The number of entries per leaf when keys are loaded in bulk. */
 const LEAF_FILL = 384;
 /** How many keys are compared one by one before the end of a prefix is found by binary search. */
 const LINEAR_SEARCH_LIMIT = 8;
@@ -60,7 +69,10 @@ export class SortedLeaves {
     return this.#leafAt(this.#leafIndexOf(key));
   }
 
-  /** Gives the entry a new slot. `unpacked` is the number of entries that had to be taken out of a packed leaf. */
+  /**
+   * Inserts or replaces an entry, using a new slot. A packed leaf is first converted to slots; `unpacked` is the number
+   * of converted entries.
+   */
   put(entry: KeyValue): { readonly isNew: boolean; readonly unpacked: number } {
     const index = this.#leafIndexForInsert(entry.key);
     const found = this.#leafAt(index) ?? [];
@@ -69,7 +81,7 @@ export class SortedLeaves {
     const isNew = leaf[offset]?.key !== entry.key;
     const changed = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
     if (changed.length <= LEAF_LIMIT) this.#leaves[index] = changed;
-    else this.#leaves.splice(index, 1, changed.slice(0, LEAF_LIMIT >> 1), changed.slice(LEAF_LIMIT >> 1));
+    else this.#leaves.splice(index, 1, changed.slice(0, LEAF_LIMIT / 2), changed.slice(LEAF_LIMIT / 2));
     return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
@@ -119,7 +131,7 @@ export class SortedLeaves {
     };
     for (const leaf of this.#leaves) {
       if (!hasSlots(leaf)) {
-        // small leaves can be merged
+        // Repack a small packed leaf together with its neighbours.
         if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) packed.push(...leaf.packedEntries());
         else {
           flushPacked();
@@ -188,6 +200,7 @@ export class SortedLeaves {
   #leafIndexForInsert(key: string): number {
     const index = this.#leafIndexOf(key);
     if (index === 0 || index < this.#leaves.length) return index;
+    // Load the last leaf if it is lazy, which can change the number of leaves.
     this.#leafAt(index - 1);
     return this.#leaves.length - 1;
   }
@@ -199,6 +212,7 @@ export class SortedLeaves {
     return { leaf: index, offset: leaf ? lowerBound(leaf, key) : 0 };
   }
 
+  /** The position after the last key with this prefix. */
   #end(prefix: string): Position {
     const end = prefixEnd(prefix);
     return end === undefined ? { leaf: this.#leaves.length, offset: 0 } : this.#position(end);
@@ -217,6 +231,7 @@ export class SortedLeaves {
     return this.#end(prefix);
   }
 
+  /** The number of keys between two positions. */
   #distance(from: Position, to: Position): number {
     if (from.leaf > to.leaf) return 0;
     let keys = to.offset - from.offset;

@@ -34,7 +34,11 @@ export interface LogStoreOptions {
 /** The maximum number of events that are read at once when a watch starts in the past. */
 const CATCH_UP_LIMIT = 512;
 
-/** A store with an append-only log: the live state is in memory, the history in the log. */
+/**
+ * A store with an append-only log: the live state is in memory, the history in the log. Writes are queued and committed
+ * in batches. To save memory after a commit, the packer stores seldom-read entries compactly, and the shrinker drops
+ * the bytes of entries that can be encoded again.
+ */
 export class LogStore implements OpenedStore {
   readonly #log: RevisionLog;
   readonly #options: LogStoreOptions;
@@ -116,6 +120,7 @@ export class LogStore implements OpenedStore {
     if (after < this.compacted) throw new CompactedError(after, this.compacted);
     // Replaying past events and subscribing happen synchronously, so no commit can come between them.
     let seen = after;
+    // Events up to the ring buffer's floor come from the log, in batches.
     while (seen < this.#ring.floor) {
       const run = this.#log.events(prefix, seen, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
       if (run.length > 0) onEvents(run);
@@ -191,7 +196,8 @@ export class LogStore implements OpenedStore {
     const writes = this.#queue.take();
     const { name } = this.#options;
     const reserve = this.#log.reserve;
-    if (this.#isDiskFull && !this.#isRetry && reserve?.refill()) this.#isDiskFull = false;
+    // The disk counts as full until there is room to restore the reserved space.
+    if (this.#isDiskFull && !this.#isRetry) this.#isDiskFull = !reserve?.refill();
     this.#isRetry = false;
     const { events, outcomes } = decideBatch(
       this.#isDiskFull ? writes.map(rejectCreates(name)) : writes,

@@ -10,6 +10,7 @@ export function* listPages(
 ): Generator<readonly KeyValue[], void> {
   for (let from: string | undefined = prefix; from !== undefined; ) {
     const entries: readonly KeyValue[] = store.list(prefix, { from, limit: size }).entries;
+    // Appending NUL gives the smallest key after the last one.
     from = entries.length === size ? `${entries[size - 1].key}\0` : undefined;
     yield entries;
   }

@@ -3,7 +3,7 @@ import type { LazyKeyRange } from "./large/lazy-key-range.js";
 import type { DiskReserve } from "./reserve.js";
 import type { KeyValue, StoreEvent } from "./store.js";
 
-/** What the log contains when it is opened. */
+/** The contents of the log when it is opened. */
 export interface LogState {
   readonly revision: number;
   /** The live entries, sorted by key. */

@@ -10,8 +10,10 @@ import { type APIServiceBackend, findBackendProblem, planAvailability } from "./
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
+/** The backend of a local APIService, which has no Service. */
 const NO_BACKEND: APIServiceBackend = { service: undefined, slices: [] };
 
+/** Finds a Service and its EndpointSlices. */
 interface BackendLookup {
   find(namespace: string, name: string): APIServiceBackend;
 }
@@ -58,6 +60,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
               periodic: "periodic",
             } as const)
           : undefined;
+        /** Returns the APIService with an updated Available condition, or undefined if it is unchanged. */
         const withAvailability = (current: APIService): APIService | undefined => {
           const status = planAvailability(current, backend, ctx.clock.now(), discoveryError);
           return status && { ...current, status: { ...current.status, ...status } };
@@ -67,7 +70,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         return next;
       },
     });
-    /** Names of aggregated APIs; most clusters have none. */
+    /** The names of the APIServices that refer to a Service. Most clusters have none. */
     const aggregatedNames = new Set<string>();
     const enqueue = (object: APIService): void => {
       const { name = "" } = object.metadata;
@@ -75,7 +78,10 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       else aggregatedNames.delete(name);
       queue.add(name);
     };
-    /** Watches services only once there is an aggregated API: most clusters have none. */
+    /**
+     * Starts watching Services and EndpointSlices. It is called for the first aggregated API, because most clusters
+     * have none.
+     */
     function watchBackends(): BackendLookup {
       const services = ctx.informers.informer(SERVICES);
       const slices = ctx.informers.informer(ENDPOINT_SLICES);

@@ -4,7 +4,7 @@ import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
 
-/** What is known about the service of an aggregated API. */
+/** The Service of an aggregated API, with its EndpointSlices. */
 export interface APIServiceBackend {
   readonly service: Service | undefined;
   readonly slices: readonly EndpointSlice[];

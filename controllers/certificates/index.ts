@@ -25,7 +25,7 @@ interface CertificateRequirements {
   readonly now: number;
 }
 
-/** Signs a request with the cluster's CA. Input and result are PEM in base64, as in the objects. */
+/** Signs a request with the cluster's CA. The request and the returned certificate are base64-encoded PEM. */
 export type Sign = (request: string, terms: CertificateRequirements) => Promise<string>;
 
 /**
@@ -92,7 +92,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       await write(request, "status", { ...request.status, certificate });
     }
 
-    /** Skips the write if the CSR has changed, because that change requeues it. */
+    /** Writes the status through a subresource. Skips a CSR that has changed since it was read, because the change requeues it. */
     async function write(
       request: CertificateSigningRequest,
       subresource: string,

@@ -66,6 +66,7 @@ export function planSigning(request: CertificateSigningRequest): Signing | undef
   return { seconds: Math.min(Math.max(request.spec?.expirationSeconds ?? YEAR_SECONDS, MIN_SECONDS), YEAR_SECONDS) };
 }
 
+/** Each validator returns an error message, or undefined if the signer accepts the CSR. */
 const RULES: Readonly<Record<string, (request: CertificateSigningRequest) => string | undefined>> = {
   [KUBELET_SERVING]: (request) =>
     validateKubeletServingCSR(parseCertificateRequest(request.spec?.request), usagesOf(request)),

@@ -9,8 +9,8 @@ interface Correction {
 }
 
 /**
- * Caches the list of roles for which each aggregated role is known to be up to date. Forks share the role objects, and
- * so skip the check at startup.
+ * Maps each up-to-date aggregated role to the list of roles that it was checked against. A forked cluster shares the
+ * role objects, so this cache lets it skip the check at startup.
  */
 const upToDate = new WeakMap<ClusterRole, readonly ClusterRole[]>();
 const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>

@@ -27,6 +27,7 @@ interface Missed {
   readonly since: number;
   /** The most recent scheduled time that is due, if any. */
   readonly at?: number;
+  /** The estimated number of scheduled times that have passed, or 0 if at most one has. */
   readonly count: number;
 }
 
@@ -49,6 +50,7 @@ function missedSchedules(
     firstRun === undefined || secondRun === undefined ? 0 : Math.round((secondRun - firstRun) / 1000);
   if (firstRun === undefined || intervalSeconds < 1)
     throw new UnschedulableError("time difference between two schedules is less than 1 second");
+  // Estimate the count by assuming that every interval is as long as the first.
   const count = Math.trunc(Math.trunc((now - firstRun) / 1000) / intervalSeconds) + 1;
   // Search for the most recent start from one interval before the estimate, because intervals can vary.
   let scheduledAt: number | undefined;
@@ -61,7 +63,7 @@ function missedSchedules(
   return { since, count, ...(scheduledAt === undefined ? {} : { at: scheduledAt }) };
 }
 
-/** How long until the next start. */
+/** Milliseconds until the CronJob must be reconciled for its next start, or Infinity if it never starts. */
 export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
@@ -109,17 +111,20 @@ export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: S
   };
 }
 
-/** The name depends on the scheduled time, so a Job is never created twice. */
+/** The Job's name ends with the scheduled time in minutes since the epoch, so a Job is never created twice. */
 export const jobName = (cronJob: CronJob, scheduledAt: number): string =>
   `${cronJob.metadata.name}-${Math.floor(scheduledAt / 60_000)}`;
 
 /** Formats a time as RFC 3339 in the given time zone. */
 function localTime(scheduledAt: number, zone: TimeZone): string {
   const offset = Math.round(zone.offset(scheduledAt) / 60_000);
-  const local = new Date(scheduledAt + offset * 60_000).toISOString().slice(0, 19);
+  const local = new Date(scheduledAt + offset * 60_000).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
   if (offset === 0) return `${local}Z`;
   const twoDigits = (n: number): string => String(n).padStart(2, "0");
-  return `${local}${offset < 0 ? "-" : "+"}${twoDigits(Math.trunc(Math.abs(offset) / 60))}:${twoDigits(Math.abs(offset) % 60)}`;
+  const sign = offset < 0 ? "-" : "+";
+  const hours = twoDigits(Math.trunc(Math.abs(offset) / 60));
+  const minutes = twoDigits(Math.abs(offset) % 60);
+  return `${local}${sign}${hours}:${minutes}`;
 }
 
 /** Builds the Job for a scheduled time, in the CronJob's time zone. */

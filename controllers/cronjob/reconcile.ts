@@ -133,6 +133,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
     status = control.syncActiveJobs(children, status, recordEvent);
     let result: ReconcileResult;
+    // An error is rethrown only after the status is saved.
     let failure: unknown;
     if (!cronJob.metadata.deletionTimestamp) {
       try {

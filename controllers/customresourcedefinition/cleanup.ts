@@ -29,6 +29,7 @@ interface CleanupDeps {
 interface Cleanup {
   /** Deletes the objects of a CRD, and removes its finalizer when none is left. */
   run(name: string): Promise<ReconcileResult>;
+  /** Stops watching the objects of a CRD. */
   forget(name: string): void;
   stop(): void;
 }
@@ -43,7 +44,10 @@ function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
 }
 
 export function createCleanup(ctx: ControllerContext, { client, change, requeue, notes }: CleanupDeps): Cleanup {
-  /** The terminating CRDs whose objects are watched, so that the deletion of the last one is noticed immediately. */
+  /**
+   * Maps the name of each terminating CRD to a function that stops watching its objects. The watch requeues the CRD as
+   * soon as an object is deleted.
+   */
   const watched = new Map<string, () => void>();
   const forget = (name: string): void => {
     watched.get(name)?.();

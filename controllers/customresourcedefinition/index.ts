@@ -57,6 +57,7 @@ export const customResourceDefinitionController: Controller = {
       };
       try {
         const changed = next(definition);
+        // Plan again only if the CRD has changed since it was read.
         if (changed) await change(name, (current) => (current === definition ? changed : next(current)));
         if (awaitsCleanup(definition)) return await cleanup.run(name);
         notes.record(name, explainUnservedDefinition(changed ?? definition));
@@ -72,7 +73,10 @@ export const customResourceDefinitionController: Controller = {
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
     const cleanup = createCleanup(ctx, { client, change, requeue: (name) => queue.add(name), notes });
     const enqueue = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
-    /** CRDs with a name conflict. Any change to another CRD may resolve it. */
+    /**
+     * Maps the name of each CRD with a name conflict to its API group. A change to another CRD in that group may
+     * resolve the conflict.
+     */
     const waiting = new Map<string, string>();
     const enqueueConflicting = ({ spec, metadata }: CustomResourceDefinition): void => {
       for (const [name, group] of waiting) if (group === spec.group && name !== metadata.name) queue.add(name);

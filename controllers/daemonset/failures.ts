@@ -13,7 +13,10 @@ interface FailureBackoff {
 export class FailedPodBackoff {
   private readonly entries = new Map<string, FailureBackoff>();
 
-  /** Milliseconds to wait before replacing a failed pod. Returning 0 also advances the backoff. */
+  /**
+   * Returns the full length of the current backoff in milliseconds. If it has expired, starts the next backoff and
+   * returns 0: the pod may be replaced now.
+   */
   wait(key: string, now: number): number {
     for (const [k, entry] of this.entries) if (now - entry.since > 2 * MAX_BACKOFF_MS) this.entries.delete(k);
     const entry = this.entries.get(key);

@@ -47,7 +47,8 @@ function start(ctx: ControllerContext): RunningController {
       for (const set of sets.list()) {
         const { run, stay } = shouldRun(set, node);
         const scheduled = setsWithPods.has(keyOf(set));
-        if (scheduled ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run) queue.add(keyOf(set));
+        const needsSync = scheduled ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run;
+        if (needsSync) queue.add(keyOf(set));
       }
     },
   });

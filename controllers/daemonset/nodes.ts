@@ -12,7 +12,7 @@ import { podFromTemplate } from "../../client/helpers/pod-template.js";
 export const DAEMON_SET = { apiVersion: "apps/v1", kind: "DaemonSet" } as const;
 /** The label that holds the template hash on pods and revisions. */
 export const REVISION_HASH = "controller-revision-hash";
-/** The label that was used before there were revisions, and the annotation that it is copied from. */
+/** A pod label that predates revisions. Its value is copied from the DaemonSet's TEMPLATE_GENERATION annotation. */
 const POD_GENERATION = "pod-template-generation";
 const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
@@ -45,7 +45,7 @@ export function daemonTolerations(spec: PodSpec): Toleration[] {
   return result;
 }
 
-/** Whether the node gets a pod, and whether an existing pod may stay. */
+/** Decides whether the node should get a pod (`run`), and whether an existing pod may remain there (`stay`). */
 export function shouldRun(set: DaemonSet, node: Node): { readonly run: boolean; readonly stay: boolean } {
   const spec: PodSpec = set.spec.template.spec ?? { containers: [] };
   const name = node.metadata.name ?? "";
@@ -59,7 +59,7 @@ export function shouldRun(set: DaemonSet, node: Node): { readonly run: boolean; 
 const templateGeneration = (set: DaemonSet): string | undefined =>
   parseInt64(set.metadata.annotations?.[TEMPLATE_GENERATION] ?? "")?.toString();
 
-/** The pod for a node. The scheduler binds it: its affinity allows only this node. */
+/** Builds the pod for a node, with an affinity that lets the scheduler bind it only to that node. */
 export function buildDaemonPod(set: DaemonSet, node: string, hash: string): Pod {
   const pod = podFromTemplate(set.spec.template, set, DAEMON_SET);
   const generation = templateGeneration(set);

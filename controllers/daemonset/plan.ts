@@ -1,5 +1,5 @@
 /**
- * Which pods of a DaemonSet are created and deleted next. Pure. Source: pkg/controller/daemon podsShouldBeOnNode,
+ * Decides which pods of a DaemonSet to create and delete next, without side effects. A pod is "fresh" if it has the current template, and "stale" otherwise. Source: pkg/controller/daemon podsShouldBeOnNode,
  * rollingUpdate.
  */
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
@@ -42,6 +42,7 @@ export const byNodeAndAge = (a: Pod, b: Pod): number =>
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   (nameOf(a) < nameOf(b) ? -1 : 1);
 
+/** Converts maxSurge and maxUnavailable to numbers of pods. */
 function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; unavailable: number } {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
@@ -84,12 +85,13 @@ export function planDaemonSetUpkeep(
           remove.push(nameOf(pod));
         }
       }
+      // Percentages round up, so a count of 1 is enough to tell whether maxSurge is nonzero.
       const surging = rollingUpdateLimits(set, 1).surge > 0;
       if (surging && run && running.length === 0) create.push(name);
-      else if (running.length > 1)
-        remove.push(
-          ...(surging ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1)).map(nameOf),
-        );
+      else if (running.length > 1) {
+        const surplus = surging ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
+        remove.push(...surplus.map(nameOf));
+      }
     } else if (nodePods) remove.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
@@ -159,6 +161,7 @@ function replaceInPlace(
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
     const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    // A node counts as unavailable unless it has exactly one pod, and that pod is available.
     if (!pair || Boolean(pair.fresh) === Boolean(pair.stale)) unavailableCount++;
     else if (pair.fresh) unavailableCount += available(pair.fresh) ? 0 : 1;
     else if (pair.stale && !available(pair.stale)) {
@@ -179,7 +182,9 @@ function replaceBySurge(
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const remove: string[] = [];
   const unwanted: string[] = [];
+  // These nodes have an unavailable old pod, and get a new pod regardless of the limit.
   const immediateNodes: string[] = [];
+  // These nodes have an available old pod, and get a new pod if the limit allows.
   const candidates: string[] = [];
   let surging = 0;
   let working = 0;

@@ -10,8 +10,9 @@ export const DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
 export const MAX_REPLICAS = "deployment.kubernetes.io/max-replicas";
 export const ROLLBACK_TO = "deprecated.deployment.rollback.to";
 
-/** Longest list of former revisions, in characters. */
+/** The maximum length of the revision history annotation, in characters. */
 const MAX_HISTORY = 2000;
+const MAX_INT32 = 0x7fffffff;
 
 type DeploymentAnnotations = Readonly<Record<string, string>>;
 
@@ -49,7 +50,7 @@ export function getIntAnnotation(set: ReplicaSet, name: string): number | undefi
   const text = set.metadata.annotations?.[name];
   if (text === undefined || !/^\d+$/.test(text)) return undefined;
   const count = Number(text);
-  return count <= 0x7fffffff ? count : undefined;
+  return count <= MAX_INT32 ? count : undefined;
 }
 
 /** Adds the desired-replicas and max-replicas annotations. Returns undefined if they are unchanged. */

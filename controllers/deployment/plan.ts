@@ -67,7 +67,7 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
   });
 
 /**
- * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If the new ReplicaSet is saturated,
+ * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If all desired pods are new and available,
  * the old ones are scaled to 0. Otherwise all are scaled proportionally.
  */
 export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
@@ -87,8 +87,7 @@ export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
 export function planNewSet(deployment: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const size = sizeOf(newSet);
   const desired = desiredReplicas(deployment);
-  const to =
-    size > desired ? desired : size === desired ? size : newSetSize(deployment, totalSize(allSets(sets)), size);
+  const to = size >= desired ? desired : newSetSize(deployment, totalSize(allSets(sets)), size);
   return to === size ? [] : [{ set: newSet, to }];
 }
 

@@ -105,7 +105,10 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 }
 
-/** One sync of one Deployment. Its fields are updated after each write, so that later steps see the result. */
+/**
+ * One sync of one Deployment. Its fields are updated after each write, so that later steps see the result. The "new
+ * set" is the ReplicaSet with the Deployment's current template; the others are "old sets".
+ */
 class DeploymentSync {
   constructor(
     private readonly context: DeploymentContext,
@@ -220,8 +223,7 @@ class DeploymentSync {
   }
 
   /**
-   * Updates the new set's annotations and the Deployment's revision; creates the set when it is missing and `create`
-   * allows it.
+   * Updates the new ReplicaSet's annotations and the Deployment's revision. Optionally creates a missing ReplicaSet.
    */
   private async syncNewSet(create: boolean): Promise<void> {
     const { newSet, oldSets } = this.sets();
@@ -367,6 +369,7 @@ class DeploymentSync {
     });
   }
 
+  /** Saves the Deployment's revision annotation and an optional condition in one write. */
   private async writeRevision(revision: string | undefined, next: DeploymentCondition | undefined): Promise<void> {
     const isRevisionCurrent = revision === undefined || this.deployment.metadata.annotations?.[REVISION] === revision;
     if (isRevisionCurrent && !next) return;

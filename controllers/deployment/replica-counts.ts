@@ -1,5 +1,5 @@
 /**
- * How many pods a rollout may have, and how they are divided among the sets. Source:
+ * Computes how many pods a rollout may have, and divides them among the ReplicaSets. Source:
  * pkg/controller/deployment/util/deployment_util.go.
  */
 import type { Deployment, ReplicaSet } from "../../client/api.js";
@@ -86,6 +86,7 @@ export function proportionalSizes(
     let share = 0;
     if (add !== 0 && sizeOf(set) !== 0 && add !== added) {
       const part = proportionalChange(deployment, set);
+      // Limit the share to the part of the change that has not been distributed yet.
       share = add > 0 ? Math.min(part, add - added) : Math.max(part, add - added);
     }
     added += share;

@@ -8,6 +8,7 @@ import { parseTime, timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./replica-counts.js";
 
+/** As a progress deadline or history limit, this value means "unlimited". */
 const MAX_INT32 = 0x7fffffff;
 type DeploymentConditions = readonly DeploymentCondition[];
 
@@ -49,7 +50,7 @@ export function withCondition(conditions: DeploymentConditions, next: Deployment
 const sum = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number | undefined): number =>
   sets.reduce((total, set) => total + (count(set) ?? 0), 0);
 
-/** The sum of terminating pods; undefined when the status of an observed set has no such count. */
+/** Sums the terminating pods. Returns undefined if a ReplicaSet that has been synced does not report this count. */
 function countTerminating(sets: readonly ReplicaSet[]): number | undefined {
   let total = 0;
   for (const { status } of sets) {
@@ -195,7 +196,7 @@ export function nextProgressCheck(deployment: Deployment, status: DeploymentStat
   // A completed rollout cannot time out, even if it loses pods (DeploymentTimedOut), so it needs no recheck.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
   const after = (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
-  // Add a second, as upstream does, so that the deadline has passed at the next check.
+  // The check must come after the deadline: add a second, as upstream does, or 1 ms if less than a second remains.
   return after < 1000 ? Math.max(after, 0) + 1 : after + 1000;
 }
 

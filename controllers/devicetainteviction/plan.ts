@@ -24,6 +24,7 @@ export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlic
 
 export const isEvicting = ({ taints = [] }: Device): boolean => taints.some(({ effect }) => effect === "NoExecute");
 
+/** Finds an allocated device in the newest generation of its pool. */
 function findDevice({ driver, pool, device }: DeviceRequestAllocationResult, slicesOf: PoolLookup): Device | undefined {
   const slices = slicesOf(driver, pool);
   const newest = Math.max(...slices.map(({ spec }) => spec.pool.generation));

@@ -1,4 +1,7 @@
-/** The EvictionInProgress condition. Pure. Source: pkg/controller/devicetainteviction maybeUpdateRuleStatus. */
+/**
+ * Builds the EvictionInProgress condition of a DeviceTaintRule. Source: pkg/controller/devicetainteviction
+ * maybeUpdateRuleStatus.
+ */
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 
 export interface RuleImpact {

@@ -17,7 +17,7 @@ import { ruleSelects } from "../runtime/device-taint-rules.js";
 import { type PoolLookup, podDeadline } from "./plan.js";
 import { evictionCondition, type RuleImpact } from "./rule-condition.js";
 
-/** Changes of pods reach a rule's status after this delay. Source: ruleStatusPeriod. */
+/** The delay between a pod change and the update of a rule's status. Source: ruleStatusPeriod. */
 const STATUS_DELAY_MS = 10_000;
 
 interface TaintRuleTracker extends RunningController {
@@ -43,6 +43,7 @@ export function trackTaintRules(
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   const evictionsByUid = new Map<string | undefined, number>();
 
+  /** Whether this rule alone evicts the pod. The empty slice lookup excludes the devices' own taints. */
   const evicts = (rule: DeviceTaintRule, pod: Pod): boolean =>
     Number.isFinite(
       podDeadline(
@@ -103,7 +104,7 @@ export function trackTaintRules(
   const enqueue = ({ metadata }: DeviceTaintRule): void => queue.add(metadata.name ?? "");
   const unsubscribe = rules.handle({
     add(rule) {
-      // A fork keeps its parent's status, although it has not counted any evictions.
+      // In a forked cluster, a rule keeps its inherited status, although the eviction count restarts at 0.
       if (!ctx.isResumed || !rule.status?.conditions) enqueue(rule);
     },
     update(rule, old) {

@@ -1,4 +1,4 @@
-/** Explains to `mockube why` why a PodDisruptionBudget allows no evictions. */
+/** Explains, for `mockube why`, a PodDisruptionBudget that allows no evictions. */
 import type { PodDisruptionBudget } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";

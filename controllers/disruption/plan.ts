@@ -23,7 +23,9 @@ function resolveIntOrPercent(value: number | string, total: number): number {
 }
 
 interface Expectation {
+  /** The number of pods that should exist. */
   readonly expected: number;
+  /** The number of pods that must stay healthy. */
   readonly desired: number;
 }
 

@@ -85,12 +85,15 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
   const ready = count(subsets, "addresses");
   const notReady = count(subsets, "notReadyAddresses");
   if (ready + notReady <= max) return subsets;
+  // If the ready addresses alone exceed the limit, truncate them and drop the others. Otherwise truncate only the
+  // addresses that are not ready.
   const cutReady = ready > max;
   const field = cutReady ? "addresses" : "notReadyAddresses";
   const capacity = cutReady ? max : max - ready;
   let left = capacity;
   return subsets.map((subset) => {
-    const share = Math.min(Math.ceil(((subset[field]?.length ?? 0) / (cutReady ? ready : notReady)) * capacity), left);
+    const fractionOfTotal = (subset[field]?.length ?? 0) / (cutReady ? ready : notReady);
+    const share = Math.min(Math.ceil(fractionOfTotal * capacity), left);
     const kept = (subset[field] ?? []).slice(0, share);
     left -= kept.length;
     const { addresses, notReadyAddresses: _, ...rest } = subset;
@@ -104,6 +107,7 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
   });
 }
 
+/** Whether the Endpoints have the managed-by label and exactly the Service's labels, ignoring the headless label. */
 function labelsAreCorrect(
   labels: Readonly<Record<string, string>>,
   service: Readonly<Record<string, string>>,
@@ -149,7 +153,7 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
 };
 
 /**
- * The desired Endpoints object, or undefined if `current` is up to date. `time` is the trigger time in RFC 3339.
+ * The desired Endpoints object, or undefined if `current` is up to date. `triggerTime` is in RFC 3339.
  * Source: syncService.
  */
 export function planEndpoints(

@@ -1,4 +1,4 @@
-/** Why a service has no endpoints, for `mockube why`. */
+/** Explains, for `mockube why`, a Service that has no endpoints. */
 
 import type { Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";

@@ -58,6 +58,7 @@ const hintByDistribution =
 const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
   JSON.stringify(endpointsOf(a).map(({ hints }) => hints)) === JSON.stringify(endpointsOf(b).map(({ hints }) => hints));
 
+/** Applies `change` to every endpoint. An otherwise unchanged slice is added to the updates if its hints change. */
 function changeAll({ changes, unchanged }: HintInput, change: (endpoint: Endpoint) => Endpoint): SliceChanges {
   const hinted = (slice: EndpointSlice): EndpointSlice => mapEndpoints(slice, change);
   const stale = unchanged.filter((slice) => !sameHints(hinted(slice), slice));

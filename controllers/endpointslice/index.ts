@@ -40,7 +40,7 @@ export const endpointSliceController: Controller = {
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(SERVICE_INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
-    /** The Services that have topology hints. */
+    /** The hint state of each Service that has topology hints. */
     const hinted = new Map<string, HintState>();
     const zones = watchZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
@@ -137,12 +137,14 @@ export const endpointSliceController: Controller = {
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
-          if (writing.delete(keyOf(slice)) || !isChanged(slice, old)) return;
+          const isOwnWrite = writing.delete(keyOf(slice));
+          if (isOwnWrite || !isChanged(slice, old)) return;
           onSliceChange(old);
           onSliceChange(slice);
         },
         delete: (slice) => {
-          if (!writing.delete(keyOf(slice))) onSliceChange(slice);
+          const isOwnWrite = writing.delete(keyOf(slice));
+          if (!isOwnWrite) onSliceChange(slice);
         },
       }),
     ];

@@ -45,6 +45,7 @@ const toEndpoint = (address: EndpointAddress, ready: boolean): Endpoint => ({
   ...(address.nodeName ? { nodeName: address.nodeName } : {}),
 });
 
+/** The endpoints that share an address type and ports. Each group is mirrored to one slice. */
 interface EndpointGroup {
   readonly type: AddressType;
   readonly ports: SlicePort[];
@@ -116,6 +117,7 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
   const warnings: [string, string][] = [];
   if (invalid > 0)
     warnings.push(["InvalidIPAddress", `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`]);
+  // The skipped addresses include the invalid ones. Any others exceeded the limit.
   if (skipped > invalid) {
     warnings.push([
       "TooManyAddressesToMirror",

@@ -1,6 +1,6 @@
 /**
- * Computes the replica count for a resource metric. Missing and unready pods are assumed to have the usage that dampens
- * the change. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
+ * Computes the replica count for a resource metric. The "usage ratio" is the measured value divided by the target value,
+ * so a ratio above 1 calls for more replicas. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
  */
 import type { Pod } from "../../client/api.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
@@ -46,7 +46,8 @@ export interface ReplicaProposal {
 interface GroupedPods {
   readonly ready: number;
   readonly unready: readonly string[];
-  readonly missing: readonly string[];
+  /** The names of the pods without metrics. */
+  readonly missing: string[];
   /** The samples of the pods that are included. */
   readonly samples: Samples;
 }
@@ -60,6 +61,8 @@ function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   if (!condition || Number.isNaN(started)) return true;
   const since = parseTimestamp(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
+  // During initialization, the pod must have been ready for the sample's whole window. Later, an unready pod is ignored
+  // only if its readiness last changed within the initial delay.
   return started + INITIALIZATION_MS > now
     ? isUnready || sample.at < since + sample.window
     : isUnready && started + READINESS_DELAY_MS > since;
@@ -96,6 +99,10 @@ interface UsageTarget {
   fallbackUsage(pod: string): number;
 }
 
+/**
+ * Multiplies the number of measured pods by the usage ratio. To dampen the change, a scale-up assumes that unready pods
+ * and pods without metrics use nothing, and a scale-down assumes `fallbackUsage` for pods without metrics.
+ */
 function propose(
   input: CalculatorInput,
   { ready, unready, missing, samples }: GroupedPods,

@@ -18,7 +18,7 @@ export interface MetricReading extends AutoscalerSample {
 
 /** The adapter's values, or the error message. */
 export type AdapterResponse = readonly MetricReading[] | string;
-/** Keyed by the metrics in the autoscaler's spec. Metrics without a registered API are omitted. */
+/** The adapter's response for each metric in the autoscaler's spec. Metrics without a registered API are omitted. */
 export type AdapterResponses = ReadonlyMap<MetricSpec, AdapterResponse>;
 
 type MetricOutcome = MetricProposal | MetricFailure;
@@ -63,6 +63,7 @@ export const proposeForPods = (
   metricsContext: MetricsContext,
 ): MetricOutcome =>
   tryProposal("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
+    // Throws if the selector is invalid.
     labelSelectorAsSelector(metric.selector);
     const samples = withErrorPrefix(
       `unable to get metric ${metric.name}: `,
@@ -88,6 +89,7 @@ export function proposeForObject(
   const isPerPod = type === "AverageValue" && averageValue !== undefined;
   const summary = `failed to get object metric value: ${isPerPod ? `failed to get ${metric.name} object metric: ` : ""}`;
   return tryProposal("FailedGetObjectMetric", summary, () => {
+    // Throws if the selector is invalid.
     labelSelectorAsSelector(metric.selector);
     if (!isPerPod && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
@@ -137,6 +139,7 @@ export function proposeForExternal(
   return tryProposal("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
     if (errorPrefix === "")
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
+    // Throws if the selector is invalid.
     labelSelectorAsSelector(selector);
     const readings = withErrorPrefix(
       `unable to get external metric ${metricsContext.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,

@@ -1,4 +1,4 @@
-/** Why an autoscaler does not scale, for `mockube why`. */
+/** Explains, for `mockube why`, an autoscaler that does not scale. */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
@@ -53,7 +53,8 @@ export function explainAutoscaler({ metadata, spec, status }: Autoscaler): Decis
     ];
   if (!reason.startsWith("FailedGet"))
     return [{ about, state, because: verbatim(message), rule: reason, unblocks: say`its spec is fixed` }];
-  if (!/could not find the requested resource|no custom metrics API/.test(message)) {
+  const isMetricsApiMissing = /could not find the requested resource|no custom metrics API/.test(message);
+  if (!isMetricsApiMissing) {
     const unblocks = message.includes("missing request")
       ? say`the containers of ${target} have resource requests`
       : say`metrics are available for the pods of ${target}`;

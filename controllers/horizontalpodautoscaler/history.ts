@@ -39,7 +39,7 @@ export interface NormalizedReplicas {
   readonly ableToScale: ScalingReason;
   /** The reason for the ScalingLimited condition. */
   readonly limit: ScalingReason & { readonly isLimited: boolean };
-  /** Whether the limit relaxes over time. */
+  /** Whether a stabilization window or rate limit applied, so that a later sync may scale further. */
   readonly waits: boolean;
 }
 
@@ -100,6 +100,7 @@ const replicasOf = ({ replicas }: ScaleRecord): number => replicas;
 interface StabilizedRecommendation {
   readonly replicas: number;
   readonly recommendations: readonly ScaleRecord[];
+  /** Set if stabilization overrode the desired replica count. */
   readonly held?: ScalingReason;
 }
 
@@ -127,10 +128,9 @@ function stabilizeWithBehavior(
     recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
   const upSince = since(up);
   const downSince = since(down);
-  const replicas = Math.min(
-    Math.max(current, Math.min(desired, ...recommendedSince(upSince))),
-    Math.max(desired, ...recommendedSince(downSince)),
-  );
+  const lowestInUpWindow = Math.min(desired, ...recommendedSince(upSince));
+  const highestInDownWindow = Math.max(desired, ...recommendedSince(downSince));
+  const replicas = Math.min(Math.max(current, lowestInUpWindow), highestInDownWindow);
   const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
   const recommended = withRecord(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
   return { replicas, recommendations: recommended, held: replicas === desired ? undefined : held };
@@ -154,8 +154,9 @@ function policyLimit(
     const share = before * (1 + (sign * value) / 100);
     return sign > 0 ? Math.ceil(share) : Math.trunc(share);
   });
-  // the largest change, unless the policy selects the smallest
-  const limit = (selectPolicy === "Min") === sign > 0 ? Math.min(...limits) : Math.max(...limits);
+  // Choose the limit that allows the largest change, or the smallest change if the policy is "Min".
+  const picksLowest = sign > 0 ? selectPolicy === "Min" : selectPolicy !== "Min";
+  const limit = picksLowest ? Math.min(...limits) : Math.max(...limits);
   return sign > 0 ? Math.max(limit, current) : Math.min(limit, current);
 }
 

@@ -214,6 +214,7 @@ function planInvalidSelector(
 }
 
 function readTolerances({ spec }: Autoscaler): Tolerances {
+  /** Converts a quantity such as "50m" to a number, by way of nano-units. */
   const parseTolerance = (configured: string | undefined): number =>
     configured === undefined ? TOLERANCE : scaledValue(configured, -9) / 1e9;
   return {

@@ -116,6 +116,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     };
   }
 
+  /** Sets the target's replica count, retrying on conflicts. Returns the error message if that fails. */
   async function resize({ resource, scale }: ResourceScale, replicas: number): Promise<string | undefined> {
     const target = client.resource(resource);
     const { namespace = "", name = "" } = scale.metadata;

@@ -85,7 +85,7 @@ export function planService(service: Service, listers: AddressListers): AddressF
   return addresses.flatMap((text) => (parseIPSloppy(text) && planClusterIP(service, addressName(text), listers)) || []);
 }
 
-/** What happens to one IPAddress: it is deleted with an Event, or checked again later. */
+/** Either deletes an IPAddress with an Event, or checks it again after `againMs`. Undefined leaves it alone. */
 type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
 
 export function planAddress(object: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {

@@ -1,5 +1,5 @@
 /**
- * How long failures delay the replacement of pods. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds.
+ * Computes the backoff before failed pods are replaced. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds.
  */
 import type { Pod } from "../../client/api.js";
 import { allIndexFailures, finishTime } from "./pods.js";
@@ -30,7 +30,9 @@ export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], fai
 /** The remaining backoff. It starts at 10 s and doubles with each failure, up to 10 min. */
 export function remainingTime({ failures, lastFailure }: BackoffRecord, now: number): number {
   if (failures === 0 || lastFailure === undefined) return 0;
-  return Math.max(0, Math.min(BASE * 2 ** Math.min(failures - 1, 20), MAX) - (now - lastFailure));
+  const doublings = Math.min(failures - 1, 20);
+  const backoffMs = Math.min(BASE * 2 ** doublings, MAX);
+  return Math.max(0, backoffMs - (now - lastFailure));
 }
 
 /** The remaining backoff for one index, given its last failed pod. */

@@ -65,6 +65,7 @@ export const jobController: Controller = {
       }
       const job = jobOf(pod);
       if (job) enqueue(job);
+      // The rest handles orphans, which any Job with a matching selector may adopt.
       if (controllerOf(pod)) return;
       if (isTracked(pod)) orphanQueue.add(keyOf(pod));
       if (!pod.metadata.labels) return;

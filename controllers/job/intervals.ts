@@ -36,6 +36,7 @@ export class Indexes {
   }
 
   has(index: number): boolean {
+    // Binary search for the first interval that ends at or after the index.
     let low = 0;
     let high = this.intervals.length;
     while (high > low) {
@@ -76,6 +77,7 @@ export class Indexes {
   missing(count: number, completions: number): number[] {
     const result: number[] = [];
     let candidate = 0;
+    // Collect the gap before each interval. A sentinel interval at `completions` closes the last gap.
     for (const [first, last] of [...this.intervals, [completions, completions] as IndexInterval]) {
       for (; candidate < Math.min(first, completions) && result.length < count; candidate++) result.push(candidate);
       candidate = Math.max(candidate, last + 1);
@@ -86,7 +88,11 @@ export class Indexes {
   /** Formats two consecutive indexes as `1,2`, and three or more as `1-3`. */
   toString(): string {
     return this.intervals
-      .map(([first, last]) => (last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`))
+      .map(([first, last]) => {
+        if (last === first) return `${first}`;
+        const separator = last === first + 1 ? "," : "-";
+        return `${first}${separator}${last}`;
+      })
       .join(",");
   }
 }

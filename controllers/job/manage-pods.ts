@@ -51,7 +51,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const podControl = createPodControl(podClient, recorder, JOB);
   addControllerIndex(pods);
 
-  /** Deletes pods; with `release` it also removes their finalizer, so that they are not counted. */
+  /** Deletes pods; with `removeFinalizer`, they are not counted as succeeded or failed. */
   const remove = async (
     job: Job,
     survey: Survey,

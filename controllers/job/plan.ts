@@ -1,5 +1,5 @@
 /**
- * Whether a Job is finished, and which pods it creates or deletes next. Source: pkg/controller/job syncJob, manageJob.
+ * Decides whether a Job is finished, and which pods it creates or deletes next. Source: pkg/controller/job syncJob, manageJob.
  * Times in milliseconds.
  */
 
@@ -123,7 +123,10 @@ export interface JobPlan {
 
 const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
 
-/** The pods to delete: those without a valid index first, then duplicates of an index. */
+/**
+ * Selects at least `atLeast` pods to delete. For an Indexed Job, the result starts with all pods whose index is invalid
+ * or duplicated.
+ */
 function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
   const pods: Pod[] = [];
   let left = active;

@@ -55,7 +55,7 @@ export function isPodFailed(pod: Pod, job: Job): boolean {
 
 export const isPodSucceeded = (pod: Pod): boolean => pod.status?.phase === "Succeeded";
 
-/** When the last container ended; undefined while one runs. */
+/** The latest of `initial` and the containers' finish times. Undefined if a container has not terminated. */
 function latestEnd(before: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
   let latest = before;
   for (const status of statuses) {

@@ -13,7 +13,7 @@ import type { Pod } from "../../client/api.js";
 import { Indexes } from "./intervals.js";
 
 interface FailureVerdict {
-  /** Why the whole Job fails. */
+  /** If set, the whole Job fails with this message. */
   readonly failsJob?: string;
   /** Whether the failure counts for the backoff limits. */
   readonly counts: boolean;

@@ -1,3 +1,7 @@
+/**
+ * Reconciles one Job: surveys its pods, decides whether it has finished, creates or deletes pods, and writes the
+ * status.
+ */
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
 import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
@@ -23,7 +27,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const pods = deps.informers.informer(PODS);
   const jobClient = deps.client.resource(JOBS);
   const jobPods = createJobPods(deps.client, pods, deps.recorder);
-  /** The backoff records. As upstream, a restart forgets them. */
+  /** The backoff record of each Job. As upstream, the records are lost on a restart. */
   const records = new Map<string, BackoffRecord>();
 
   const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>

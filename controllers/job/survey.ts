@@ -46,7 +46,9 @@ export interface Survey {
 
 export const isIndexed = (job: Job): boolean => job.spec.completionMode === "Indexed";
 
-/** Pods that have finished and are not counted yet. */
+/**
+ * The finished pods that still have the tracking finalizer, and are not yet listed in `status.uncountedTerminatedPods`.
+ */
 function uncounted(
   job: Job,
   pods: readonly Pod[],
@@ -63,6 +65,7 @@ function uncounted(
   );
 }
 
+/** The valid completion indexes of the pods that match `filter` and still have the tracking finalizer. */
 const validIndexes = (job: Job, pods: readonly Pod[], filter: (pod: Pod) => boolean): number[] =>
   pods.flatMap((pod) => {
     const index = completionIndex(pod);
@@ -75,6 +78,7 @@ function failsIndex(job: Job, pod: Pod): boolean {
   return verdict.failsIndex || (verdict.counts && indexFailures(pod) >= (job.spec.backoffLimitPerIndex ?? 0));
 }
 
+/** Finds the last failed pod of each index that still needs a replacement pod. */
 function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], settled: Indexes): Map<number, Pod> {
   const running = new Set(active.map(completionIndex));
   const result = new Map<number, Pod>();

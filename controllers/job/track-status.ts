@@ -1,5 +1,5 @@
 /**
- * Counts the pods of a Job that have ended, each once. Source: pkg/controller/job/job_controller.go
+ * Performs the writes that track.ts plans, so that each finished pod of a Job is counted exactly once. Source: pkg/controller/job/job_controller.go
  * trackJobStatusAndRemoveFinalizers.
  */
 

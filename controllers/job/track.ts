@@ -1,6 +1,7 @@
 /**
  * Counts each pod exactly once, even after a crash: first its UID goes into status.uncountedTerminatedPods, then the
- * finalizer is removed, then the counter is raised. Pure. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
+ * finalizer is removed, then the counter is incremented. A pod is "tracked" while it has the
+ * finalizer, and "released" afterwards. This module only plans; track-status.ts writes. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
  */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";
@@ -10,7 +11,7 @@ import { completionIndex, isPodFailed, isPodSucceeded, isTracked, isValidIndex }
 import { matchPodFailurePolicy } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
-/** Limits the size of the lists of UIDs. */
+/** The maximum number of pod UIDs and indexes that one status write records. */
 const MAX_UNCOUNTED = 500;
 
 const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
@@ -61,6 +62,7 @@ function canRemoveFinalizer(
 ): boolean {
   if (job.metadata.deletionTimestamp || finished || isPodSucceeded(pod)) return true;
   if (!failed) return false;
+  // The last failed pod of an index keeps its finalizer until it has a replacement.
   const index = completionIndex(pod);
   return index === undefined || survey.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
 }

@@ -20,9 +20,9 @@ import { type Content, conditionsAfter } from "./plan.js";
 const FINALIZER = "kubernetes";
 
 interface ResourcesDeleter {
-  /** Deletes the objects of these resources, and returns what is left. */
+  /** Deletes the objects of these resources, and returns the remaining content. */
   deleteContents(resources: readonly ServedResource[], namespace: string): Promise<Content>;
-  /** Writes what is left into the conditions of the namespace. */
+  /** Describes the remaining content in the namespace's conditions. */
   report(namespace: Namespace, content: Content): Promise<void>;
   /** Removes the finalizer, which lets the namespace be deleted. */
   finalize(namespace: Namespace): Promise<void>;

@@ -4,7 +4,7 @@ import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations
 
 const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} ${name}`;
 
-/** Why a deleted namespace still exists: its remaining objects, and errors from their deletion. */
+/** Explains why a deleted namespace still exists, given its remaining objects and any errors from deleting them. */
 export function explainTerminatingNamespace(
   namespace: string,
   left: readonly NamedObject[],

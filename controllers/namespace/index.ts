@@ -24,6 +24,9 @@ const USER = "system:serviceaccount:kube-system:namespace-controller";
 
 const isPods = (resource: ResourceRef): boolean => resource.group === "" && resource.resource === "pods";
 
+/** The fallback delay before the next check: half of the estimated time, plus a second. */
+const recheckDelayMs = (estimateSeconds: number): number => (Math.floor(estimateSeconds / 2) + 1) * 1000;
+
 export interface NamespaceOptions {
   /**
    * Milliseconds before a namespace is emptied, so that the client which deletes it still finds its content for a
@@ -68,7 +71,7 @@ function start(
         const namespace = object.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);
       };
-      // existing objects matter only while a namespace is being deleted
+      // Existing objects matter only while a namespace is being deleted. Otherwise, the empty list skips them.
       watched.set(groupResourceKey(resource), {
         resource,
         stop: informer.handle(
@@ -114,7 +117,7 @@ function start(
         // in the conditions.
         if (content.remaining.size > 0) {
           await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
-          return { requeueAfterMs: (Math.floor((estimate || FINALIZER_ESTIMATE) / 2) + 1) * 1000 };
+          return { requeueAfterMs: recheckDelayMs(estimate || FINALIZER_ESTIMATE) };
         }
       }
       const local = await deleter.deleteContents(
@@ -131,7 +134,7 @@ function start(
         : local;
       await deleter.report(namespace, content);
       if (content.errors.length > 0) throw new Error(content.errors.join(", "));
-      if (content.remaining.size > 0) return { requeueAfterMs: (Math.floor(FINALIZER_ESTIMATE / 2) + 1) * 1000 };
+      if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE) };
       await deleter.finalize(namespace);
     } catch (error) {
       if (!isNotFound(error)) throw error;

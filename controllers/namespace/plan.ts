@@ -1,11 +1,11 @@
 import type { NamespaceCondition, Pod } from "../../api/kinds/schema/api/core.v1.js";
 
-/**
- * What was found in a namespace that is being deleted. Resources are written as `configmaps.` or `statefulsets.apps`.
- */
+/** The content that remains in a terminating namespace after a round of deletions. */
 export interface Content {
   readonly errors: readonly string[];
+  /** Object counts by `<resource>.<group>`, such as `configmaps.` or `statefulsets.apps`. */
   readonly remaining: ReadonlyMap<string, number>;
+  /** The number of objects that have each finalizer. */
   readonly finalizers: ReadonlyMap<string, number>;
 }
 
@@ -100,5 +100,5 @@ export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number
   return now - deletedAt >= estimate * 1000 ? 0 : estimate;
 }
 
-/** Seconds to wait for finalizers before the next check. */
+/** The estimated time that finalizers take, in seconds. */
 export const FINALIZER_ESTIMATE = 15;

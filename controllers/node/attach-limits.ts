@@ -6,7 +6,10 @@
 /** Whether a node has no cloud instance type, like mockube's own nodes. Such nodes have no limit. */
 export const isUnlimited = (machine: string): boolean => /^(mockube\..*)?$/.test(machine);
 
-/** Attach limits by instance family: the default first, then the sizes that differ. */
+/**
+ * EC2 attach limits. Each key lists instance families. Each value is their default limit, followed by `size=limit` for
+ * the sizes that differ.
+ */
 const AWS: Readonly<Record<string, string>> = {
   "c1 c3 c4 d2 h1 i2 i3 m1 m2 m3 m4 r3 r4 t1 t2 x1 x1e": "39 metal=27",
   "a1 c5 c5n c6a c6g c6i c6in c7g c7gn m5 m5n m5zn m6a m6g m6i m6in m7g mac-m4 mac-m4pro r5 r5b r5n r6a r6g r6i r6in r7g x2iezn":
@@ -74,7 +77,7 @@ export function ebsLimit(machine: string): number {
   return Math.max(1, Number(override?.slice(size.length + 1) ?? defaultLimit) - 1);
 }
 
-/** Disk limits of newer GCP machine series, by maximum CPU count. */
+/** The disk limits of newer GCP machine series. The first entry whose CPU count is at least the machine's applies. */
 const GCP: Readonly<Record<string, readonly (readonly [processors: number, disks: number])[]>> = {
   c4: [
     [2, 7],
@@ -112,15 +115,19 @@ const GCP: Readonly<Record<string, readonly (readonly [processors: number, disks
 };
 const SHARED_CORE_MACHINES = ["f1-micro", "g1-small", "e2-micro", "e2-small", "e2-medium"];
 
+const GCP_DEFAULT_LIMIT = 127;
+
+/** Returns the disk limit of a GCP machine type, such as `n4-standard-8`. */
 export function persistentDiskLimit(machine: string): number {
   if (SHARED_CORE_MACHINES.includes(machine)) return 15;
   if (machine.startsWith("x4-")) return 39;
   const [series = "", , size = ""] = machine.split("-");
   const steps = /^\d+$/.test(size) ? GCP[series] : undefined;
-  return steps ? ((steps.find(([processors]) => Number(size) <= processors) ?? steps.at(-1))?.[1] ?? 127) : 127;
+  const step = steps?.find(([processors]) => Number(size) <= processors) ?? steps?.at(-1);
+  return step?.[1] ?? GCP_DEFAULT_LIMIT;
 }
 
-/** Azure sizes whose name does not contain the CPU count. */
+/** Disk limits of the D series up to v2, by the number in the size's name, which is not a CPU count. */
 const AZURE_SIZES: Readonly<Record<string, number>> = {
   1: 4,
   2: 8,
@@ -133,10 +140,12 @@ const AZURE_SIZES: Readonly<Record<string, number>> = {
   14: 64,
   15: 64,
 };
+/** Disk limits of v6 and v7 of the D and E series, by CPU count. */
 const AZURE_NEW: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
 
 /** Returns an Azure VM size's data disk limit. Matches the driver's table for the common series (B, D, E, F, L). */
 export function azureDiskLimit(machine: string): number {
+  // For example, `standard_d4ds_v5` has the series "d", the count "4", the letters "ds" and the version "5".
   const [, series = "", count = "", letters = "", version = ""] =
     /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(machine.toLowerCase()) ?? [];
   if (!series) return 16;

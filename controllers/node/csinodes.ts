@@ -1,5 +1,5 @@
 /**
- * Which CSI drivers run on a node, as its kubelet reports them. Sources: pkg/volume/csi/nodeinfomanager, and
+ * Creates the CSINode objects, in which kubelets report the CSI drivers of their nodes. Sources: pkg/volume/csi/nodeinfomanager, and
  * NodeGetInfo of the drivers.
  */
 
@@ -66,6 +66,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
 
 export function buildCSINode({ metadata, spec }: Node, environment: ClusterEnvironment): CSINodeFields {
   const { name = "", uid = "", labels = {} } = metadata;
+  // Without a provider ID, derive an EC2-style instance ID (`i-` and 17 hex digits) from the UID.
   const id = spec?.providerID?.split("/").at(-1) || `i-${uid.replaceAll("-", "").slice(0, 17)}`;
   const machine = { name, type: labels["node.kubernetes.io/instance-type"] ?? "", zone: labels[ZONE] ?? "", id };
   return {

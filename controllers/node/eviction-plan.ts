@@ -19,6 +19,6 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
   }
   if (minSeconds === undefined) return undefined;
   const tolerationMs = milliseconds(minSeconds);
-  // the maximum value means forever, and so does an overflow
+  // A negative duration results from int64 overflow, as with the maximum `tolerationSeconds`, and means forever.
   return tolerationMs < 0 ? undefined : tolerationMs;
 }

@@ -21,6 +21,7 @@ interface TimedEviction {
   readonly uid: string | undefined;
   /** When the pod is deleted, in milliseconds; later changes of its tolerations do not move this. */
   readonly due: number;
+  /** Whether the "Marking for deletion" Event has been recorded. */
   isAnnounced?: boolean;
 }
 
@@ -62,7 +63,8 @@ export const taintEvictionController: Controller = {
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        // if the node is gone, keep any existing deadline
+        // If the node is gone, keep any planned eviction. Its `due` then only serves as a value that is neither
+        // undefined nor 0.
         const tolerationMs = node ? getTolerationTime(pod, noExecute(node)) : evictions.get(key)?.due;
         if (tolerationMs === undefined) {
           cancel(key);

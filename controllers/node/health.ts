@@ -20,9 +20,11 @@ export const STARTUP_GRACE_MS = 60_000;
  */
 export interface NodeHealth {
   readonly lastSeenAt: number;
-  /** Whether the node had a Ready condition, and the heartbeat in it. */
+  /** Whether the node had a Ready condition. */
   readonly reported: boolean;
+  /** The `lastHeartbeatTime` of the Ready condition. */
   readonly heartbeat?: string;
+  /** The latest `renewTime` of the node's Lease. */
   readonly renewTime?: string;
 }
 
@@ -37,8 +39,9 @@ export function observe(
   now: number,
 ): NodeHealth {
   const ready = readyCondition(node);
-  const renewTime: string | undefined =
-    lease === true ? new Date(now).toISOString() : lease ? lease.spec?.renewTime : undefined;
+  let renewTime: string | undefined;
+  if (lease === true) renewTime = new Date(now).toISOString();
+  else if (lease) renewTime = lease.spec?.renewTime;
   const renewed =
     renewTime !== undefined &&
     (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));

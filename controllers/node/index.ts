@@ -38,6 +38,7 @@ export const nodeLifecycleController: Controller = {
         const now = timestamp(ctx.clock.now());
         const node = nodes.get("", name);
         if (!node) return undefined;
+        // A NoExecute taint needs a token from the rate limiter. Request one only once the other taints are up to date.
         const wait =
           missingEvictionTaint(node) && planTaints(node, now, false) === undefined
             ? monitor.takeEvictionToken(node)
@@ -53,7 +54,7 @@ export const nodeLifecycleController: Controller = {
             })
             .catch(ignoreErrors(isNotFound));
         }
-        // while evictions are paused, the monitor requeues the nodes
+        // An infinite delay means that evictions are paused. The monitor then requeues the node.
         return wait && Number.isFinite(wait) ? { requeueAfterMs: wait } : undefined;
       },
     });
@@ -61,6 +62,7 @@ export const nodeLifecycleController: Controller = {
     const enqueue = (node: Node): void => {
       if (missingEvictionTaint(node) || planTaints(node, "", false)) queue.add(node.metadata.name ?? "");
     };
+    // In a resumed cluster, the existing nodes, which `handle` replays at once, get no second RegisteredNode Event.
     let wereKnown = ctx.isResumed;
     const stop = nodes.handle({
       add: (node) => {

@@ -104,6 +104,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     if (missingEvictionTaint(node)) enqueue(name);
   };
 
+  /** Removes the eviction taints when evictions pause, and restarts every node's grace period when they resume. */
   const updateZoneStates = (): void => {
     const now = ctx.clock.now();
     const allNodes = nodes.list();
@@ -113,7 +114,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, lastSeenAt: now });
   };
 
-  /** Source: markNodeAsReachable. */
+  /** Removes the controller's NoExecute taints from a node. Source: markNodeAsReachable. */
   const markNodeAsReachable = async (node: Node): Promise<void> => {
     ctx.activity.begin();
     try {

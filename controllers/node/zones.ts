@@ -7,10 +7,11 @@ import { BETA_REGION, BETA_ZONE, REGION, ZONE } from "../../api/kinds/core/node/
 import type { Node } from "../../client/api.js";
 import { isNodeReady } from "../../client/helpers/nodes.js";
 
-/** Nodes per second: --node-eviction-rate, --secondary-node-eviction-rate. */
+/** Evicted nodes per second (--node-eviction-rate). */
 const RATE = 0.1;
+/** Evicted nodes per second in a large, partially disrupted zone (--secondary-node-eviction-rate). */
 const SECONDARY_RATE = 0.01;
-/** Zones with up to this many nodes have no secondary rate: --large-cluster-size-threshold. */
+/** A partially disrupted zone with at most this many nodes evicts nothing (--large-cluster-size-threshold). */
 const LARGE_ZONE = 50;
 /** The fraction of unready nodes at which a zone is unhealthy (--unhealthy-zone-threshold). */
 const UNHEALTHY = 0.55;
@@ -46,8 +47,10 @@ interface NodeZone {
   bucket: Bucket;
 }
 
-const rateOf = (state: ZoneState, size: number): number =>
-  state === "part" ? (size > LARGE_ZONE ? SECONDARY_RATE : 0) : RATE;
+function rateOf(state: ZoneState, size: number): number {
+  if (state !== "part") return RATE;
+  return size > LARGE_ZONE ? SECONDARY_RATE : 0;
+}
 
 /** Takes a token and returns 0, or returns the milliseconds until there is one. */
 function takeToken(bucket: Bucket, now: number): number {

@@ -1,4 +1,7 @@
-/** Creates placeholders for Secrets that a skipped program might have created. Kubernetes has no such controller. */
+/**
+ * Creates placeholders for missing Secrets that pods need, if a skipped container (one whose program mockube does not
+ * simulate) might have created them. Kubernetes has no such controller.
+ */
 import { keyOf, PODS, type Pod, SECRETS, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { Controller } from "../../client/component/types.js";

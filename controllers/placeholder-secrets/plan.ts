@@ -13,6 +13,7 @@ export type Secret = core.Secret;
 const PLACEHOLDER_LABEL = "mockube.dev/placeholder";
 /** The value of every placeholder key. It is not empty, because programs reject an empty password. */
 const PLACEHOLDER_VALUE = Buffer.from("placeholder").toString("base64");
+/** A valid Secret key: up to 253 letters, digits, `-`, `_` or `.`. It may not be `.` or start with `..`. */
 const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
 
 /** A Secret stops being a placeholder as soon as a client stores a value of its own in it. */

@@ -16,6 +16,7 @@ import { type Collected, isTerminatedOrTerminating, planCollection } from "./pla
 const PERIOD_MS = 20_000;
 /** The number of terminated pods to keep (--terminated-pod-gc-threshold). */
 const THRESHOLD = 12_500;
+/** Lists all terminated and terminating pods under a single, empty key. */
 const FINISHING_INDEX = "podgc/leaving";
 
 export const podGCController: Controller = {
@@ -24,6 +25,7 @@ export const podGCController: Controller = {
     const pods = ctx.informers.informer(PODS);
     const nodes = ctx.informers.informer(NODES);
     const client = controllerClient(ctx.client, "pod-garbage-collector").resource(PODS);
+    /** Maps each missing node to the time until which it may come back. */
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
     pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));

@@ -43,14 +43,14 @@ export interface PodGCInput {
   /** Must include all terminated and terminating pods, and those on missing nodes. */
   readonly pods: readonly Pod[];
   nodeOf(name: string): Node | undefined;
-  /** Missing nodes, and until when the controller waits for them. The plan updates this map. */
+  /** Maps each missing node to the time until which it may come back. `planCollection` updates this map. */
   readonly quarantine: Map<string, number>;
   /** The number of terminated pods to keep (--terminated-pod-gc-threshold); 0 means no limit. */
   readonly threshold: number;
   readonly now: number;
 }
 
-/** Which pods the controller deletes now. */
+/** Selects the pods to delete now. */
 export function planCollection({ pods, nodeOf, quarantine, threshold, now }: PodGCInput): Collected[] {
   const collected = new Map<Pod, Collected>();
   const collect = (pod: Pod, orphan = false): void => {

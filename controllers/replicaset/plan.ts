@@ -1,4 +1,4 @@
-/** How many pods a ReplicaSet creates or deletes next. Source: pkg/controller/replicaset manageReplicas. */
+/** Decides how many pods a ReplicaSet creates or deletes next. Source: pkg/controller/replicaset manageReplicas. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import { rankForDeletion } from "./rank.js";
 

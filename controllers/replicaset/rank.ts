@@ -1,4 +1,4 @@
-/** Which pods are deleted first. Source: pkg/controller/controller_utils.go ActivePodsWithRanks. */
+/** Ranks pods for deletion. Source: pkg/controller/controller_utils.go ActivePodsWithRanks. */
 
 import type { Pod } from "../../client/api.js";
 import { isPodActive, isPodReady, podReadyTime } from "../../client/helpers/pod-util.js";
@@ -11,10 +11,14 @@ const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 function deletionCost(pod: Pod): number {
   const text = pod.metadata.annotations?.[DELETION_COST] ?? "";
   const cost = /^(-[0-9]+|0|[1-9][0-9]*)$/.test(text) ? Number(text) : 0;
-  return cost >= -0x80000000 && cost <= 0x7fffffff ? cost : 0;
+  const fitsInt32 = cost >= -0x80000000 && cost <= 0x7fffffff;
+  return fitsInt32 ? cost : 0;
 }
 
-/** An age on a logarithmic scale, so that pods of about the same age count as equal. */
+/**
+ * The integer log2 of an age in nanoseconds, so that pods of about the same age rank equally. It is -1 unless `since`
+ * is in the past.
+ */
 const ageRank = (since: number, now: number): number => (now > since ? Math.trunc(Math.log2((now - since) * 1e6)) : -1);
 
 /** Sorts younger pods first, and pods of similar age by UID. A pod with an unknown time counts as the youngest. */

@@ -1,5 +1,5 @@
 /**
- * The decisions about claims and the pods that use them. Pure. Sources: pkg/controller/resourceclaim,
+ * Plans the creation, reservation and cleanup of pods' ResourceClaims, without side effects. Sources: pkg/controller/resourceclaim,
  * k8s.io/dynamic-resource-allocation/resourceclaim.
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
@@ -22,7 +22,10 @@ const MAX_CONSUMERS = 256;
 export const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 
-/** Truncates two long names proportionally, keeping part of each. */
+/**
+ * Builds a claim's `generateName` from the pod's name and the entry's. If it is too long, both are truncated
+ * proportionally.
+ */
 function baseName(pod: string, entry: string): string {
   const fullName = `${pod}-${entry}-`;
   if (fullName.length <= MAX_BASE) return fullName;
@@ -71,6 +74,7 @@ const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod |
 /** The writes for a claim: a status update, the removal of its finalizer, or its deletion. */
 interface ClaimPlan {
   readonly status?: v1.ResourceClaimStatus;
+  /** Whether to remove the finalizer. */
   readonly unprotect?: true;
   readonly remove?: true;
 }

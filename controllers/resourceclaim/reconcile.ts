@@ -70,7 +70,10 @@ export class ResourceClaims {
     pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ??
     false;
 
-  /** The name of the claim for an entry; undefined if none is needed. */
+  /**
+   * Finds or creates the claim for an entry of `spec.resourceClaims`, and returns its name. Returns undefined if the
+   * entry needs no generated claim.
+   */
   private async ensureClaim(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
     const template = entry.resourceClaimTemplateName;
     const reference = resolvePodClaim(pod, entry);

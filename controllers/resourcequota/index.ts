@@ -195,6 +195,7 @@ class Quotas implements RunningController {
     const { group, resource: name } = resource;
     const id = `${group}/${name}`;
     if (this.watched.has(id)) return;
+    /** Records the usage that an update or deletion freed, and requeues the quotas that limit it. */
     const replenish = (old: ApiObject, object?: ApiObject): void => {
       const context = this.evaluationContext();
       let freed: ResourceList | undefined;

@@ -30,7 +30,10 @@ export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
   equalLists(spec?.hard, status?.hard) &&
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);
 
-/** Whether the quota would reject replacements for released objects that its status still counts. */
+/**
+ * Whether admission would reject replacements for deleted objects, because the status still includes their usage,
+ * `released`.
+ */
 export function blocksReplacements({ status }: ResourceQuota, released: ResourceList): boolean {
   const hard = maskList(listOf(status?.hard), Object.keys(withoutZeros(released)));
   return findExceededResources(addLists(status?.used, released), hard).length > 0;

@@ -1,4 +1,4 @@
-/** Which of a controller's pods are deleted first. Source: pkg/controller/controller_utils.go ActivePods. */
+/** Sorts a controller's pods for deletion. Source: pkg/controller/controller_utils.go ActivePods. */
 import type { Pod } from "../../client/api.js";
 import { isPodReady, maxRestarts, podReadyTime } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -6,7 +6,7 @@ import { parseTime } from "../../client/helpers/time.js";
 const PHASES: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
 
-/** Sorts later times first, treating an unknown time as the latest. */
+/** Sorts later times first, treating an unknown time as the latest. Two unknown times give NaN, hence the `|| 0`. */
 const laterFirst = (a: number | undefined, b: number | undefined): number =>
   (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
 

@@ -34,7 +34,7 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   readonly selector: Selector;
   /** The owner's objects, and the orphans in its namespace. */
   readonly candidates: readonly T[];
-  /** Narrows the selector. */
+  /** An extra condition that objects must meet, in addition to the selector. */
   readonly filter?: (object: T) => boolean;
   /** Kind of the candidates, for error messages: `Pod`. */
   readonly kind: string;

@@ -56,7 +56,7 @@ export function explainUnavailablePods(
 }
 
 /**
- * Explains that an object's deletion is waiting for its dependents, `left`. `name` and `verb` describe them in the
+ * Explains that an object's deletion is waiting for its `remaining` dependents. `nameOf` and `verb` describe them in the
  * message.
  */
 export function explainBlockedDeletion(

@@ -1,6 +1,6 @@
 /**
- * A value as Go's spew prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes
- * in the names of ReplicaSets and revisions are made of this text. Source: k8s.io/utils/dump ForHash.
+ * Formats a value as Go's spew library prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes
+ * in the names of ReplicaSets and revisions are computed from this text. Source: k8s.io/utils/dump ForHash.
  */
 
 import { fieldsAbsentFromStructs } from "../../api/kinds/releases/index.js";
@@ -18,6 +18,7 @@ const NIL = "<nil>";
 export const goDump = (struct: string, value: object, release: Release): string =>
   `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields, fieldsAbsentFromStructs(release))}`;
 
+/** Formats a struct, omitting the `absent` fields, which the cluster's Kubernetes version does not have. */
 function dumpStruct(name: string, value: StructFields, absent: FieldNames): string {
   const fields = mustStruct(name).fields.filter((field) => !absent[name]?.includes(field.name));
   const result: string[] = [];
@@ -27,7 +28,7 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
       result.push(dumpField(fields[i], value, absent));
       continue;
     }
-    // an embedded struct is a field of its own in Go
+    // Consecutive fields with the same `inlineOf` belong to an embedded struct, which Go prints as one nested field.
     const inner: string[] = [];
     for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value, absent));
     i--;
@@ -51,13 +52,19 @@ function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): s
     labels.set(field, cached);
   }
   const fieldValue = value[name];
-  return fieldValue === undefined || fieldValue === null ? cached[1] : cached[0] + dumpValue(type, fieldValue, absent);
+  const [prefix, unsetText] = cached;
+  return fieldValue === undefined || fieldValue === null ? unsetText : prefix + dumpValue(type, fieldValue, absent);
+}
+
+function zeroValueOf(scalarType: string): string | boolean | number {
+  if (scalarType === "string") return "";
+  return scalarType === "bool" ? false : 0;
 }
 
 function dumpValue(type: TypeRef, value: unknown, absent: FieldNames): string {
   switch (type.k) {
     case "scalar":
-      return String(value ?? (type.name === "string" ? "" : type.name === "bool" ? false : 0));
+      return String(value ?? zeroValueOf(type.name));
     case "special":
       return dumpSpecialType(type.name, value);
     case "struct":
@@ -95,6 +102,7 @@ function dumpSpecialType(name: string, value: unknown): string {
   }
 }
 
+/** Go's big.Int stores its magnitude in 64-bit words, least significant first. */
 const WORD = 1n << 64n;
 
 /** Formats Go's resource.Quantity: as an int64 with a scale if it fits, otherwise as a big decimal in nano-units. */
@@ -108,7 +116,8 @@ function dumpQuantity({
   const small = big
     ? "{value:(int64)0 scale:(resource.Scale)0}"
     : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
-  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL}} s:(string)${text} Format:(resource.Format)${format}}`;
+  const decimalAmount = big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL;
+  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${decimalAmount}} s:(string)${text} Format:(resource.Format)${format}}`;
 }
 
 function dumpBigDecimal(billionths: bigint): string {

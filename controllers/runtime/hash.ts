@@ -2,19 +2,22 @@ import type { Release } from "../../api/kinds/releases/types.js";
 import { goDump } from "./go-dump.js";
 import { safeEncode } from "./safe-encode.js";
 
-/** FNV-1 of 32 bits over the UTF-8 bytes of `text` (Go's fnv.New32). */
+const FNV_OFFSET_BASIS = 0x811c9dc5;
+const FNV_PRIME = 0x01000193;
+
+/** 32-bit FNV-1 over the UTF-8 bytes of `text` (Go's fnv.New32). */
 export function fnv1(text: string): number {
   const bytes = Buffer.from(text);
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash, 0x01000193) ^ bytes[i];
+  let hash = FNV_OFFSET_BASIS;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash, FNV_PRIME) ^ bytes[i];
   return hash >>> 0;
 }
 
 /** 32-bit FNV-1a (Go's fnv.New32a). Strings are hashed as UTF-8. */
 export function fnv1a(text: string | Buffer): number {
   const bytes = typeof text === "string" ? Buffer.from(text) : text;
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i], 0x01000193);
+  let hash = FNV_OFFSET_BASIS;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ bytes[i], FNV_PRIME);
   return hash >>> 0;
 }
 

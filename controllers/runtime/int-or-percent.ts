@@ -1,5 +1,5 @@
 /**
- * Resolves a number or a percentage of `total`, rounding up if `up` is true. Source:
+ * Resolves a number or a percentage of `total`, rounding up or down. Source:
  * intstr.GetScaledValueFromIntOrPercent.
  */
 export function scaledValueFromIntOrPercent(value: number | string | undefined, total: number, up: boolean): number {

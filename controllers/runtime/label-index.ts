@@ -15,6 +15,7 @@ const indexed = new WeakMap<object, Set<string>>();
 export const byName = (a: ApiObject, b: ApiObject): number =>
   (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 
+/** Adds an index for a label key if it is missing. Returns false if the informer has no room for another index. */
 function hasIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
   const keys = indexed.get(informer) ?? new Set<string>();
   indexed.set(informer, keys);
@@ -56,6 +57,7 @@ export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,
   wantedBy: (object: T) => Readonly<Record<string, string>> | undefined,
 ): (labelled: ApiObject) => T[] {
+  // Index each object under the first label that it requires, or under its namespace alone if it requires none.
   informer.addIndex(BY_SELECTOR, (object) => [
     selectorIndexKey(object.metadata.namespace, Object.entries(wantedBy(object) ?? {})[0]),
   ]);

@@ -20,6 +20,7 @@ export function scoreAffinity(
     const byValue = sums.get(key) ?? new Map<string, number>();
     sums.set(key, byValue.set(value, (byValue.get(value) ?? 0) + weight));
   };
+  // Add the weights of this pod's terms for each existing pod that they match.
   const wanted = preferredTerms(pod).map(({ weight, term }) => ({
     weight,
     term: affinityTerm(term, pod, namespaceLabels),
@@ -28,6 +29,7 @@ export function scoreAffinity(
     for (const node of cluster.nodes)
       for (const other of node.pods.values())
         for (const { weight, term } of wanted) if (term.matches(other.pod)) add(node, term.topologyKey, weight);
+  // Add the weights of the existing pods' terms that match this pod.
   for (const { weight, term, owner, byNode } of cluster.preferences.all())
     if (affinityTerm(term, owner, namespaceLabels).matches(pod))
       for (const [node, pods] of byNode) add(node, term.topologyKey, weight * pods);

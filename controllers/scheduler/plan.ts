@@ -1,4 +1,7 @@
-/** One scheduling cycle: the node for a pod, or why there is none. Pure. Source: pkg/scheduler/schedule_one.go. */
+/**
+ * Runs one scheduling cycle without side effects: filters the nodes, then picks the one with the best score. If no node
+ * fits, looks for a ResourceClaim to release and for pods to preempt. Source: pkg/scheduler/schedule_one.go.
+ */
 
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";
 import { claimToFree, scoreDevices } from "./devices.js";
@@ -16,9 +19,10 @@ import { histogram, preempt } from "./preemption.js";
 import { chooseNode } from "./scores.js";
 import { NO_CHOICE } from "./volumes.js";
 
+/** The result of a cycle in which no node fits the pod. */
 export interface NoFit {
   readonly message: string;
-  /** The message without the part from preemption. */
+  /** The first part of `message`, which summarizes why the filters rejected the nodes. */
   readonly because: string;
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
@@ -34,7 +38,10 @@ type SchedulePlan = { readonly node: NodeInfo; readonly choice: SchedulingChoice
 const NO_CLAIMS = "no new claims to deallocate";
 const NO_CLAIM_RELEASED = "still not schedulable";
 
-/** The result of the PostFilter plugins: first devices, then preemption. Source: RunPostFilterPlugins. */
+/**
+ * Tries preemption, and builds the failure message from the outcomes of the filters, the device claims and the
+ * preemption. Source: RunPostFilterPlugins.
+ */
 function postFilter(
   info: PodInfo,
   because: string,
@@ -50,9 +57,11 @@ function postFilter(
     return { message: `${because}.${isReworded ? outcome : ""}`, nominated: node.name, victims };
   }
   const omitsClaims = isReworded && [NO_CLAIMS, NO_CLAIM_RELEASED].includes(claims);
+  const claimsPart = omitsClaims ? "" : `${claims}, `;
+  const losesNomination = preemption.nomination === "ends";
   return {
-    message: `${because}. ${omitsClaims ? "" : `${claims}, `}${preemption.message}`,
-    ...(preemption.nomination === "ends" ? { nominated: "" } : {}),
+    message: `${because}. ${claimsPart}${preemption.message}`,
+    ...(losesNomination ? { nominated: "" } : {}),
     victims: [],
   };
 }
@@ -63,7 +72,9 @@ function postFilter(
  */
 function numFeasibleNodesToFind(total: number): number {
   if (total < 100) return total;
-  return Math.max(100, Math.floor((total * Math.max(5, 50 - Math.floor(total / 125))) / 100));
+  // Start at 50%, and subtract a point for every 125 nodes, down to 5%.
+  const percentage = Math.max(5, 50 - Math.floor(total / 125));
+  return Math.max(100, Math.floor((total * percentage) / 100));
 }
 
 /**
@@ -108,12 +119,15 @@ export function planPod(
     if (rejected.size < total) counts.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
   }
   const because = `0/${total} nodes are available: ${histogram(counts)}`;
+  // If devices were the obstacle, release an allocated claim, or else the pod's stale claim for extended resources.
   const frees = plugins.has("DynamicResources")
     ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
   let claims: string;
-  if (frees) claims = `${frees === state.extended?.stale ? "deletion" : "deallocation"} of ResourceClaim completed`;
-  else if (state.devices.length || state.extended) claims = NO_CLAIM_RELEASED;
+  if (frees) {
+    const action = frees === state.extended?.stale ? "deletion" : "deallocation";
+    claims = `${action} of ResourceClaim completed`;
+  } else if (state.devices.length || state.extended) claims = NO_CLAIM_RELEASED;
   else claims = NO_CLAIMS;
   return {
     ...postFilter(info, because, claims, rejected, context),
@@ -141,6 +155,7 @@ function nominatedNode(
   return verdict && "choice" in verdict ? { node, choice: verdict.choice } : undefined;
 }
 
+/** Filters the nodes from index `start`, wrapping around, until enough feasible nodes are found. */
 function filterAll(state: CycleState, nodes: readonly NodeInfo[], context: SchedulingContext, start: number) {
   const feasible: NodeInfo[] = [];
   /** The chosen volumes and devices, for each node on which the pod needs any. */
@@ -158,5 +173,5 @@ function filterAll(state: CycleState, nodes: readonly NodeInfo[], context: Sched
       if (result.choice !== NO_CHOICE) choices.set(node, result.choice);
     } else rejected.set(node, result);
   }
-  return { feasible: feasible, choices, rejected, evaluated: evaluated };
+  return { feasible, choices, rejected, evaluated };
 }

@@ -1,4 +1,4 @@
-/** Which pods a pod must run near, or away from. Pure. Source: pkg/scheduler/framework/plugins/interpodaffinity. */
+/** Checks required inter-pod affinity and anti-affinity. A "topology pair" is a node label, written as `key=value`, that identifies a domain such as a zone. Source: pkg/scheduler/framework/plugins/interpodaffinity. */
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";
@@ -88,6 +88,7 @@ export function affinityState(
   };
 }
 
+/** Names the rule that rejects a node. "existing" is the anti-affinity of a pod that is already scheduled. */
 type AffinityVerdict = "fits" | "affinity" | "anti-affinity" | "existing";
 
 export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVerdict {
@@ -97,7 +98,8 @@ export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVer
     if (value === undefined) return "affinity";
     if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
   }
-  if (!hasMatchingPods && !(state.affinityCounts.size === 0 && state.selfMatch)) return "affinity";
+  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.selfMatch;
+  if (!hasMatchingPods && !isFirstOfItsGroup) return "affinity";
   for (const term of state.antiAffinity) {
     const value = node.labels[term.topologyKey];
     if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return "anti-affinity";

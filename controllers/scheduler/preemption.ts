@@ -45,7 +45,7 @@ const isPreempted = (pod: Pod): boolean => {
   return !!pod.metadata.deletionTimestamp && condition?.status === "True" && condition.reason === PREEMPTED;
 };
 
-/** Why the pod may not preempt others now. Source: PodEligibleToPreemptOthers. */
+/** Returns the reason why the pod may not preempt others now, if there is one. Source: PodEligibleToPreemptOthers. */
 function ineligibilityReason(
   info: PodInfo,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
@@ -84,7 +84,8 @@ function splitByBudget(
         continue;
       // the budget has counted the pod already when it was evicted
       if (entry.budget.status?.disruptedPods?.[name] !== undefined) continue;
-      if (--entry.allowed < 0) violated = true;
+      entry.allowed--;
+      if (entry.allowed < 0) violated = true;
     }
     (violated && Object.keys(labels).length > 0 ? violating : nonViolating).push(info);
   }
@@ -115,6 +116,8 @@ function selectVictims(
     const [violating, nonViolating] = splitByBudget(potential, context.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
+    // The pod fits without any lower-priority pods. Put them back one by one, starting with those that a budget
+    // protects. A pod is a victim if the incoming pod no longer fits beside it.
     for (const other of [...violating, ...nonViolating]) {
       putBack(other);
       if (!("reasons" in rerunFilters(info, node, context))) continue;

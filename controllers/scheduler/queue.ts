@@ -20,14 +20,15 @@ interface Parked {
 }
 
 /**
- * The initial backoff after an error. Unschedulable pods have none, as upstream when its active queue is empty
- * (SchedulerPopFromBackoffQ).
+ * The initial backoff after an error. Unschedulable pods have no backoff, which is how upstream treats them when its
+ * active queue is empty (SchedulerPopFromBackoffQ).
  */
 const BACKOFF_MS = 1_000;
 const BACKOFF_MAX_MS = 10_000;
 
 export class SchedulingQueue {
   private readonly active = new Map<string, QueuedPod>();
+  /** The active pods, sorted lazily. Entries that are no longer in `active` are skipped when popped. */
   private sorted: QueuedPod[] = [];
   private dirty = false;
   private readonly parked = new Map<string, Parked>();

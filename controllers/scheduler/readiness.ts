@@ -1,5 +1,5 @@
 /**
- * Devices that a driver must make ready before their pod is bound. Pure. Source: dynamicresources.go
+ * Checks the binding conditions of devices, which a driver must set before their pod is bound. Source: dynamicresources.go
  * isClaimReadyForBinding, isClaimTimeout.
  */
 import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";

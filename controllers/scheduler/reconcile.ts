@@ -1,5 +1,6 @@
 /**
  * The scheduler's loop. Informers update the cache and the queue; pods are scheduled serially and bound concurrently.
+ * While its binding is in progress, a pod is "assumed": the cache already counts it on the chosen node.
  */
 import type { Client } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
@@ -59,7 +60,9 @@ export class Scheduler implements RunningController {
   private readonly notes: DecisionNotes;
   private readonly cleanups: (() => void)[] = [];
   private timer: Timer;
+  /** The last pod added to a node. `podInfo` reuses its computed requests for a pod of the same template. */
   private placedLast: PodInfo | undefined;
+  /** The node index at which the next scheduling cycle starts its search. */
   private nextStart = 0;
   private isDraining = false;
   private stopped = false;
@@ -233,7 +236,8 @@ export class Scheduler implements RunningController {
     const key = keyOf(pod);
     const placed = this.cache.cluster.nodeOfPod(key) !== undefined;
     if (placed) this.cache.cluster.removePod(key);
-    if (this.cache.nominations.delete(key) || placed) this.onNodeReleased(pod);
+    const wasNominated = this.cache.nominations.delete(key);
+    if (wasNominated || placed) this.onNodeReleased(pod);
   }
 
   private dequeue(key: string): void {

@@ -32,6 +32,7 @@ export class DeviceReservations {
   async reserve(pod: Pod, choices: readonly ClaimChoice[]): Promise<readonly string[]> {
     const names: string[] = [];
     for (const { claim: wanted, allocation, mappings } of choices) {
+      // A choice with `mappings` is for extended resources. Its claim is only planned, and must be created first.
       const claim = mappings ? await this.createClaim(wanted) : wanted;
       names.push(claim.metadata.name ?? "");
       if (isReservedFor(claim, pod)) continue;

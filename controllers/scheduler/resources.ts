@@ -32,6 +32,7 @@ export function fromList(list: Readonly<Record<string, string | number>> | undef
   const result = noResources();
   for (const [name, quantity] of Object.entries(list ?? {})) {
     const value = amount(quantity);
+    // `toFixed` removes floating-point noise, which `ceil` would turn into an extra millicore.
     if (name === "cpu") result.cpu = Math.ceil(Number((value * 1000).toFixed(6)));
     else if (name === "memory") result.memory = Math.ceil(value);
     else if (name === "ephemeral-storage") result.ephemeral = Math.ceil(value);
@@ -112,9 +113,7 @@ const sameContainer = (a: Container, b: Container): boolean =>
 const sameStatus = (a: ContainerStatus, b: ContainerStatus): boolean =>
   a.name === b.name && a.resources === b.resources && a.allocatedResources === b.allocatedResources;
 
-/**
- * Whether both pods share the identical objects that `podRequests` reads, as pods of one template do in a large store.
- */
+/** Whether all inputs of `podRequests` are equal by reference. That holds for pods of one template in a large store. */
 export const sharesRequests = (a: Pod, b: Pod): boolean =>
   a.spec.resources === b.spec.resources &&
   a.spec.overhead === b.spec.overhead &&

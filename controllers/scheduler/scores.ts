@@ -38,8 +38,8 @@ const freePercent = (wanted: number, size: number): number =>
   wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size);
 
 /**
- * LeastAllocated over cpu and memory; a resource that the node does not report is left out. Source: noderesources
- * least_allocated.go.
+ * The average percentage of CPU and memory that stays free (LeastAllocated). A resource that the node does not report
+ * is ignored. Source: noderesources least_allocated.go.
  */
 function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: NodeInfo): number {
   const cpu = size.cpu > 0 ? freePercent(used.cpu + nonZero.cpu, size.cpu) : undefined;
@@ -50,7 +50,9 @@ function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: No
 /** Scores CPU and memory balance from 50 to 100, where 100 means equal utilization. Source: balancedResourceScore. */
 function balanceOf(cpu: number, memory: number, size: SchedulerResources): number {
   if (size.cpu <= 0 || size.memory <= 0) return 100;
-  return Math.trunc((1 - Math.abs((Math.min(1, cpu / size.cpu) - Math.min(1, memory / size.memory)) / 2)) * 100);
+  const cpuFraction = Math.min(1, cpu / size.cpu);
+  const memoryFraction = Math.min(1, memory / size.memory);
+  return Math.trunc((1 - Math.abs((cpuFraction - memoryFraction) / 2)) * 100);
 }
 
 /**
@@ -144,6 +146,7 @@ export function chooseNode(input: ScoreInput): NodeInfo {
   let bestScore = Number.NEGATIVE_INFINITY;
   nodes.forEach((node, i) => {
     const score = totals[i];
+    // Positive if this node wins: by a higher score, then by fewer pods, then by name.
     const better = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
     if (better > 0 || bestScore === Number.NEGATIVE_INFINITY) {
       best = node;

@@ -1,5 +1,5 @@
 /**
- * How well a node spreads the pods of a group. Pure. Source: pkg/scheduler/framework/plugins/podtopologyspread
+ * Scores nodes by topology spread: the fewer matching pods a node's domain (such as its zone) has, the higher its score. Source: pkg/scheduler/framework/plugins/podtopologyspread
  * scoring.go, plugin.go systemDefaultConstraints.
  */
 
@@ -102,10 +102,12 @@ export function scoreSpread(
   for (const constraint of constraints) {
     const isHost = constraint.topologyKey === HOSTNAME;
     const domains = isHost ? undefined : podsByDomain(constraint, scored, isCounted);
+    // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
     const weight = Math.log((domains?.size ?? scored.length) + 2);
     for (let i = 0; i < scored.length; i++) {
       const node = scored[i];
-      if (!(isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined)) continue;
+      const hasTopologyLabel = isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined;
+      if (!hasTopologyLabel) continue;
       const pods = domains ? domains.get(domainOf(node, constraint.topologyKey)) : constraint.pods.get(node);
       raw[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
     }
@@ -113,6 +115,7 @@ export function scoreSpread(
   const rounded = raw.map(Math.round);
   const min = Math.min(...rounded);
   const max = Math.max(...rounded);
+  // Invert the penalties, so that the lowest one scores 100.
   const scores = rounded.map((score) => (max === 0 ? 100 : Math.floor((100 * (max + min - score)) / max)));
   if (scored.length === nodes.length) return scores;
   const byNode = new Map(scored.map((node, i) => [node, scores[i]]));

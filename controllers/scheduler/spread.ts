@@ -12,7 +12,7 @@ export interface SpreadConstraint extends PodMatcher {
   readonly minDomains: number;
   readonly honorAffinity: boolean;
   readonly honorTaints: boolean;
-  /** An empty selector matches no pod. */
+  /** Whether the selector is empty, in which case the constraint counts no pods. */
   readonly empty: boolean;
 }
 

@@ -198,7 +198,7 @@ export function chooseVolumes(
         bindings.push({ claim, volume });
       } else provisions.push(claim);
     }
-    // The first claim that cannot be served gives the reason.
+    // Stop at the first claim that cannot be provisioned, and report only its reason.
     for (const claim of provisions) {
       const storageClass = listers.storageClass(claimClass(claim));
       satisfied =

@@ -25,7 +25,8 @@ interface ClassPreset {
 }
 
 /**
- * The last-applied annotation as client-side apply writes it: sorted keys, a newline at the end, and without itself.
+ * Serializes a manifest for the last-applied annotation as client-side apply does, with sorted keys and a trailing
+ * newline.
  */
 function lastApplied(storageClass: Partial<StorageClass>): string {
   const sortKeysDeep = (value: unknown): unknown => {

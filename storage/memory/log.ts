@@ -74,6 +74,7 @@ export class MemoryLog implements RevisionLog {
 
   /** Lists entries as of revision `atRevision`, by undoing later changes to the live state. */
   listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
+    // The entry that each key had at `atRevision`, if it has changed since. Undefined means that the key did not exist.
     const before = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > atRevision && revision >= this.#start; revision--) {
       const { entry, previous } = this.#changeAt(revision);
@@ -84,8 +85,8 @@ export class MemoryLog implements RevisionLog {
     if (before.size === 0) return current;
     const changed = [...before];
     const historical = changed.flatMap(([, entry]) => entry ?? []);
-    const total =
-      current.entries.length + current.remaining - changed.filter(([key]) => live.get(key)).length + historical.length;
+    const changedLiveCount = changed.filter(([key]) => live.get(key)).length;
+    const total = current.entries.length + current.remaining - changedLiveCount + historical.length;
     const unchanged = current.entries.filter(({ key }) => !before.has(key));
     const entries = [...unchanged, ...historical].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
     return { entries, remaining: total - entries.length };

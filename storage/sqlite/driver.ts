@@ -129,6 +129,7 @@ const CODES: Readonly<Record<number, string>> = {
  */
 export function sqliteErrorCode(error: unknown): string | undefined {
   const { code, errcode } = error as { readonly code?: unknown; readonly errcode?: unknown };
+  // The low byte of an extended result code is the primary code.
   if (typeof errcode === "number") return `SQLITE_${CODES[errcode & 0xff] ?? errcode}`;
   return typeof code === "string" && code.startsWith("SQLITE_") ? code : undefined;
 }

@@ -19,7 +19,7 @@ const MAGIC = "SQLite format 3\0";
 /** The offset of the schema cookie, which counts changes of tables: 0 means that there was never a table. */
 const SCHEMA_COOKIE_AT = 40;
 const USER_VERSION_AT = 60;
-/** The offset of the mark for incremental auto_vacuum. */
+/** The offset of the flag for incremental auto_vacuum. */
 const CAN_SHRINK_AT = 64;
 const APPLICATION_ID_AT = 68;
 
@@ -61,7 +61,7 @@ export function prepareFile(file: string): void {
 
 /**
  * Validates the file header before SQLite opens it, so that a rejected file and its journals stay untouched. The caller
- * must hold the guard lock, or closing the file could release another thread's POSIX lock. Throws StorageError:
+ * must hold the guard lock (guard.ts), or closing the file could release another thread's POSIX lock. Throws StorageError:
  * unwritable, not-ours, unknown-version.
  */
 export function inspectFile(file: string, schema: SqliteSchema): void {

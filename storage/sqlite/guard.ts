@@ -1,6 +1,6 @@
 /**
- * A second lock on a database file. SQLite's POSIX lock ends when any code in the process closes any descriptor of the
- * file, as `fs.cpSync` does (sqlite.org/howtocorrupt.html, 2.2). The guard belongs to a handle outside the folder, and
+ * The "guard" is a second lock on a database file. SQLite's POSIX lock ends when any code in the process closes any descriptor of the
+ * file, as `fs.cpSync` does (sqlite.org/howtocorrupt.html, 2.2). The guard is a socket name, or a lock file in /tmp, and
  * the operating system releases it with the process, so it is never stale. Older releases and processes in other
  * network namespaces do not see it, and rely on SQLite's lock.
  */
@@ -28,6 +28,7 @@ export function acquireGuard(file: string): ReleaseGuard {
   return release;
 }
 
+/** Locks by binding a socket name. Returns undefined if the name is taken. */
 function lockSocket(name: string): ReleaseGuard | undefined {
   const release = bind(name);
   if (release) return release;

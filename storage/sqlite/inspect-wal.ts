@@ -1,3 +1,7 @@
+/**
+ * Checks that a write-ahead log (WAL) belongs to its database file, by comparing the seals (seal.ts) in their raw
+ * bytes. A WAL is a header followed by frames, each of which holds one page. Its first frame holds the seal.
+ */
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync } from "node:fs";
 import { lockedError, walPath } from "./file.js";
 import { matchesWal, parseSealPage, type Seal } from "./seal.js";
@@ -9,6 +13,8 @@ const PAGE_SIZE_AT = 8;
 const HEADER_CHECKSUM_AT = 24;
 const FRAME_CHECKSUM_AT = WAL_HEADER_BYTES + 16;
 const BIG_ENDIAN_MAGIC = 0x377f0683;
+const MAX_PAGE_BYTES = 65536;
+/** An offset in the header of the database file. */
 const SCHEMA_VERSION_AT = 40;
 
 /** The size of a WAL that contains only a seal. */
@@ -28,7 +34,9 @@ export interface WalStatus {
 }
 
 interface WalHeader {
+  /** The size of the WAL in bytes. */
   readonly size: number;
+  /** The database page number in the first frame, counted from 1. */
   readonly page: number;
   readonly pageSize: number;
   readonly seal?: Seal;
@@ -45,7 +53,8 @@ export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   const { seal, size } = header;
   if (!seal) return { exists: true, isUnsealed: size > 0 };
   if (matchesWal(seal, ...readFileSeal(file, header))) return { exists: true, isUnsealed: false, seal };
-  // a process that does not use the guard may have changed both files while they were read, and then exited
+  // The mismatch may come from a process without the guard that wrote between the two reads. So read both seals again,
+  // and treat a change as a locked file.
   if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
   if (matchesWal(seal, ...readFileSeal(file, header))) throw lockedError(file);
   const movedTo = unusedFileName(`${wal}-old`);
@@ -60,7 +69,7 @@ function readWalHeader(wal: string): WalHeader | undefined {
     if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { size, page: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
     const page = head.readUInt32BE(WAL_HEADER_BYTES);
-    const content = read(descriptor, head.length, Math.min(pageSize, 65536));
+    const content = read(descriptor, head.length, Math.min(pageSize, MAX_PAGE_BYTES));
     const seal = isFirstFrameValid(head, content) ? parseSealPage(content) : undefined;
     return { size, page, pageSize, seal };
   });
@@ -71,6 +80,7 @@ function readWalHeader(wal: string): WalHeader | undefined {
  * write that is in progress, or that kill -9 interrupted, leaves a mix of the new seal and the old one there.
  */
 function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
+  // The checksum covers the WAL header up to its own checksum, the first 8 bytes of the frame header, and the page.
   const summed = Buffer.concat([
     head.subarray(0, HEADER_CHECKSUM_AT),
     head.subarray(WAL_HEADER_BYTES, WAL_HEADER_BYTES + 8),

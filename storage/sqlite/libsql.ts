@@ -4,8 +4,8 @@ import { fileIdentity } from "./file.js";
 import type { RowMapper } from "./node-sqlite.js";
 
 /**
- * The parts of libsql that are used. Values are passed as one list, because libsql takes a single Buffer for named
- * parameters.
+ * The parts of libsql that are used. Values are passed as one array, because libsql would treat a lone Buffer argument
+ * as an object of named parameters.
  */
 export type Libsql = new (file: string, options: { readonly timeout: number }) => LibsqlDatabase;
 interface LibsqlDatabase {
@@ -137,7 +137,7 @@ class LibsqlStatementAdapter implements SqliteStatement {
   }
 }
 
-/** Converts a row: libsql returns bytes that are not a Buffer, and an additional column about the query. */
+/** Converts a row's ArrayBuffers to Buffers, and removes the `_metadata` column that libsql adds. */
 function normalizeRow(row: unknown): unknown {
   const { _metadata, ...columns } = row as Record<string, unknown>;
   return Object.fromEntries(

@@ -49,7 +49,8 @@ export function readLiveEntries(
     entries = before.concat(lazyRanges, keys.read(last, BEYOND_ALL_KEYS));
   }
   const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
-  if (needed.length > readAtOnce || !fetchAll(needed)) keys.onDisk.push(...keys.frequentlyRead);
+  const areAllLoaded = needed.length <= readAtOnce && fetchAll(needed);
+  if (!areAllLoaded) keys.onDisk.push(...keys.frequentlyRead);
   return { entries, onDisk: keys.onDisk };
 }
 
@@ -74,7 +75,9 @@ const newestRows = (upTo: "<" | "<="): string =>
 class LiveKeyReader {
   /** The on-disk values of seldom-read entries. */
   readonly onDisk: DiskEntries[] = [];
+  /** The on-disk values of all other entries. */
   readonly frequentlyRead: DiskEntries[] = [];
+  /** Selects the next batch as two JSON arrays: the keys and their revisions. Revision 0 marks a deleted key. */
   readonly #selectNextKeys: SqliteStatement;
 
   constructor(
@@ -106,6 +109,7 @@ class LiveKeyReader {
         const pack = seldomRead ? packs.seldom : packs.often;
         entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, index: pack.add(revisions[i]), seldomRead }));
       }
+      // This is undefined after a partial batch, which ends the loop.
       after = keys[KEYS_PER_QUERY - 1];
     }
     return entries;

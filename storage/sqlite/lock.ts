@@ -17,6 +17,7 @@ export function retryWhileLocked<T>(action: () => T): T {
       return action();
     } catch (error) {
       if (!hasStorageCode(error, "locked") || attempt === LOCK_ATTEMPTS) throw error;
+      // Sleep synchronously for 5 to 30 ms.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5 + Math.random() * 25);
     }
   }

@@ -23,7 +23,7 @@ type EventRow = [
   previousValue: Buffer | null,
 ];
 
-/** The revisions that one sweep checks, which takes a millisecond or two. */
+/** The number of revisions that one sweep checks, which takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
 /** A store counts as busy if this much is written during one compaction. */
 const BUSY_BYTES = 16 * 1024 * 1024;
@@ -134,6 +134,7 @@ export class SqliteLog implements RevisionLog {
   listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
     const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, atRevision];
+    // In SQLite, a limit of -1 means no limit.
     const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [
       revision: number,
       key: string,
@@ -146,10 +147,14 @@ export class SqliteLog implements RevisionLog {
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
     const pageAt = (first: string): string => JSON.stringify([atRevision, prefix, first]);
-    const remaining =
-      (this.#nextPage?.page === pageAt(start) ? this.#nextPage.keys : (this.#countAt.get(...range) as number)) -
-      rows.length;
-    if (rows.length > 0) this.#nextPage = { page: pageAt(`${rows[rows.length - 1][1]}\0`), keys: remaining };
+    const keysFromStart =
+      this.#nextPage?.page === pageAt(start) ? this.#nextPage.keys : (this.#countAt.get(...range) as number);
+    const remaining = keysFromStart - rows.length;
+    if (rows.length > 0) {
+      const [, lastKey] = rows[rows.length - 1];
+      // Appending NUL gives the smallest key after the last one, at which the next page starts.
+      this.#nextPage = { page: pageAt(`${lastKey}\0`), keys: remaining };
+    }
     return { entries, remaining };
   }
 
@@ -181,8 +186,12 @@ export class SqliteLog implements RevisionLog {
   sweep(): boolean {
     const compacted = this.#compacted;
     const swept = this.#readMeta("swept");
-    // Skip vacuuming a busy store, which would reuse its free pages immediately.
-    if (swept >= compacted) return this.#appendedBytes > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
+    if (swept >= compacted) {
+      // Skip vacuuming a busy store, which would reuse its free pages immediately.
+      if (this.#appendedBytes > BUSY_BYTES) return true;
+      const hasMoreToVacuum = incrementalVacuum(this.#db, this.#wal);
+      return !hasMoreToVacuum;
+    }
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
     this.#transaction(() => {
@@ -226,7 +235,7 @@ export class SqliteLog implements RevisionLog {
     return this.#getMeta.get(name) as number;
   }
 
-  /** Runs `work` in a transaction. `single` skips BEGIN and COMMIT, because one statement is already atomic. */
+  /** Runs `work` in a transaction. `isSingleStatement` skips BEGIN and COMMIT, because one statement is already atomic. */
   #transaction(work: () => void, single = false): void {
     if (single) {
       work();

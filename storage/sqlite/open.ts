@@ -110,7 +110,7 @@ function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase 
   }
 }
 
-/** Opens and locks the database file. `id` identifies the file that the guard lock was taken for. */
+/** Opens and locks the database file. `identity` is the device and inode for which the guard lock (guard.ts) was taken. */
 function openFile(
   file: string,
   id: string | undefined,

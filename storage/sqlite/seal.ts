@@ -13,7 +13,7 @@ export interface Seal {
   readonly schema: number;
   /** Whether the database file is complete without its WAL. */
   readonly isWhole: boolean;
-  /** Milliseconds since the epoch. */
+  /** When the seal was written, in milliseconds since the epoch. */
   readonly made: number;
 }
 
@@ -21,9 +21,10 @@ export interface Seal {
 const formatSeal = ({ id, before, schema, isWhole, made }: Seal): string =>
   `mockube ${id} ${before} ${schema.toString(16).padStart(8, "0")} ${isWhole ? "whole" : "begun"} ${String(made).padStart(15, "0")}`;
 
+/** Matches the output of `formatSeal`. */
 const TEXT = /^mockube ([0-9a-f]{16}) ([0-9a-f]{16}) ([0-9a-f]{8}) (whole|begun) (\d{15})$/;
 const TEXT_BYTES = 72;
-/** The length and number of the row, and the type of its only column. */
+/** The number of bytes before a row's text. They encode the row's length, its rowid and the type of its only column. */
 const ROW_HEAD_BYTES = 5;
 
 function parseSeal(text: string): Seal | undefined {
@@ -41,17 +42,21 @@ function parseSeal(text: string): Seal | undefined {
 
 /** The type of a page with rows. Source: sqlite.org/fileformat2.html, 1.6. */
 const LEAF = 0x0d;
+const MIN_PAGE_BYTES = 512;
+/** Offsets in a page. A "cell" is a row. */
+const CELL_COUNT_AT = 3;
+const FIRST_CELL_POINTER_AT = 8;
 
 /** The seal on a page in SQLite's file format; undefined for all other pages. */
 export function parseSealPage(page: Buffer): Seal | undefined {
-  if (page.length < 512 || page[0] !== LEAF || page.readUInt16BE(3) !== 1) return undefined;
-  const text = page.readUInt16BE(8) + ROW_HEAD_BYTES;
+  if (page.length < MIN_PAGE_BYTES || page[0] !== LEAF || page.readUInt16BE(CELL_COUNT_AT) !== 1) return undefined;
+  const text = page.readUInt16BE(FIRST_CELL_POINTER_AT) + ROW_HEAD_BYTES;
   return parseSeal(page.toString("latin1", text, text + TEXT_BYTES));
 }
 
 /**
- * Whether a WAL belongs to a file with this schema version. The process may have ended between any two steps of
- * `Wal.#rotate`.
+ * Whether a WAL belongs to a file with this schema version. Either seal may be one renewal ahead of the other, because
+ * the process may have ended in the middle of `Wal.#rotate`.
  */
 export const matchesWal = (wal: Seal, file: Seal | undefined, schema: number): boolean =>
   file !== undefined &&

@@ -1,13 +1,13 @@
 import type { Database } from "./driver.js";
 import type { Wal } from "./wal.js";
 
-/** Free pages that stay in the file for the next writes. */
+/** The number of free pages that stay in the file for later writes. */
 const KEPT_PAGES = 512;
-/** Pages that one step gives back, in less than a millisecond. */
+/** The number of pages that one vacuum step releases, which takes less than a millisecond. */
 const STEP_PAGES = 64;
 /** A file with up to this many used pages is rewritten within a tenth of a second. */
 const REWRITABLE_PAGES = 8192;
-/** SQLite's number for incremental auto_vacuum, with which the last pages can be moved to free places on demand. */
+/** The value of the auto_vacuum pragma that lets the file be shrunk step by step. */
 const INCREMENTAL = 2;
 
 const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number =>

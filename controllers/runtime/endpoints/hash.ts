@@ -1,3 +1,4 @@
+/** Sorts ports and subsets in upstream's order, which is by the hash of a text dump of their Go structs. */
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
 import type * as discoveryV1 from "../../../api/kinds/schema/api/discovery.v1.js";
 
@@ -33,8 +34,10 @@ function addressFields(address: EndpointAddress): string {
   return `{IP:(string)${address.ip} Hostname:(string)${address.hostname ?? ""} NodeName:${pointer("string", address.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
 }
 
-const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string =>
-  `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`}`;
+const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string => {
+  const contents = items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`;
+  return `([]${type})${contents}`;
+};
 
 /** Formats a subset for hashing. Empty lists print as nil, as in the structs that RepackSubsets sorts. */
 export const dumpSubset = (subset: EndpointSubset): string =>

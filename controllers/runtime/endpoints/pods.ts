@@ -32,7 +32,7 @@ export const shouldPodBeInEndpoints = (pod: Pod, includeTerminating: boolean): b
   Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
   (includeTerminating || !pod.metadata.deletionTimestamp);
 
-/** The pod's hostname under the service's name, if it has one (ShouldSetHostname). */
+/** The pod's hostname, if its subdomain names this Service. Source: ShouldSetHostname. */
 export const endpointHostname = (pod: Pod, service: Service): string | undefined =>
   pod.spec?.hostname &&
   pod.spec.subdomain === service.metadata.name &&
@@ -104,8 +104,13 @@ export function indexServices(services: Informer<Service>): (pod: Pod) => Servic
  * 3339.
  */
 export class TriggerTimeTracker {
+  /** For each Service, the times seen at its last sync: its creation time, and each pod's last readiness change. */
   private readonly seen = new Map<string, { service: number; pods: Map<string, number> }>();
 
+  /**
+   * Records a sync and returns its trigger time, or undefined if nothing changed. The first sync uses the Service's
+   * creation time.
+   */
   next(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const last = this.seen.get(key);
     const created = parseTime(service.metadata.creationTimestamp) ?? 0;

@@ -3,6 +3,7 @@ import { dumpSubset, dumpSubsetPort, sortByHash } from "./hash.js";
 
 interface SubsetGroup {
   readonly ports: EndpointPort[];
+  /** Maps each address to whether it is ready. */
   readonly addresses: ReadonlyMap<EndpointAddress, boolean>;
 }
 
@@ -15,6 +16,7 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
  * ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
+  // First collect the addresses of each port. Equal addresses share one object, so that they can be map keys.
   const canonicalById = new Map<string, EndpointAddress>();
   const ports = new Map<string, { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }>();
   const addAddress = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
@@ -35,6 +37,7 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
       for (const address of subset.notReadyAddresses ?? []) addAddress(address, port, false);
     }
   }
+  // Then merge the ports that have the same addresses with the same readiness.
   const groups = new Map<string, SubsetGroup>();
   for (const { port, addresses } of ports.values()) {
     const key = [...addresses]

@@ -1,5 +1,5 @@
 /**
- * Which devices the allocated claims hold. Source:
+ * Tracks the devices of allocated claims. Source:
  * pkg/scheduler/framework/plugins/dynamicresources/allocateddevices.go.
  */
 
@@ -9,7 +9,7 @@ import { addQuantity, parseQuantity, type Quantity, subQuantity } from "../../..
 /** Identifies a device in the cluster. Unambiguous, because driver and device names cannot contain slashes. */
 export const deviceId = (driver: string, pool: string, device: string): string => `${driver}/${pool}/${device}`;
 
-/** The used part of a device that several claims share. */
+/** The consumed capacity of a device that several claims share. */
 export class SharedDevice {
   private shares = 0;
   private readonly used = new Map<string, Quantity>();

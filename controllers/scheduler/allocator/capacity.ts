@@ -1,5 +1,5 @@
 /**
- * How much of a device's capacity a request uses. Pure. Source:
+ * Computes how much of a device's capacity a request uses. Source:
  * k8s.io/dynamic-resource-allocation/structured/internal/incubating/consumable_capacity.go.
  */
 

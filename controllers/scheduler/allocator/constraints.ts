@@ -9,6 +9,7 @@ import type { RequestOption } from "./requests.js";
 /** Serializes an attribute's type and value. Returns undefined if the device lacks the attribute. */
 function serializeAttribute({ device, pool }: DeviceCandidate, name: string): string | undefined {
   const [domain, id] = name.split("/", 2);
+  // A device may omit the domain of an attribute if the domain is its driver's name.
   const attribute: DeviceAttribute | undefined =
     device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
   if (!attribute) return undefined;
@@ -33,8 +34,9 @@ export class ConstraintState {
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
     const value = serializeAttribute(candidate, matchAttribute ?? distinctAttribute);
     if (value === undefined) return false;
-    if (matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value))
-      return false;
+    const isViolated =
+      matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value);
+    if (isViolated) return false;
     this.values.push(value);
     return true;
   }

@@ -9,7 +9,7 @@ import type { ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import { byName } from "../../runtime/label-index.js";
 import { deviceId } from "./allocated.js";
 
-/** Finds slices without a search through all of them. */
+/** Looks up ResourceSlices by node or pool. */
 export interface SliceLister {
   /** Returns the node's slices, plus all slices that are not tied to one node. */
   forNode(node: string): readonly ResourceSlice[];
@@ -105,6 +105,7 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
     const { driver, pool } = slice.spec;
     const key = `${driver}/${pool.name}`;
     const existing = slicesByPool.get(key);
+    // Keep only the slices of each pool's newest generation.
     const newer = existing ? pool.generation - existing[0].spec.pool.generation : 1;
     if (newer > 0) slicesByPool.set(key, [slice]);
     else if (newer === 0) existing?.push(slice);

@@ -10,7 +10,10 @@ export {
   translateToCsi,
 } from "../../../client/helpers/attachable-volumes.js";
 
-/** The index of volumes by their name in the status of a Node. Volumes with the same handle share their attachments. */
+/**
+ * Indexes volumes by their unique name (driver and handle), as a Node's status lists it. Volumes with the same handle
+ * share their attachments.
+ */
 export const BY_UNIQUE_NAME = "volumes.uniqueName";
 export const uniqueNameKeys = (volume: PersistentVolume): string[] => {
   const attachable = translateToCsi(volume);

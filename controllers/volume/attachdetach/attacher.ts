@@ -63,6 +63,10 @@ export class ExternalAttacher {
     );
   }
 
+  /**
+   * Adds the attacher's finalizer to the volume and the attachment, calls the driver, and writes the result or error to
+   * the attachment's status.
+   */
   private async attach(attachment: VolumeAttachment, driver: VolumeDriver): Promise<void> {
     const { attacher, nodeName, source } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);

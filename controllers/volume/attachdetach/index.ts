@@ -1,6 +1,6 @@
 /**
- * Attaches volumes of CSI drivers to the nodes of the pods that use them, and detaches them afterwards. Pods without
- * claims cost nothing: indexes lead from claims to pods, and from nodes to attachments.
+ * Attaches volumes of CSI drivers to the nodes of the pods that use them, and detaches them afterwards. Indexes find
+ * the pods of a claim and the attachments of a node, so pods without claims cause no work.
  */
 
 import { keyOf } from "../../../client/api.js";

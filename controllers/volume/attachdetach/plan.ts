@@ -1,5 +1,5 @@
 /**
- * Which volume must be attached to which node. Pure. Sources:
+ * Decides which nodes a volume is attached to and detached from. Sources:
  * pkg/controller/volume/attachdetach/reconciler/reconciler.go, pkg/controller/volume/attachdetach/util, pkg/volume/util
  * (IsMultiAttachAllowed), pkg/volume/csi/csi_attacher.go.
  */
@@ -23,8 +23,8 @@ export const attachmentName = ({ driver, handle }: AttachableVolume, node: strin
   `csi-${createHash("sha256").update(`${handle}${driver}${node}`).digest("hex")}`;
 
 /**
- * Whether a pod needs its volumes on its node. It does not when it has ended, or is being deleted and no container
- * runs. Source: IsPodTerminated.
+ * Whether a pod needs its volumes attached. False if it is unscheduled, has terminated, or is being deleted and has no
+ * running container. Source: IsPodTerminated.
  */
 export function needsVolumes(pod: Pod): boolean {
   if (!pod.spec.nodeName || isPodTerminal(pod)) return false;
@@ -87,7 +87,10 @@ function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly 
   return `${prefix} for volume "${volume.metadata.name}" ${message}`;
 }
 
-/** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
+/**
+ * Milliseconds until an unneeded attachment may be deleted. Undefined if a Ready node still uses the volume, in which
+ * case there is no timeout.
+ */
 function detachDelay(attachment: VolumeAttachment, input: AttachPlanInput): number | undefined {
   const node = input.node(attachment.spec.nodeName);
   if (!isInUse(node, input.attachable)) return 0;

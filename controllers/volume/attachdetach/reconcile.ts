@@ -48,7 +48,7 @@ const isManaged = (attachment: VolumeAttachment, attachable: AttachableVolume): 
 export class AttachDetach {
   private readonly client: Client;
   private readonly recorder: EventRecorder;
-  /** Attachments that no pod needs, and since when. */
+  /** For each attachment that no pod needs, the time at which it became unneeded. */
   private readonly unneeded = new Map<string, number>();
   /** Attachments that are about to be deleted, and must no longer appear in the node's status. */
   private readonly detaching = new Set<string>();
@@ -98,6 +98,8 @@ export class AttachDetach {
     const syncedVolume = volumes.get("", name);
     const csiVolume = syncedVolume && translateToCsi(syncedVolume);
     if (!syncedVolume || !csiVolume) return undefined;
+    // This is undefined if the driver needs no attachments. No pod counts as a user then, so existing attachments are
+    // removed.
     const attachable = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
     const sameDiskVolumes = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
@@ -172,7 +174,7 @@ export class AttachDetach {
       .catch(ignoreErrors(isAlreadyExists));
   }
 
-  /** Removes the volume from the node's status first, so that the kubelet stops using it. */
+  /** Deletes an attachment, after removing the volume from the node's status so that the kubelet stops using it. */
   private async detach(attachment: VolumeAttachment, attachable: AttachableVolume): Promise<void> {
     const name = nameOf(attachment);
     this.detaching.add(name);
@@ -250,7 +252,10 @@ export class AttachDetach {
       .catch(ignoreErrors(isNotFound));
   }
 
-  /** Updates the node's list from its attachments, and writes an Event for the pods of each new volume. */
+  /**
+   * Updates a node's `status.volumesAttached` from its attachments, and records an Event on the pods of each newly
+   * attached volume.
+   */
   async syncNode(name: string): Promise<void> {
     const node = this.informers.nodes.get("", name);
     const attached = new Map<string, PersistentVolume>();

@@ -121,7 +121,8 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
     reason: "FailedBinding",
     message: `volume "${volume.metadata.name}" already bound to a different claim.`,
   };
-  // If the controller bound this claim, a client must have removed bind-completed, which is an error.
+  // A claim whose user chose the volume stays Pending. If the controller chose it, a client must have removed the
+  // bind-completed annotation, which is an error.
   if (!hasAnnotation(claim, BOUND_BY_CONTROLLER)) return { do: "pending", note };
   const { namespace, name } = volume.spec.claimRef;
   const key = `${claim.metadata.namespace}/${claim.metadata.name}`;
@@ -213,8 +214,8 @@ export function isVolumeReleased(volume: PersistentVolume, claim: PersistentVolu
 }
 
 /**
- * The annotations of a claim or volume with the right migrated-to; undefined when nothing changes. Source:
- * updateMigrationAnnotations.
+ * Returns the annotations with `migrated-to` set to the CSI driver that replaces the in-tree provisioner, or without it
+ * if there is none. Returns undefined if they are unchanged. Source: updateMigrationAnnotations.
  */
 export function migrationAnnotations(
   object: { metadata: { annotations?: Record<string, string> } },

@@ -165,7 +165,7 @@ export class Binder {
         await this.write.unbindVolume(volume);
         return;
       case "reclaim":
-        // The phase Failed stays visible while the controller tries to reclaim the volume again.
+        // Keep a Failed volume in that phase while the reclaim is retried.
         if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed")
           volume = (await this.write.volumePhase(volume, "Released")).volume;
         return this.reclaim(volume).finally(() => {
@@ -224,6 +224,7 @@ export class Binder {
     this.note(claim, { type: "Warning", reason: "ProvisioningFailed", message });
   }
 
+  /** Provisions a hostPath volume directly. For an external provisioner, only annotates the claim with its name. */
   private async provision(
     claim: PersistentVolumeClaim,
     storageClass: StorageClass | undefined,
@@ -346,12 +347,14 @@ export class Binder {
     if (changed) this.recordVolumeEvent(after, { type: "Warning", reason, message: text });
   }
 
+  /** Applies the Delete reclaim policy. Volumes of external provisioners and CSI drivers are left to them. */
   private async remove(volume: PersistentVolume): Promise<void> {
     const name = volume.metadata.name ?? "";
     const provisioner = annotation(volume, PROVISIONED_BY);
     if (provisioner && provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/")) return;
     if (!provisioner && volume.spec.csi) return;
-    const plugin = provisioner ? (provisioner === HOST_PATH ? { deletes: true } : undefined) : inTreePlugin(volume);
+    const provisionerPlugin = provisioner === HOST_PATH ? { deletes: true } : undefined;
+    const plugin = provisioner ? provisionerPlugin : inTreePlugin(volume);
     if (!plugin?.deletes) {
       let message: string;
       if (provisioner) message = `no volume plugin matched name: ${provisioner}`;
@@ -381,6 +384,7 @@ export class Binder {
     }
   }
 
+  /** Applies the Recycle reclaim policy: erases the volume's files, and unbinds it. */
   private async recycle(volume: PersistentVolume): Promise<void> {
     const latest = this.informers.volumes.get("", volume.metadata.name ?? "");
     const ref = latest?.spec.claimRef;

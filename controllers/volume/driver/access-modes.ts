@@ -20,7 +20,7 @@ interface VolumeCapability {
 /** Returns why a driver refuses one of the access modes; undefined if it accepts it. */
 export type AccessRule = (capability: VolumeCapability, request: ProvisionRequest) => string | undefined;
 
-/** Why the driver refuses the claim's access modes; undefined if it accepts them. */
+/** Returns the driver's error message for the first access mode that it refuses, if any. */
 export function validateAccessModes(rule: AccessRule, request: ProvisionRequest): string | undefined {
   const { accessModes = [], volumeMode } = request.claim.spec;
   for (const [index, name] of accessModes.entries()) {

@@ -5,7 +5,7 @@
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import type { Node, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../api.js";
 
-/** What a new volume's files are copied from: another volume, or a snapshot by its handle. */
+/** The source of a new volume's files: another volume, or a snapshot identified by its handle. */
 export type ContentSource = { readonly volume: PersistentVolume } | { readonly snapshot: string };
 
 export interface ProvisionRequest {
@@ -25,7 +25,7 @@ export interface ProvisionRequest {
   readonly source?: ContentSource;
 }
 
-/** The driver's part of a new volume. */
+/** The properties of a new volume that the driver determines. */
 export interface Provisioned {
   readonly source: Partial<PersistentVolumeSpec>;
   /** The size after the driver's rounding. */
@@ -91,9 +91,11 @@ export interface SnapshotStorage {
 
 export interface VolumeDriver {
   readonly name: string;
-  /** The driver's pod, for the source of its Events. */
+  /** The name of the driver's pod, used in the source of its Events. */
   readonly pod: string;
-  /** Whether volumes have the external-provisioner finalizer until their storage is deleted. */
+  /**
+   * Whether this is a CSI driver. Its volumes have the external-provisioner finalizer until their storage is deleted.
+   */
   readonly finalizer: boolean;
   /** Creates a volume (CSI CreateVolume). */
   provision(request: ProvisionRequest): Promise<Provisioned>;

@@ -44,11 +44,14 @@ export interface SidecarParameters {
   readonly provisionerSecret: SecretName | undefined;
   /** The references to Secrets in the volume's `spec.csi`. */
   readonly secretRefs: Partial<CSIPersistentVolumeSource>;
-  /** The volume's annotations, which name the Secrets that have no field. */
+  /** Annotations for the volume. They name the Secrets for which `spec.csi` has no field. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Source: verifyAndGetSecretNameAndNamespaceTemplate. */
+/**
+ * Reads the templates for a Secret's name and namespace, under their current or deprecated parameter names. Source:
+ * verifyAndGetSecretNameAndNamespaceTemplate.
+ */
 function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName | undefined {
   const [names, namespaces] = ["Name", "Namespace"].map((part) =>
     [
@@ -76,6 +79,7 @@ const MAX_TOKEN_LENGTH = 256;
 /** Replaces tokens such as `${pvc.name}`, and validates the result. Source: resolveTemplate. */
 function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, kind: "secret" | "namespace"): string {
   const missing = new Set<string>();
+  // Matches `${token}` and `$token`.
   const resolved = template.replace(/\$(?:\{([^${}]+)\}|(\w+))/g, (_, braced?: string, bare?: string) => {
     const token = braced ?? bare ?? "";
     if (!tokens.has(token)) missing.add(token);
@@ -85,7 +89,8 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
     throw new Error(
       `error resolving value ${quote(template)}: invalid tokens: [${[...missing].sort().map(quote).join(" ")}]`,
     );
-  if ((kind === "secret" ? isDNS1123Subdomain : isDNS1123Label)(resolved).length === 0) return resolved;
+  const nameErrors = kind === "secret" ? isDNS1123Subdomain(resolved) : isDNS1123Label(resolved);
+  if (nameErrors.length === 0) return resolved;
   const subject = resolved === template ? quote(template) : `${quote(template)} resolved to ${quote(resolved)} which`;
   throw new Error(`${subject} is not a valid ${kind} name`);
 }

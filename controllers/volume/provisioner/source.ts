@@ -33,7 +33,7 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
   return kind !== undefined && kind !== "PersistentVolumeClaim" && kind !== "VolumeSnapshot";
 };
 
-/** Why the driver cannot serve such a claim at all; undefined if it can. Source: checkDriverCapabilities. */
+/** Returns an error message if the claim needs a feature that the driver lacks. Source: checkDriverCapabilities. */
 export function unsupportedClaim(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
   if (!driver.finalizer)
@@ -96,7 +96,7 @@ export function claimSource(
   return { volume };
 }
 
-/** A claim's status that is not Bound, as Go prints the struct. */
+/** Formats the status of an unbound claim as Go prints the struct. */
 const goStatus = ({ status }: PersistentVolumeClaim): string =>
   `{${status?.phase ?? ""} [] map[] [] map[] map[] <nil> <nil>}`;
 

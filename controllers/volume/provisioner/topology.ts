@@ -1,5 +1,5 @@
 /**
- * Where a new volume is placed. Pure. Sources: external-provisioner pkg/controller/topology.go
+ * Chooses the node, and so the zone, of a new volume. Sources: external-provisioner pkg/controller/topology.go
  * (GenerateAccessibilityRequirements), csi-translation-lib TranslateInTreeStorageClassToCSI.
  */
 import { ZONE } from "../../../api/kinds/core/node/labels.js";
@@ -41,6 +41,7 @@ export function chooseNode(
   for (const c of keyOf(claim)) hash = (hash * 31 + c.charCodeAt(0)) >>> 0;
   const terms = allowedTerms(storageClass);
   if (terms.length === 0) return nodes[hash % nodes.length];
+  // The hash modulo the number of terms picks a term. The quotient then picks one value for each of its labels.
   const round = Math.floor(hash / terms.length);
   const topology = terms[hash % terms.length].map(({ key, values }) => ({
     key,

@@ -14,6 +14,7 @@ import {
 
 type ContentStatus = NonNullable<VolumeSnapshotContent["status"]>;
 
+/** "protect" adds the content's finalizer, and "release" removes it. */
 export type ContentAction =
   | { readonly do: "nothing" | "protect" | "release" }
   /** Asks the driver to take the snapshot of a volume. */

@@ -46,6 +46,7 @@ const POLICY = {
 };
 const READY = { type: "boolean", description: "Whether a volume can be restored from the snapshot." };
 const DRIVER = text("The CSI driver that takes and deletes the snapshots.");
+/** Matches a quantity: a signed decimal number with an optional binary suffix, decimal suffix or exponent. */
 const QUANTITY =
   "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 
@@ -174,6 +175,7 @@ interface SnapshotKind {
   readonly required: readonly string[];
   /** Names, types and paths of the columns. */
   readonly columns: readonly (readonly [string, string, string])[];
+  /** The external-snapshotter pull request that the `api-approved.kubernetes.io` annotation links to. */
   readonly approvalPullRequest: number;
 }
 

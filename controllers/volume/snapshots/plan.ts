@@ -1,5 +1,7 @@
 /**
- * The next step for a VolumeSnapshot. Pure. Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
+ * Plans the next step for a VolumeSnapshot, without side effects. Its "content" is the VolumeSnapshotContent that
+ * represents the snapshot on the storage system: either created by the controller (dynamic), or by a user
+ * (pre-provisioned). Source: external-snapshotter pkg/common-controller/snapshot_controller.go.
  */
 import { quote } from "../../../api/machinery/field.js";
 import { quantityOf } from "../amount.js";
@@ -38,7 +40,10 @@ export interface SnapshotEvent {
   readonly message: string;
 }
 
-/** Each action changes one object, which triggers the next sync. */
+/**
+ * Each action changes one object, which triggers the next sync. "protect-claim" and "release-claim" add and remove the
+ * source claim's finalizer. "mark-content" adds the BEING_DELETED annotation.
+ */
 export type SnapshotAction =
   | { readonly do: "nothing" }
   /** Writes an Event, and tries again later. */
@@ -73,6 +78,7 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
     spec.source.volumeSnapshotContentName === undefined
       ? findDynamicContent(snapshot, input)
       : findPreprovisionedContent(snapshot, input);
+  // The lookup returns a failure action if the content does not match the snapshot.
   if (found && "do" in found) return found;
   const missing = [
     AS_SOURCE_PROTECTION,
@@ -91,7 +97,10 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
 /** The name of the content that the controller makes for a snapshot. */
 const contentNameOf = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid}`;
 
-/** Finds the snapshot's class, or the default one for its driver. Source: checkAndUpdateSnapshotClass. */
+/**
+ * Checks that the snapshot's class exists, or assigns the driver's default class. Returns undefined if no action is
+ * needed. Source: checkAndUpdateSnapshotClass.
+ */
 function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction | undefined {
   const { volumeSnapshotClassName: name, source } = snapshot.spec;
   if (name !== undefined) {
@@ -255,7 +264,7 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
 
 /** Nanoseconds since the epoch as metav1.Time. */
 const formatNanoseconds = (nanoseconds: number | bigint): string =>
-  `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, 19)}Z`;
+  `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length)}Z`;
 
 /** Source: syncReadySnapshot. */
 function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {

@@ -40,7 +40,10 @@ export interface CacheOptions {
   readonly keepTtl: boolean;
 }
 
-/** CoreDNS has this many shards, each for at least four answers (plugin/pkg/cache). */
+/**
+ * CoreDNS splits a cache into this many equal shards of at least four answers, and rounds its capacity to match
+ * (plugin/pkg/cache).
+ */
 const SHARDS = 256;
 const roundCapacity = (asked: number): number => SHARDS * Math.max(4, Math.floor(asked / SHARDS));
 const CAPACITY = roundCapacity(10_000);

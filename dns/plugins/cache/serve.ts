@@ -1,3 +1,7 @@
+/**
+ * The `cache` plugin. It keeps successful answers in a positive cache, and denials (NXDOMAIN, NODATA and failures) in a
+ * negative one. It can refresh popular answers before they expire (prefetch), and serve expired ones (stale).
+ */
 import { isInZone } from "../../corefile/zones.js";
 import {
   type DnsHandler,
@@ -38,7 +42,7 @@ const withTtl = (records: readonly ResourceRecord[], ttl: number): ResourceRecor
  * the client.
  */
 const withAnswerTtl = (answer: DnsAnswer, ttl: number): DnsAnswer => ({
-  // TTLs count down without a zone change, so the answer is not `fixed`.
+  // TTLs count down, so the response cache (dns/exchange.ts) must not reuse the answer unchanged.
   ...preventCaching(answer),
   answers: withTtl(answer.answers, ttl),
   authorities: withTtl(answer.authorities, ttl),
@@ -58,6 +62,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   const positive = new DnsCache(success.capacity);
   const negative = new DnsCache(denial.capacity);
 
+  /** Whether an item is unexpired, or expired recently enough to be served stale. */
   const isUsable = (item: DnsCacheItem | undefined, time: number): item is DnsCacheItem => {
     if (!item) return false;
     const left = remainingTtl(item, time);
@@ -101,12 +106,17 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       lastHitAt: now(),
       refreshing: false,
     };
-    if ((type === "denial" ? negative : positive).put(key, item)) counters.evictions(type);
+    const targetCache = type === "denial" ? negative : positive;
+    const hasEvicted = targetCache.put(key, item);
+    if (hasEvicted) counters.evictions(type);
     if (type === "success" && refreshed) negative.delete(key);
     counters.entries(positive.size, negative.size);
     return item;
   };
-  /** Lets the response cache (dns/exchange.ts) reuse an item, while this plugin still counts the hits. */
+  /**
+   * Creates the hook through which the response cache (dns/exchange.ts) gets an item's remaining TTL. Each successful
+   * call counts as a hit. There is no hook if prefetching is enabled.
+   */
   const createAging = (item: DnsCacheItem, key: string): Aging | undefined => {
     const ttlIfStillCached = (): number | undefined => {
       const time = now();
@@ -145,6 +155,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, refreshed) : undefined;
     return item ? { ...capped, aging: createAging(item, key) } : capped;
   };
+  /** Clears the AD (authenticated data) bit, unless the client asked for it or for DNSSEC. */
   const forClient = (answer: DnsAnswer, request: DnsRequest, dnssecOk: boolean): DnsAnswer =>
     answer.ad && !dnssecOk && !(request.flags & FLAG.ad) ? { ...answer, ad: false } : answer;
 
@@ -159,7 +170,10 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       if (isExpired && answer.rcode !== RCODE.NOERROR && answer.rcode !== RCODE.NXDOMAIN) return;
       cacheResponse(key, request, answer, dnssecOk, true);
       const renewed = negative.get(key) ?? positive.get(key);
-      if (renewed && renewed !== item) [renewed.hits, renewed.lastHitAt] = [item.hits, now()];
+      if (renewed && renewed !== item) {
+        renewed.hits = item.hits;
+        renewed.lastHitAt = now();
+      }
     };
     // Defer the refresh, so that the client gets its answer first.
     setImmediate(() => {
@@ -177,8 +191,10 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     name: "cache",
     serve(request, next) {
       const { name, flags, edns, question } = request;
+      // Only standard queries, which have opcode 0, are cached.
       if (flags & FLAG.opcode || !options.zones.some((zone) => isInZone(name, zone))) return next(request);
       const dnssecOk = wantsSignatures(edns);
+      // The key starts with the DO (DNSSEC OK) and CD (checking disabled) bits.
       const key = `${dnssecOk ? 1 : 0}${flags & FLAG.cd ? 1 : 0} ${question.type} ${question.class} ${name}`;
       const time = now();
       const item = recordLookup(key, lookup(key, time));

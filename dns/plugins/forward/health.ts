@@ -3,15 +3,16 @@ import { encode } from "../../wire/write.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream } from "./upstream.js";
 
-/** How often a server has failed since its last answer. */
+/** The health of an upstream server. */
 export interface UpstreamHealth {
+  /** The number of consecutive failed health checks. */
   readonly fails: number;
   /** Sends health checks until the server answers. Has no effect while such checks are running. */
   check(): void;
   stop(): void;
 }
 
-const NONE = 0;
+const CLASS_IN = 1;
 
 /**
  * Creates the health checker of an upstream server. Any response counts as healthy. Source: CoreDNS plugin/pkg/up and
@@ -23,18 +24,23 @@ export function createHealth(
   random: () => number,
   failed: () => void,
 ): UpstreamHealth {
-  let fails = NONE;
+  let fails = 0;
   let checking = false;
   let stopped = false;
   let timer: NodeJS.Timeout | undefined;
 
   const probe = async (): Promise<void> => {
     const labels = health.name === "" ? [] : health.name.split(".");
+    // A random 16-bit message ID.
     const id = Math.floor(random() * 0x10000);
-    const query = encode({ id, flags: health.recursion ? FLAG.rd : 0, question: { labels, type: TYPE.NS, class: 1 } });
+    const query = encode({
+      id,
+      flags: health.recursion ? FLAG.rd : 0,
+      question: { labels, type: TYPE.NS, class: CLASS_IN },
+    });
     try {
       await upstream.query(query, forceTcp ? "tcp" : "udp");
-      fails = NONE;
+      fails = 0;
       checking = false;
     } catch {
       fails++;

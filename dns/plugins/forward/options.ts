@@ -19,6 +19,7 @@ import { formatHostPort, type UpstreamAddress } from "./channel.js";
 
 /** The settings of one `forward`. Durations in milliseconds; zones in lower case, without the trailing dot. */
 export interface ForwardOptions {
+  /** The zone whose names are forwarded. */
   readonly from: string;
   readonly except: readonly string[];
   readonly to: readonly UpstreamAddress[];
@@ -30,6 +31,7 @@ export interface ForwardOptions {
   /** The maximum number of attempts for a query. 0 retries until the deadline. */
   readonly maxAttempts: number | undefined;
   readonly health: { readonly interval: number; readonly recursion: boolean; readonly name: string };
+  /** The time after which an idle connection is closed. */
   readonly expire: number;
   readonly maxAge: number;
   readonly maxIdle: number;
@@ -118,6 +120,7 @@ function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"]
   const { line } = property;
   const [every, ...options] = requiredArgs(property);
   const interval = parseDurationArg(every, line);
+  // The message shows the interval in nanoseconds.
   if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
   let health = { ...DEFAULTS.health, interval };
   for (let i = 0; i < options.length; i++) {
@@ -188,14 +191,17 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
   if (transport !== "dns")
     throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
   if (rest === "") throw new Error(`invalid address: ${JSON.stringify(text)}`);
+  // Matches `[ipv6]:port` and `host:port`.
   const [, bracketed, bareHost, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
   const host = bracketed ?? bareHost ?? rest.replace(/^\[|\]$/g, "");
+  // Ignore an IPv6 zone, such as `%eth0`.
   if (isIP(host.replace(/%.*/, "")) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
   const file = path.resolve(folder, rest);
   try {
     return readNameservers(file);
   } catch (error) {
-    if (!/[/\\]/.test(rest) && /^[\w.-]+$/.test(host))
+    const looksLikeHostName = !/[/\\]/.test(rest) && /^[\w.-]+$/.test(host);
+    if (looksLikeHostName)
       throw new Error(`names of servers are not supported: write the address of ${JSON.stringify(host)}`);
     throw new Error(`not an IP address or file ${JSON.stringify(rest)}: ${(error as Error).message}`);
   }

@@ -57,12 +57,13 @@ export function createServerOrder(
   };
 }
 
-/** Builds the upstream query by copying the client's query with a new ID. */
+/** Builds the upstream query by copying the client's query with a random 16-bit ID. */
 const encodeUpstreamQuery = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
   encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
 
 /** Whether a message is the answer to this question. Source: CoreDNS request.Match. */
 function matches({ header, question }: DnsReply, request: DnsRequest): boolean {
+  // The message must be a response with exactly one question.
   if (!(header.flags & FLAG.qr) || header.counts[0] !== 1 || !question) return false;
   const asked = request.question;
   return (
@@ -72,7 +73,9 @@ function matches({ header, question }: DnsReply, request: DnsRequest): boolean {
   );
 }
 
-/** The response code, whose upper bits are in EDNS. */
+/**
+ * The extended response code. Its low 4 bits are in the header, and its upper 8 bits in the top byte of the EDNS TTL.
+ */
 const rcodeOf = ({ header, edns }: Pick<DnsReply, "header" | "edns">): number =>
   (header.flags & 15) | (((edns?.ttl ?? 0) >>> 24) << 4);
 
@@ -120,7 +123,8 @@ function createForwarder(
   const exchange = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
     const clientProtocol: UpstreamProtocol =
       request.transport === "udp4" || request.transport === "udp6" ? "udp" : "tcp";
-    const protocol = options.forceTcp ? "tcp" : options.preferUdp ? "udp" : clientProtocol;
+    const preferredProtocol = options.preferUdp ? "udp" : clientProtocol;
+    const protocol = options.forceTcp ? "tcp" : preferredProtocol;
     const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
       const from = now();
       const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
@@ -132,6 +136,7 @@ function createForwarder(
     return isTruncated(reply) && options.preferUdp && protocol === "udp" ? queryOver("tcp") : reply;
   };
 
+  /** Cycles through the healthy servers until one answers, or the time or the attempts run out. */
   const forwardQuery = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
     const order = orderServers();
     const deadline = now() + DEADLINE_MS;
@@ -142,10 +147,14 @@ function createForwarder(
     let attempts = 0;
     let failovers = 0;
     while (now() < deadline && (maxAttempts === 0 || attempts < maxAttempts)) {
-      if (index >= order.length) [index, down] = [0, 0];
+      if (index >= order.length) {
+        index = 0;
+        down = 0;
+      }
       let server = order[index++];
       if (isDown(server)) {
-        if (++down < upstreams.length) continue;
+        down++;
+        if (down < upstreams.length) continue;
         servers.countAllDown();
         if (options.failfast) break;
         // If all servers seem down, the health checks are probably wrong, so try a random server.
@@ -162,7 +171,10 @@ function createForwarder(
       }
       if (!matches(reply, request)) return failure(RCODE.FORMERR);
       const answer = toAnswer(reply);
-      if (options.failover.includes(answer.rcode) && ++failovers < upstreams.length) continue;
+      if (options.failover.includes(answer.rcode)) {
+        failovers++;
+        if (failovers < upstreams.length) continue;
+      }
       const tryNext =
         options.next.includes(answer.rcode) ||
         (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);

@@ -34,8 +34,8 @@ interface IdleConnection {
 }
 
 /**
- * The time limit for opening a connection. Source: CoreDNS plugin/pkg/proxy maxDialTimeout, and the 5 s limit of a
- * question.
+ * The time limit for opening a connection, which equals that of a whole query. Source: CoreDNS plugin/pkg/proxy
+ * maxDialTimeout.
  */
 const DIAL_MS = 5000;
 

@@ -23,7 +23,7 @@ export interface HostsOptions {
   readonly fallthroughUnsupported: boolean;
 }
 
-/** How the plugin reads its file. */
+/** The plugin's access to its hosts file. */
 export interface HostsFile {
   /** The text of the file; undefined if it has not changed or cannot be read. */
   read(): Promise<string | undefined>;
@@ -82,8 +82,9 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
       const ipv6 = addressRecords(name, 6);
       const isAddress = type === TYPE.A || type === TYPE.AAAA;
       if (!isAddress && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
+      const requestedAddresses = type === TYPE.A ? ipv4 : ipv6;
       if (ipv4.length + ipv6.length > 0)
-        return buildAnswer(request, RCODE.NOERROR, type === TYPE.A ? ipv4 : type === TYPE.AAAA ? ipv6 : []);
+        return buildAnswer(request, RCODE.NOERROR, isAddress ? requestedAddresses : []);
       // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
       return fallsThrough(name) ? next(request) : buildAnswer(request, RCODE.SERVFAIL);
     },

@@ -1,7 +1,7 @@
 import { isInZone, normalizeZone } from "../../corefile/zones.js";
 import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address.js";
 
-/** Longer words cannot be names. */
+/** The maximum length of a name in the file, in bytes. */
 const MAX_WORD = 1024;
 
 /**
@@ -46,7 +46,9 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
   return { addresses, names };
 }
 
-/** The wildcard that matches a name: `*` in place of its first label. */
+/**
+ * Replaces a name's first label, which ends at the first unescaped dot, with `*`. Undefined for a name with one label.
+ */
 const wildcardOf = (name: string): string | undefined =>
   /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;
 

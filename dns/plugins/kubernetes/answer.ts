@@ -1,3 +1,8 @@
+/**
+ * Answers DNS questions about Services and pods. `matchZone` splits the name at its zone, `lookup` finds the addresses
+ * or aliases behind it, and one function per record type builds the records. Throughout, undefined means that the name
+ * does not exist (NXDOMAIN), and an empty list that it has no such records (NODATA).
+ */
 import { type DnsAddress, parseAddress, reverseAddress } from "../../wire/address.js";
 import {
   type DnsAnswer,
@@ -41,7 +46,7 @@ const DNS_VERSION_TTL = 28800;
 /** How many CNAME records are followed. */
 const MAX_CHAIN = 10;
 
-/** What a name resolves to: either an IP address, with a host and port for SRV records, or a CNAME target. */
+/** The target of a name: either an IP address, with a host and port for SRV records, or a CNAME target. */
 type NameTarget =
   | { readonly address: DnsAddress; readonly host: string; readonly port: number; readonly alias?: undefined }
   | { readonly alias: string; readonly address?: undefined };
@@ -106,6 +111,7 @@ const unprefixed = (label: string): string => (label.startsWith("_") ? label.sli
 
 function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
   const { base } = query;
+  // The labels end with `<service>.<namespace>.svc`.
   const [service, namespace] = base.slice(-3, -1);
   const leadingLabels = base.slice(0, -3);
   // One label before the Service names an endpoint. Two labels name a port and a protocol, with optional underscores.
@@ -142,6 +148,7 @@ function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions
   // further labels before the pod are ignored
   const [pod, namespace] = query.base.length === 2 ? ["", query.base[0]] : query.base.slice(-3, -1);
   if (pod === "") return [];
+  // Dashes stand for the dots of an IPv4 address, or the colons of an IPv6 address.
   const dotted = pod.split("-").length === 4 && !pod.includes("--");
   const address = parseAddress(pod.replaceAll("-", dotted ? "." : ":"));
   if (!address) return undefined;
@@ -160,6 +167,7 @@ function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
   if (kind === undefined) return [];
   if (kind !== "svc" && kind !== "pod") return undefined;
   if (base.length === 1) return [];
+  // The longest form has five labels. The namespace is always second to last.
   if (base.length > 5 || query.reverse || !zone.hasNamespace(base[base.length - 2])) return undefined;
   if (kind === "pod") return findPodTargets(query, zone, options);
   return base.length === 2 ? [] : findServiceTargets(query, zone);
@@ -229,20 +237,27 @@ function addressRecords(
 function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
   const targets = resolve(query, zone, options)?.filter((target) => target.address !== undefined);
   if (!targets) return undefined;
+  // Each target gets an equal share of 100, but at least 1.
   const weight = Math.floor((100 / (100 * targets.length)) * 100) || 1;
   const answers: ResourceRecord[] = [];
   const additionals: ResourceRecord[] = [];
   const seen = new Set<string>();
-  const isFirst = (key: string): boolean => !seen.has(key) && seen.add(key) !== undefined;
+  /** Remembers a key, and returns whether it was new. */
+  const addIfNew = (key: string): boolean => {
+    if (seen.has(key)) return false;
+    seen.add(key);
+    return true;
+  };
   for (const { address, host, port } of targets) {
+    // Port -1 stands for a target without ports.
     if (port === -1) continue;
-    if (isFirst(`${host} ${port}`))
+    if (addIfNew(`${host} ${port}`))
       answers.push({
         name: query.name,
         ttl: options.ttl,
         data: { type: TYPE.SRV, priority: 0, weight, port, target: host },
       });
-    if (isFirst(`${host} @${address.text}`))
+    if (addIfNew(`${host} @${address.text}`))
       additionals.push({
         name: host,
         ttl: options.ttl,
@@ -342,6 +357,7 @@ export function answerFromZone(question: DnsQuestion, zone: ZoneView, options: A
   const query = matchZone(question.labels, options);
   if (!query) return undefined;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return REFUSED;
+  // Below, REFUSED only supplies the defaults of an empty answer; its response code is replaced.
   const found = findRecords(question.type, query, zone, options);
   if (found?.answers.length)
     return { ...REFUSED, rcode: RCODE.NOERROR, aa: true, answers: found.answers, additionals: found.additionals ?? [] };

@@ -20,7 +20,10 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 /** Answers the names of the cluster. Source: CoreDNS plugin/kubernetes handler.go. */
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
   const view = createZoneView(context.cluster, options);
-  /** Resolves CNAME targets through the whole server. The client can look up unresolved ones elsewhere. */
+  /**
+   * Looks up each CNAME target through the server's whole plugin chain, and inserts its records after the CNAME. The
+   * client can look up unresolved targets elsewhere.
+   */
   const resolveCnameTargets = (
     request: DnsRequest,
     found: DnsAnswer,
