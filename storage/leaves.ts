@@ -79,9 +79,9 @@ export class SortedLeaves {
     const leaf = hasSlots(found) ? found : found.slice().map((neighbour) => this.#slotFor(neighbour));
     const offset = lowerBound(leaf, entry.key);
     const isNew = leaf[offset]?.key !== entry.key;
-    const changed = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
-    if (changed.length <= LEAF_LIMIT) this.#leaves[index] = changed;
-    else this.#leaves.splice(index, 1, changed.slice(0, LEAF_LIMIT / 2), changed.slice(LEAF_LIMIT / 2));
+    const newLeaf = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
+    if (newLeaf.length <= LEAF_LIMIT) this.#leaves[index] = newLeaf;
+    else this.#leaves.splice(index, 1, newLeaf.slice(0, LEAF_LIMIT / 2), newLeaf.slice(LEAF_LIMIT / 2));
     return { isNew, unpacked: leaf === found ? 0 : found.length };
   }
 
@@ -139,10 +139,10 @@ export class SortedLeaves {
         }
         continue;
       }
-      let unpackedEntries: KeySlot[] = [];
+      let unpackedSlots: KeySlot[] = [];
       const flushUnpacked = (): void => {
-        if (unpackedEntries.length > 0) leaves.push(unpackedEntries.length === leaf.length ? leaf : unpackedEntries);
-        unpackedEntries = [];
+        if (unpackedSlots.length > 0) leaves.push(unpackedSlots.length === leaf.length ? leaf : unpackedSlots);
+        unpackedSlots = [];
       };
       for (const slot of leaf) {
         const packedEntry = asPackedEntry(slot.entry);
@@ -151,7 +151,7 @@ export class SortedLeaves {
           packed.push(packedEntry);
         } else {
           flushPacked();
-          unpackedEntries.push(slot);
+          unpackedSlots.push(slot);
         }
       }
       flushUnpacked();

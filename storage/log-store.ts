@@ -56,7 +56,7 @@ export class LogStore implements OpenedStore {
   #parsedToDrop: KeyValue[] = [];
   /** Entries up to this revision may be shared with a fork, so their parsed objects are kept. */
   #forkRevision = 0;
-  #scheduled = false;
+  #isCommitScheduled = false;
   /** The disk is full, so no new objects are stored until there is room. */
   #isDiskFull = false;
   /** The next commit repeats writes that have failed once. */
@@ -111,7 +111,7 @@ export class LogStore implements OpenedStore {
     if (this.#closing !== undefined) return Promise.reject(this.#closedError());
     return new Promise((resolve, reject) => {
       this.#queue.add({ key, decide, resolve, reject }, canWait);
-      this.#schedule();
+      this.#scheduleCommit();
     });
   }
 
@@ -119,15 +119,15 @@ export class LogStore implements OpenedStore {
     this.#checkOpen();
     if (after < this.compacted) throw new CompactedError(after, this.compacted);
     // Replaying past events and subscribing happen synchronously, so no commit can come between them.
-    let seen = after;
+    let deliveredRevision = after;
     // Events up to the ring buffer's floor come from the log, in batches.
-    while (seen < this.#ring.floor) {
-      const run = this.#log.events(prefix, seen, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
-      if (run.length > 0) onEvents(run);
-      seen = run.length < CATCH_UP_LIMIT ? this.#ring.floor : run[run.length - 1].revision;
+    while (deliveredRevision < this.#ring.floor) {
+      const batch = this.#log.events(prefix, deliveredRevision, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
+      if (batch.length > 0) onEvents(batch);
+      deliveredRevision = batch.length < CATCH_UP_LIMIT ? this.#ring.floor : batch[batch.length - 1].revision;
     }
-    const run = this.#ring.since(seen, prefix);
-    if (run.length > 0) onEvents(run);
+    const recentEvents = this.#ring.since(deliveredRevision, prefix);
+    if (recentEvents.length > 0) onEvents(recentEvents);
     return this.#watchers.add(prefix, Math.max(after, this.#revision), onEvents);
   }
 
@@ -181,13 +181,13 @@ export class LogStore implements OpenedStore {
    * Commits at the end of this turn of the event loop, after the input of all sockets. So writes that arrive together
    * share a commit, and a single write hardly waits.
    */
-  #schedule(): void {
-    if (this.#scheduled) return;
-    this.#scheduled = true;
+  #scheduleCommit(): void {
+    if (this.#isCommitScheduled) return;
+    this.#isCommitScheduled = true;
     setImmediate(() => {
-      this.#scheduled = false;
+      this.#isCommitScheduled = false;
       if (this.#queue.length > 0) this.#commit();
-      if (this.#queue.length > 0) this.#schedule();
+      if (this.#queue.length > 0) this.#scheduleCommit();
     });
   }
 

@@ -8,7 +8,7 @@ import { exponentialBackoff } from "../../client/workqueue/backoff.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { type APIServiceBackend, findBackendProblem, planAvailability } from "./plan.js";
 
-const SERVICE_NAME = "kubernetes.io/service-name";
+const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
 /** The backend of a local APIService, which has no Service. */
 const NO_BACKEND: APIServiceBackend = { service: undefined, slices: [] };
@@ -46,15 +46,16 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       reconcile: async (name) => {
         const apiService = apiServices.get("", name);
         if (!apiService) return;
-        const ref = apiService.spec?.service as { namespace: string; name: string } | undefined;
-        if (ref) backends ??= watchBackends();
-        const isOutside = ref !== undefined && servers.isOutside(apiService.spec);
-        const backend = ref && backends ? { ...backends.find(ref.namespace, ref.name), isOutside } : NO_BACKEND;
-        const shouldCheck = ref !== undefined && !findBackendProblem(apiService, backend);
+        const serviceRef = apiService.spec?.service as { namespace: string; name: string } | undefined;
+        if (serviceRef) backends ??= watchBackends();
+        const isOutside = serviceRef !== undefined && servers.isOutside(apiService.spec);
+        const backend =
+          serviceRef && backends ? { ...backends.find(serviceRef.namespace, serviceRef.name), isOutside } : NO_BACKEND;
+        const shouldCheck = serviceRef !== undefined && !findBackendProblem(apiService, backend);
         const discoveryError = shouldCheck ? await servers.check(apiService.spec) : undefined;
         if (discoveryError === undefined) backoff.forget(name);
         // Poll, because a change in an external server causes no informer event.
-        const next = shouldCheck
+        const requeueResult = shouldCheck
           ? ({
               requeueAfterMs: discoveryError === undefined ? RESYNC_MS : backoff.next(name),
               periodic: "periodic",
@@ -65,9 +66,9 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
           const status = planAvailability(current, backend, ctx.clock.now(), discoveryError);
           return status && { ...current, status: { ...current.status, ...status } };
         };
-        if (!withAvailability(apiService)) return next;
+        if (!withAvailability(apiService)) return requeueResult;
         await client.modify("", name, withAvailability, { subresource: "status" }).catch(ignoreErrors(isNotFound));
-        return next;
+        return requeueResult;
       },
     });
     /** The names of the APIServices that refer to a Service. Most clusters have none. */
@@ -85,19 +86,20 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     function watchBackends(): BackendLookup {
       const services = ctx.informers.informer(SERVICES);
       const slices = ctx.informers.informer(ENDPOINT_SLICES);
-      const enqueueUsersOf = (namespace: string | undefined, service: string | undefined): void => {
+      const enqueueApiServicesOf = (namespace: string | undefined, service: string | undefined): void => {
         for (const name of aggregatedNames) {
-          const ref = apiServices.get("", name)?.spec?.service;
-          if (ref?.namespace === namespace && ref?.name === service) queue.add(name);
+          const serviceRef = apiServices.get("", name)?.spec?.service;
+          if (serviceRef?.namespace === namespace && serviceRef?.name === service) queue.add(name);
         }
       };
-      const onServiceChange = ({ metadata }: ApiObject): void => enqueueUsersOf(metadata.namespace, metadata.name);
+      const onServiceChange = ({ metadata }: ApiObject): void =>
+        enqueueApiServicesOf(metadata.namespace, metadata.name);
       const onSliceChange = ({ metadata }: ApiObject): void =>
-        enqueueUsersOf(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
+        enqueueApiServicesOf(metadata.namespace, metadata.labels?.[SERVICE_NAME_LABEL]);
       cleanups.push(services.handle({ add: onServiceChange, update: onServiceChange, delete: onServiceChange }));
       cleanups.push(slices.handle({ add: onSliceChange, update: onSliceChange, delete: onSliceChange }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
-        slices.list(namespace).filter((slice) => slice.metadata.labels?.[SERVICE_NAME] === name);
+        slices.list(namespace).filter((slice) => slice.metadata.labels?.[SERVICE_NAME_LABEL] === name);
       return {
         find: (namespace, name) => ({ service: services.get(namespace, name), slices: slicesOf(namespace, name) }),
       };

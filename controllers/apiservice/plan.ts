@@ -12,7 +12,7 @@ export interface APIServiceBackend {
   readonly isOutside?: boolean;
 }
 
-const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolean =>
+const hasReadyEndpoint = (slices: readonly EndpointSlice[], portName: string): boolean =>
   slices.some(
     (slice) =>
       (slice.endpoints ?? []).some((endpoint) => endpoint.conditions?.ready !== false) &&
@@ -24,21 +24,21 @@ const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolea
  * kube-aggregator pkg/controllers/status/remote sync.
  */
 export function findBackendProblem(
-  object: APIService,
+  apiService: APIService,
   { service, slices, isOutside }: APIServiceBackend,
 ): readonly [reason: string, message: string] | undefined {
-  const ref = object.spec.service ?? {};
+  const ref = apiService.spec.service ?? {};
   const port: number = ref.port ?? 443;
   const serviceLabel = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
   if (!service) return ["ServiceNotFound", `${serviceLabel} is not present`];
   const { type, ports = [] } = service.spec ?? {};
   if (type === "ClusterIP") {
-    const found = ports.find((p) => p.port === port);
-    if (!found) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
+    const servicePort = ports.find((p) => p.port === port);
+    if (!servicePort) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
     if (isOutside) return undefined;
     if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${serviceLabel}`];
-    const name = found.name ?? "";
-    if (!hasEndpoint(slices, name))
+    const name = servicePort.name ?? "";
+    if (!hasReadyEndpoint(slices, name))
       return [
         "MissingEndpoints",
         `endpointslices for ${serviceLabel} have no addresses with port name ${JSON.stringify(name)}`,
@@ -52,17 +52,17 @@ export function findBackendProblem(
  * failed.
  */
 export function planAvailability(
-  object: APIService,
+  apiService: APIService,
   backend: APIServiceBackend,
   now: number,
   discoveryError?: string,
 ): { readonly conditions: APIServiceCondition[] } | undefined {
-  const conditions = object.status?.conditions ?? [];
+  const conditions = apiService.status?.conditions ?? [];
   const current = conditions.find((condition) => condition.type === "Available");
   let wanted = localCondition(now);
-  if (object.spec?.service) {
+  if (apiService.spec?.service) {
     const [reason, message] =
-      findBackendProblem(object, backend) ??
+      findBackendProblem(apiService, backend) ??
       (discoveryError === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", discoveryError]);
     wanted = {
       type: "Available",

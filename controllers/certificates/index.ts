@@ -13,7 +13,7 @@ import { explainRequest } from "./explanations.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 
 const REVIEWS = typedResource<SubjectAccessReview>("authorization.k8s.io", "subjectaccessreviews");
-const CLEAN_MS = 3600_000;
+const CLEANUP_INTERVAL_MS = 3600_000;
 /** The queue key for the cleanup pass. Other keys are CSR names, which are never empty. */
 const CLEANUP_KEY = "";
 
@@ -26,7 +26,7 @@ interface CertificateRequirements {
 }
 
 /** Signs a request with the cluster's CA. The request and the returned certificate are base64-encoded PEM. */
-export type Sign = (request: string, terms: CertificateRequirements) => Promise<string>;
+export type Sign = (request: string, requirements: CertificateRequirements) => Promise<string>;
 
 /**
  * Auto-approves the CSRs of nodes, signs approved CSRs for the built-in signers, and deletes old CSRs. Sources:
@@ -57,17 +57,17 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       return review.status?.allowed === true;
     }
 
-    async function approve(request: CertificateSigningRequest): Promise<void> {
+    async function autoApprove(request: CertificateSigningRequest): Promise<void> {
       for (const { subresource, message } of planApproval(request)) {
         if (!(await canCreate(request, subresource))) continue;
         const condition = { type: "Approved", status: "True", reason: "AutoApproved", message };
         const conditions = [...(request.status?.conditions ?? []), condition];
-        await write(request, "approval", { ...request.status, conditions });
+        await writeStatus(request, "approval", { ...request.status, conditions });
         return;
       }
     }
 
-    async function issue(request: CertificateSigningRequest): Promise<void> {
+    async function issueCertificate(request: CertificateSigningRequest): Promise<void> {
       const plan = planSigning(request);
       if (!plan) return;
       if ("fault" in plan) {
@@ -78,7 +78,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
           message: plan.fault,
           lastUpdateTime: formatTime(ctx.clock.now()),
         };
-        await write(request, "status", {
+        await writeStatus(request, "status", {
           ...request.status,
           conditions: [...(request.status?.conditions ?? []), failed],
         });
@@ -89,11 +89,11 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
         seconds: plan.seconds,
         now: ctx.clock.now(),
       });
-      await write(request, "status", { ...request.status, certificate });
+      await writeStatus(request, "status", { ...request.status, certificate });
     }
 
     /** Writes the status through a subresource. Skips a CSR that has changed since it was read, because the change requeues it. */
-    async function write(
+    async function writeStatus(
       request: CertificateSigningRequest,
       subresource: string,
       status: CertificateSigningRequestStatus,
@@ -111,12 +111,12 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
           for (const request of requests.list())
             if (isOverdue(request, ctx.clock.now()))
               await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
-          return { requeueAfterMs: CLEAN_MS, periodic: "periodic" };
+          return { requeueAfterMs: CLEANUP_INTERVAL_MS, periodic: "periodic" };
         }
         const request = requests.get("", name);
         if (!request) return;
-        await approve(request);
-        await issue(request);
+        await autoApprove(request);
+        await issueCertificate(request);
       },
     });
     const enqueue = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");

@@ -7,13 +7,13 @@ import type {
   CertificateSigningRequestCondition,
 } from "../../api/kinds/schema/api/certificates.v1.js";
 
-const KUBELET_CLIENT = "kubernetes.io/kube-apiserver-client-kubelet";
-const KUBELET_SERVING = "kubernetes.io/kubelet-serving";
-const CLIENT = "kubernetes.io/kube-apiserver-client";
+const KUBELET_CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
+const KUBELET_SERVING_SIGNER = "kubernetes.io/kubelet-serving";
+const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 
 const HOUR_MS = 3600_000;
 const YEAR_SECONDS = 365 * 24 * 3600;
-const MIN_SECONDS = 600;
+const MIN_LIFETIME_SECONDS = 600;
 
 const conditionsOf = (request: CertificateSigningRequest): readonly CertificateSigningRequestCondition[] =>
   request.status?.conditions ?? [];
@@ -22,28 +22,28 @@ const hasCondition = (request: CertificateSigningRequest, type: string): boolean
 const usagesOf = (request: CertificateSigningRequest): readonly string[] => request.spec?.usages ?? [];
 
 /** A permission that auto-approves a CSR, and the message of that approval. */
-interface SelfApproval {
+interface AutoApproval {
   readonly subresource: "selfnodeclient" | "nodeclient";
   readonly message: string;
 }
 
 /** The permissions that would auto-approve a pending CSR. Source: approver/sarapprove.go. */
-export function planApproval(request: CertificateSigningRequest): readonly SelfApproval[] {
+export function planApproval(request: CertificateSigningRequest): readonly AutoApproval[] {
   const { status, spec } = request;
   if (
     status?.certificate ||
     hasCondition(request, "Approved") ||
     hasCondition(request, "Denied") ||
-    spec?.signerName !== KUBELET_CLIENT
+    spec?.signerName !== KUBELET_CLIENT_SIGNER
   )
     return [];
   const parsed = parseCertificateRequest(spec.request);
   if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
-  const node: SelfApproval = {
+  const node: AutoApproval = {
     subresource: "nodeclient",
     message: "Auto approving kubelet client certificate after SubjectAccessReview.",
   };
-  const self: SelfApproval = {
+  const self: AutoApproval = {
     subresource: "selfnodeclient",
     message: "Auto approving self kubelet client certificate after SubjectAccessReview.",
   };
@@ -59,28 +59,34 @@ export function planSigning(request: CertificateSigningRequest): Signing | undef
     return undefined;
   if (conditionsOf(request).some((condition) => condition.type === "Failed" && (condition.status ?? "True") === "True"))
     return undefined;
-  const rule = RULES[request.spec?.signerName ?? ""];
-  if (!rule) return undefined;
-  const fault = rule(request);
+  const validate = VALIDATORS_BY_SIGNER[request.spec?.signerName ?? ""];
+  if (!validate) return undefined;
+  const fault = validate(request);
   if (fault !== undefined) return { fault };
-  return { seconds: Math.min(Math.max(request.spec?.expirationSeconds ?? YEAR_SECONDS, MIN_SECONDS), YEAR_SECONDS) };
+  return {
+    seconds: Math.min(Math.max(request.spec?.expirationSeconds ?? YEAR_SECONDS, MIN_LIFETIME_SECONDS), YEAR_SECONDS),
+  };
 }
 
 /** Each validator returns an error message, or undefined if the signer accepts the CSR. */
-const RULES: Readonly<Record<string, (request: CertificateSigningRequest) => string | undefined>> = {
-  [KUBELET_SERVING]: (request) =>
+const VALIDATORS_BY_SIGNER: Readonly<Record<string, (request: CertificateSigningRequest) => string | undefined>> = {
+  [KUBELET_SERVING_SIGNER]: (request) =>
     validateKubeletServingCSR(parseCertificateRequest(request.spec?.request), usagesOf(request)),
-  [KUBELET_CLIENT]: (request) =>
+  [KUBELET_CLIENT_SIGNER]: (request) =>
     validateKubeletClientCSR(parseCertificateRequest(request.spec?.request), usagesOf(request)),
-  [CLIENT]: (request) => validateClientUsages(usagesOf(request)),
+  [CLIENT_SIGNER]: (request) => validateClientUsages(usagesOf(request)),
 };
 
-const PURPOSE = "client auth";
+const CLIENT_AUTH_USAGE = "client auth";
 
 function validateClientUsages(usages: readonly string[]): string | undefined {
-  const other = usages.find((usage) => ![PURPOSE, "digital signature", "key encipherment"].includes(usage));
-  if (other !== undefined) return `invalid usage for client certificate: ${other}`;
-  return usages.includes(PURPOSE) ? undefined : `missing required usage for client certificate: ${PURPOSE}`;
+  const invalidUsage = usages.find(
+    (usage) => ![CLIENT_AUTH_USAGE, "digital signature", "key encipherment"].includes(usage),
+  );
+  if (invalidUsage !== undefined) return `invalid usage for client certificate: ${invalidUsage}`;
+  return usages.includes(CLIENT_AUTH_USAGE)
+    ? undefined
+    : `missing required usage for client certificate: ${CLIENT_AUTH_USAGE}`;
 }
 
 /** Whether a request is old enough to be deleted. Source: cleaner/cleaner.go. */

@@ -13,13 +13,14 @@ interface Correction {
  * role objects, so this cache lets it skip the check at startup.
  */
 const upToDate = new WeakMap<ClusterRole, readonly ClusterRole[]>();
-const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
+const haveIdenticalItems = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
   a?.length === b.length && b.every((role, i) => role === a[i]);
 
 /** The updates that aggregated ClusterRoles need, sorted by name. Nested aggregation takes one more sync. */
 export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
   return roles.flatMap((role) => {
-    if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(upToDate.get(role), roles)) return [];
+    if (!role.aggregationRule || role.metadata.deletionTimestamp || haveIdenticalItems(upToDate.get(role), roles))
+      return [];
     const rules = aggregatedRules(role, roles);
     if (!semanticEqual(rules, role.rules)) return [{ name: role.metadata.name ?? "", rules }];
     upToDate.set(role, roles);

@@ -14,7 +14,11 @@ export type RecordCronJobEvent = (type: "Normal" | "Warning", reason: string, me
 
 interface JobControl {
   remove(job: Job, status: CronJobStatus, recordEvent: RecordCronJobEvent): Promise<[CronJobStatus, boolean]>;
-  syncActiveJobs(children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus;
+  syncActiveJobs(
+    children: readonly Job[],
+    initialStatus: CronJobStatus,
+    recordEvent: RecordCronJobEvent,
+  ): CronJobStatus;
   create(
     cronJob: CronJob,
     scheduledAt: number,
@@ -45,10 +49,10 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   /** Updates `status.active` and `lastSuccessfulTime` from the CronJob's existing Jobs. */
   const syncActiveJobs = (
     children: readonly Job[],
-    before: CronJobStatus,
+    initialStatus: CronJobStatus,
     recordEvent: RecordCronJobEvent,
   ): CronJobStatus => {
-    let status = before;
+    let status = initialStatus;
     for (const job of children) {
       const { name, uid } = job.metadata;
       const listed = status.active?.some((ref) => ref.uid === uid) ?? false;
@@ -62,9 +66,12 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
         status = withoutActive(status, uid);
         recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${finishedType}`);
       }
-      const ended = finishedType === "Complete" ? job.status?.completionTime : undefined;
-      if (ended && (parseTime(ended) ?? 0) > (parseTime(status.lastSuccessfulTime) ?? Number.NEGATIVE_INFINITY))
-        status = { ...status, lastSuccessfulTime: ended };
+      const successTime = finishedType === "Complete" ? job.status?.completionTime : undefined;
+      if (
+        successTime &&
+        (parseTime(successTime) ?? 0) > (parseTime(status.lastSuccessfulTime) ?? Number.NEGATIVE_INFINITY)
+      )
+        status = { ...status, lastSuccessfulTime: successTime };
     }
     for (const ref of status.active ?? []) {
       if (children.some((job) => job.metadata.uid === ref.uid) || jobs.get(ref.namespace ?? "", ref.name ?? ""))
@@ -108,6 +115,6 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
 /** Removes a Job from `status.active`. An empty list is omitted. */
 function withoutActive(status: CronJobStatus, uid: string | undefined): CronJobStatus {
   const { active = [], ...rest } = status;
-  const left = active.filter((ref) => ref.uid !== uid);
-  return left.length > 0 ? { ...rest, active: left } : rest;
+  const remaining = active.filter((ref) => ref.uid !== uid);
+  return remaining.length > 0 ? { ...rest, active: remaining } : rest;
 }

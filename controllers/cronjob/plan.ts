@@ -22,7 +22,7 @@ const MAX_MISSED_SCHEDULES = 100;
 /** A schedule that is valid but has no date, such as the 31st of February. */
 export class UnschedulableError extends Error {}
 
-interface Missed {
+interface MissedSchedules {
   /** Scheduled times before this are ignored. */
   readonly since: number;
   /** The most recent scheduled time that is due, if any. */
@@ -38,10 +38,11 @@ function missedSchedules(
   schedule: Schedule,
   now: number,
   withDeadline: boolean,
-): Missed {
+): MissedSchedules {
   const { startingDeadlineSeconds: deadline } = cronJob.spec;
-  const last = parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
-  const since = withDeadline && deadline !== undefined ? Math.max(last, now - milliseconds(deadline)) : last;
+  const lastScheduledAt = parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
+  const since =
+    withDeadline && deadline !== undefined ? Math.max(lastScheduledAt, now - milliseconds(deadline)) : lastScheduledAt;
   const firstRun = schedule.next(since);
   const secondRun = firstRun === undefined ? undefined : schedule.next(firstRun);
   if (firstRun !== undefined && now < firstRun) return { since, count: 0 };
@@ -100,10 +101,10 @@ export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: S
   if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
     return { at: scheduledAt, action: "late", tooMany };
   const active = status.active ?? [];
-  const done =
+  const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
     parseTime(status.lastScheduleTime) === scheduledAt;
-  if (done) return { at: scheduledAt, action: "none", tooMany };
+  if (isAlreadyStarted) return { at: scheduledAt, action: "none", tooMany };
   return {
     at: scheduledAt,
     action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
@@ -116,14 +117,14 @@ export const jobName = (cronJob: CronJob, scheduledAt: number): string =>
   `${cronJob.metadata.name}-${Math.floor(scheduledAt / 60_000)}`;
 
 /** Formats a time as RFC 3339 in the given time zone. */
-function localTime(scheduledAt: number, zone: TimeZone): string {
-  const offset = Math.round(zone.offset(scheduledAt) / 60_000);
-  const local = new Date(scheduledAt + offset * 60_000).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
-  if (offset === 0) return `${local}Z`;
+function formatLocalTime(scheduledAt: number, zone: TimeZone): string {
+  const offsetMinutes = Math.round(zone.offset(scheduledAt) / 60_000);
+  const local = new Date(scheduledAt + offsetMinutes * 60_000).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length);
+  if (offsetMinutes === 0) return `${local}Z`;
   const twoDigits = (n: number): string => String(n).padStart(2, "0");
-  const sign = offset < 0 ? "-" : "+";
-  const hours = twoDigits(Math.trunc(Math.abs(offset) / 60));
-  const minutes = twoDigits(Math.abs(offset) % 60);
+  const sign = offsetMinutes < 0 ? "-" : "+";
+  const hours = twoDigits(Math.trunc(Math.abs(offsetMinutes) / 60));
+  const minutes = twoDigits(Math.abs(offsetMinutes) % 60);
   return `${local}${sign}${hours}:${minutes}`;
 }
 
@@ -136,7 +137,7 @@ export function buildJob(cronJob: CronJob, scheduledAt: number, zone: TimeZone):
     metadata: {
       name: jobName(cronJob, scheduledAt),
       ...(metadata.labels ? { labels: { ...metadata.labels } } : {}),
-      annotations: { ...metadata.annotations, [SCHEDULED_AT]: localTime(scheduledAt, zone) },
+      annotations: { ...metadata.annotations, [SCHEDULED_AT]: formatLocalTime(scheduledAt, zone) },
       ownerReferences: [controllerRef(cronJob, CRON_JOB)],
     },
     spec: structuredClone(spec) as Job["spec"],
@@ -161,12 +162,12 @@ export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefin
 /** The oldest finished Jobs beyond the history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
   const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
-  const jobsOverLimit = (end: "Complete" | "Failed", limit: number | undefined): Job[] => {
+  const jobsOverLimit = (conditionType: "Complete" | "Failed", limit: number | undefined): Job[] => {
     if (limit === undefined) return [];
-    const ended = jobs.filter((job) => finishedConditionType(job) === end);
-    const started = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
+    const ended = jobs.filter((job) => finishedConditionType(job) === conditionType);
+    const startTimeOf = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
     const byStart = (a: Job, b: Job): number =>
-      started(a) - started(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+      startTimeOf(a) - startTimeOf(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
     return ended.sort(byStart).slice(0, Math.max(0, ended.length - limit));
   };
   return [...jobsOverLimit("Complete", successLimit), ...jobsOverLimit("Failed", failureLimit)];

@@ -36,7 +36,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const control = createJobControl(jobClient, jobs);
 
   /** Starts the Job that is due. `update` receives each intermediate status, so none is lost if a later step fails. */
-  const run = async (
+  const startDueJob = async (
     cronJob: CronJob,
     initialStatus: CronJobStatus,
     recordEvent: RecordCronJobEvent,
@@ -71,19 +71,19 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       return undefined;
     }
     const now = clock.now();
-    let due: ReturnType<typeof planCronJob>;
+    let decision: ReturnType<typeof planCronJob>;
     try {
-      due = planCronJob(cronJob, status, schedule, now);
+      decision = planCronJob(cronJob, status, schedule, now);
     } catch (error) {
       if (!(error instanceof UnschedulableError)) throw error;
       recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
       return undefined;
     }
-    const next = (): ReconcileResult => {
-      const wait = untilNext(cronJob, status, schedule, now);
-      return Number.isFinite(wait) ? { requeueAfterMs: wait, periodic: "scheduled" } : undefined;
+    const requeueForNextStart = (): ReconcileResult => {
+      const delayMs = untilNext(cronJob, status, schedule, now);
+      return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
     };
-    const { at, action, tooMany } = due;
+    const { at, action, tooMany } = decision;
     if (tooMany)
       recordEvent(
         "Warning",
@@ -98,7 +98,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
         "JobAlreadyActive",
         "Not starting job because prior execution is running and concurrency policy is Forbid",
       );
-    if (at === undefined || action !== "start") return next();
+    if (at === undefined || action !== "start") return requeueForNextStart();
     if (spec.concurrencyPolicy === "Replace") {
       for (const ref of status.active ?? []) {
         let running: Job;
@@ -118,7 +118,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     if (!job) return undefined;
     status = { ...status, active: [...(status.active ?? []), referenceTo(job)], lastScheduleTime: timestamp(at) };
     update(status);
-    return next();
+    return requeueForNextStart();
   };
 
   return async (key): Promise<ReconcileResult> => {
@@ -127,8 +127,10 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     if (!cronJob) return undefined;
     const recordEvent: RecordCronJobEvent = (type, reason, message) =>
       deps.recorder.event(withGvk(cronJob, CRON_JOB), type, reason, message);
-    const identity = deps.features.CronJobMatchesJobsByUID ? "uid" : "name";
-    const children = jobs.list(namespace).filter((job) => controllerOf(job)?.[identity] === cronJob.metadata[identity]);
+    const ownerField = deps.features.CronJobMatchesJobsByUID ? "uid" : "name";
+    const children = jobs
+      .list(namespace)
+      .filter((job) => controllerOf(job)?.[ownerField] === cronJob.metadata[ownerField]);
     let status: CronJobStatus = cronJob.status ?? {};
     for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
     status = control.syncActiveJobs(children, status, recordEvent);
@@ -137,7 +139,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     let failure: unknown;
     if (!cronJob.metadata.deletionTimestamp) {
       try {
-        result = await run(cronJob, status, recordEvent, (next) => {
+        result = await startDueJob(cronJob, status, recordEvent, (next) => {
           status = next;
         });
       } catch (error) {

@@ -35,7 +35,7 @@ interface Cleanup {
 }
 
 /** The served versions of the resource, storage version first. */
-function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
+function servedVersionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
   const { group, names, versions } = spec;
   const served = (versions ?? []).filter((version) => version.served);
   return served
@@ -48,17 +48,17 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
    * Maps the name of each terminating CRD to a function that stops watching its objects. The watch requeues the CRD as
    * soon as an object is deleted.
    */
-  const watched = new Map<string, () => void>();
+  const stopWatchByName = new Map<string, () => void>();
   const forget = (name: string): void => {
-    watched.get(name)?.();
-    watched.delete(name);
+    stopWatchByName.get(name)?.();
+    stopWatchByName.delete(name);
   };
 
   /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
   const listObjects = async (
     definition: CustomResourceDefinition,
   ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {
-    for (const ref of versionsOf(definition)) {
+    for (const ref of servedVersionsOf(definition)) {
       try {
         return { ref, items: (await client.resource(ref).list("")).items };
       } catch (error) {
@@ -69,7 +69,8 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
   };
 
   const watchObjects = (name: string, ref: ResourceRef): void => {
-    if (!watched.has(name)) watched.set(name, ctx.informers.informer(ref).handle({ delete: () => requeue(name) }));
+    if (!stopWatchByName.has(name))
+      stopWatchByName.set(name, ctx.informers.informer(ref).handle({ delete: () => requeue(name) }));
   };
 
   /** Deletes the CRD's objects, and returns the objects that still exist. */
@@ -114,7 +115,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
     },
     forget,
     stop() {
-      for (const name of [...watched.keys()]) forget(name);
+      for (const name of [...stopWatchByName.keys()]) forget(name);
     },
   };
 }

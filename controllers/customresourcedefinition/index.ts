@@ -28,7 +28,7 @@ export const customResourceDefinitionController: Controller = {
     const definitions = ctx.informers.informer(CRDS);
     const notes = ctx.journal.notes("customresourcedefinition-controller", "CustomResourceDefinition");
 
-    const change = (
+    const modifyStatus = (
       name: string,
       next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
     ): Promise<CustomResourceDefinition> => client.resource(CRDS).modify("", name, next, { subresource: "status" });
@@ -48,7 +48,7 @@ export const customResourceDefinitionController: Controller = {
         notes.record(name);
         return undefined;
       }
-      const next = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
+      const withPlannedStatus = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
         const status = planStatus(current, () => listOtherDefinitions(name), ctx.clock.now());
         if (!status) return undefined;
         const changed = { ...current, status };
@@ -56,9 +56,10 @@ export const customResourceDefinitionController: Controller = {
         return changed;
       };
       try {
-        const changed = next(definition);
+        const changed = withPlannedStatus(definition);
         // Plan again only if the CRD has changed since it was read.
-        if (changed) await change(name, (current) => (current === definition ? changed : next(current)));
+        if (changed)
+          await modifyStatus(name, (current) => (current === definition ? changed : withPlannedStatus(current)));
         if (awaitsCleanup(definition)) return await cleanup.run(name);
         notes.record(name, explainUnservedDefinition(changed ?? definition));
         return undefined;
@@ -71,29 +72,31 @@ export const customResourceDefinitionController: Controller = {
     };
 
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
-    const cleanup = createCleanup(ctx, { client, change, requeue: (name) => queue.add(name), notes });
+    const cleanup = createCleanup(ctx, { client, change: modifyStatus, requeue: (name) => queue.add(name), notes });
     const enqueue = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
     /**
      * Maps the name of each CRD with a name conflict to its API group. A change to another CRD in that group may
      * resolve the conflict.
      */
-    const waiting = new Map<string, string>();
+    const conflictingDefinitions = new Map<string, string>();
     const enqueueConflicting = ({ spec, metadata }: CustomResourceDefinition): void => {
-      for (const [name, group] of waiting) if (group === spec.group && name !== metadata.name) queue.add(name);
+      for (const [name, group] of conflictingDefinitions)
+        if (group === spec.group && name !== metadata.name) queue.add(name);
     };
     const stop = definitions.handle({
       add: enqueue,
       update(definition, old) {
         const { name = "" } = definition.metadata;
-        if (conditionOf(definition, "NamesAccepted")?.status === "False") waiting.set(name, definition.spec.group);
-        else waiting.delete(name);
+        if (conditionOf(definition, "NamesAccepted")?.status === "False")
+          conflictingDefinitions.set(name, definition.spec.group);
+        else conflictingDefinitions.delete(name);
         // status writes during cleanup need no resync
         if (!awaitsCleanup(old)) enqueue(definition);
         enqueueConflicting(definition);
       },
       delete(definition) {
         const { name = "" } = definition.metadata;
-        waiting.delete(name);
+        conflictingDefinitions.delete(name);
         cleanup.forget(name);
         enqueueConflicting(definition);
       },

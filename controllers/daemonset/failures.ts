@@ -6,8 +6,8 @@ const INITIAL_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 15 * 60_000;
 
 interface FailureBackoff {
-  wait: number;
-  since: number;
+  durationMs: number;
+  startedAt: number;
 }
 
 export class FailedPodBackoff {
@@ -18,10 +18,13 @@ export class FailedPodBackoff {
    * returns 0: the pod may be replaced now.
    */
   wait(key: string, now: number): number {
-    for (const [k, entry] of this.entries) if (now - entry.since > 2 * MAX_BACKOFF_MS) this.entries.delete(k);
+    for (const [k, entry] of this.entries) if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(k);
     const entry = this.entries.get(key);
-    if (entry && now - entry.since < entry.wait) return entry.wait;
-    this.entries.set(key, { wait: entry ? Math.min(entry.wait * 2, MAX_BACKOFF_MS) : INITIAL_BACKOFF_MS, since: now });
+    if (entry && now - entry.startedAt < entry.durationMs) return entry.durationMs;
+    this.entries.set(key, {
+      durationMs: entry ? Math.min(entry.durationMs * 2, MAX_BACKOFF_MS) : INITIAL_BACKOFF_MS,
+      startedAt: now,
+    });
     return 0;
   }
 }

@@ -30,7 +30,7 @@ function start(ctx: ControllerContext): RunningController {
   pods.addIndex(BY_NODE, (pod) =>
     pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : [],
   );
-  const setsOn = (node: string): Set<string> =>
+  const setKeysWithPodsOn = (node: string): Set<string> =>
     new Set(pods.byIndex(BY_NODE, node).map((pod) => `${pod.metadata.namespace}/${controllerOf(pod)?.name}`));
 
   /**
@@ -43,34 +43,34 @@ function start(ctx: ControllerContext): RunningController {
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node) return;
-      const setsWithPods = setsOn(name);
+      const setsWithPods = setKeysWithPodsOn(name);
       for (const set of sets.list()) {
         const { run, stay } = shouldRun(set, node);
-        const scheduled = setsWithPods.has(keyOf(set));
-        const needsSync = scheduled ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run;
+        const hasPod = setsWithPods.has(keyOf(set));
+        const needsSync = hasPod ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run;
         if (needsSync) queue.add(keyOf(set));
       }
     },
   });
 
   const enqueue = (set: DaemonSet): void => queue.add(keyOf(set));
-  const dependents = enqueueOwnersHandler({
+  const ownerHandler = enqueueOwnersHandler({
     owners: sets,
     kind: "DaemonSet",
     selectorOf: (set) => set.spec.selector,
     enqueue: queue.add,
   });
-  const remove = [
+  const removeHandlers = [
     sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.record(keyOf(set)) }),
-    pods.handle(dependents, CHANGES_ONLY),
+    pods.handle(ownerHandler, CHANGES_ONLY),
     // A new revision that already has an owner needs no sync. Source: addHistory
-    revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
+    revisions.handle({ ...ownerHandler, add: (revision) => !controllerOf(revision) && ownerHandler.add(revision) }),
     nodes.handle({
       canWait: true,
       add: ({ metadata: { name = "" } }) => {
         nodeQueue.add(name);
         // if the node was deleted and recreated, its existing pods must be counted again
-        for (const key of setsOn(name)) queue.add(key);
+        for (const key of setKeysWithPodsOn(name)) queue.add(key);
       },
       update: (node, old) => {
         const isUnchanged =
@@ -80,5 +80,5 @@ function start(ctx: ControllerContext): RunningController {
       },
     }),
   ];
-  return stoppable(...remove, nodeQueue.stop, queue.stop);
+  return stoppable(...removeHandlers, nodeQueue.stop, queue.stop);
 }

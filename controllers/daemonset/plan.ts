@@ -61,7 +61,7 @@ export function planDaemonSetUpkeep(
   failedWait: (node: string) => number,
 ): DaemonSetUpkeep {
   const create: string[] = [];
-  const remove: string[] = [];
+  const podsToDelete: string[] = [];
   const ended: { pod: Pod; node: string }[] = [];
   let retryMs: number | undefined;
   for (const node of nodes) {
@@ -82,23 +82,23 @@ export function planDaemonSetUpkeep(
         if (wait > 0) retryMs = Math.min(retryMs ?? wait, wait);
         else {
           ended.push({ pod, node: name });
-          remove.push(nameOf(pod));
+          podsToDelete.push(nameOf(pod));
         }
       }
       // Percentages round up, so a count of 1 is enough to tell whether maxSurge is nonzero.
-      const surging = rollingUpdateLimits(set, 1).surge > 0;
-      if (surging && run && running.length === 0) create.push(name);
+      const allowsSurge = rollingUpdateLimits(set, 1).surge > 0;
+      if (allowsSurge && run && running.length === 0) create.push(name);
       else if (running.length > 1) {
-        const surplus = surging ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
-        remove.push(...surplus.map(nameOf));
+        const surplus = allowsSurge ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
+        podsToDelete.push(...surplus.map(nameOf));
       }
-    } else if (nodePods) remove.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
+    } else if (nodePods) podsToDelete.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
   const existingNodes = new Set(nodes.map(nameOf));
   for (const [node, stranded] of pods)
-    if (!existingNodes.has(node)) remove.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
-  return { create, delete: remove, ended, retryMs };
+    if (!existingNodes.has(node)) podsToDelete.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
+  return { create, delete: podsToDelete, ended, retryMs };
 }
 
 /**
@@ -140,13 +140,13 @@ function findNewAndOldPod(
 /** The next step of a rolling update. */
 export function rollingUpdate(state: DaemonSetState): DaemonSetPlan {
   const { set, nodes } = state;
-  const wanted = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
-  const { surge, unavailable } = rollingUpdateLimits(set, wanted.length);
+  const selectedNodes = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
+  const { surge, unavailable } = rollingUpdateLimits(set, selectedNodes.length);
   // Nodes without a pod count as unavailable.
-  const nodeNames = [...new Set([...state.pods.keys(), ...wanted])].sort();
+  const nodeNames = [...new Set([...state.pods.keys(), ...selectedNodes])].sort();
   return surge === 0
     ? replaceInPlace(state, nodeNames, unavailable)
-    : replaceBySurge(state, nodeNames, surge, new Set(wanted));
+    : replaceBySurge(state, nodeNames, surge, new Set(selectedNodes));
 }
 
 /** Deletes old pods within the maxUnavailable limit. `planDaemonSetUpkeep` creates the replacements. */
@@ -157,7 +157,7 @@ function replaceInPlace(
 ): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const unavailableOldPods: string[] = [];
-  const working: string[] = [];
+  const availableOldPods: string[] = [];
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
     const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
@@ -167,9 +167,12 @@ function replaceInPlace(
     else if (pair.stale && !available(pair.stale)) {
       unavailableOldPods.push(nameOf(pair.stale));
       unavailableCount++;
-    } else if (pair.stale && unavailableCount < limit) working.push(nameOf(pair.stale));
+    } else if (pair.stale && unavailableCount < limit) availableOldPods.push(nameOf(pair.stale));
   }
-  return { create: [], delete: [...unavailableOldPods, ...working.slice(0, Math.max(0, limit - unavailableCount))] };
+  return {
+    create: [],
+    delete: [...unavailableOldPods, ...availableOldPods.slice(0, Math.max(0, limit - unavailableCount))],
+  };
 }
 
 /** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
@@ -177,40 +180,40 @@ function replaceBySurge(
   { set, pods, hash, now }: DaemonSetState,
   nodeNames: readonly string[],
   limit: number,
-  wanted: ReadonlySet<string>,
+  selectedNodes: ReadonlySet<string>,
 ): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
-  const remove: string[] = [];
-  const unwanted: string[] = [];
+  const podsToDelete: string[] = [];
+  const podsOnUnselectedNodes: string[] = [];
   // These nodes have an unavailable old pod, and get a new pod regardless of the limit.
   const immediateNodes: string[] = [];
   // These nodes have an available old pod, and get a new pod if the limit allows.
-  const candidates: string[] = [];
-  let surging = 0;
-  let working = 0;
+  const candidateNodes: string[] = [];
+  let surgeCount = 0;
+  let availableCount = 0;
   for (const nodeName of nodeNames) {
     const pair = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
     if (!pair) {
-      surging++;
+      surgeCount++;
       continue;
     }
     const { fresh, stale } = pair;
-    const first = stale ?? fresh;
-    if (first && available(first)) working++;
+    const servingPod = stale ?? fresh;
+    if (servingPod && available(servingPod)) availableCount++;
     if (!stale) continue;
     if (fresh) {
-      if (available(fresh)) remove.push(nameOf(stale));
-      else surging++;
+      if (available(fresh)) podsToDelete.push(nameOf(stale));
+      else surgeCount++;
     } else if (!available(stale)) {
-      if (wanted.has(nodeName)) immediateNodes.push(nodeName);
-      else remove.push(nameOf(stale));
-    } else if (!wanted.has(nodeName)) unwanted.push(nameOf(stale));
-    else if (surging < limit) candidates.push(nodeName);
+      if (selectedNodes.has(nodeName)) immediateNodes.push(nodeName);
+      else podsToDelete.push(nameOf(stale));
+    } else if (!selectedNodes.has(nodeName)) podsOnUnselectedNodes.push(nameOf(stale));
+    else if (surgeCount < limit) candidateNodes.push(nodeName);
   }
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
-  const spare = Math.max(0, working - wanted.size);
+  const spareCount = Math.max(0, availableCount - selectedNodes.size);
   return {
-    create: [...immediateNodes, ...candidates.slice(0, Math.max(0, limit - surging))],
-    delete: [...remove, ...unwanted.slice(0, spare)],
+    create: [...immediateNodes, ...candidateNodes.slice(0, Math.max(0, limit - surgeCount))],
+    delete: [...podsToDelete, ...podsOnUnselectedNodes.slice(0, spareCount)],
   };
 }

@@ -51,7 +51,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     informer: informers.informer(CONTROLLER_REVISIONS),
     pods: podClient,
   });
-  const failures = new FailedPodBackoff();
+  const failedPodBackoff = new FailedPodBackoff();
 
   const claimPods = (set: DaemonSet): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = set.metadata;
@@ -107,20 +107,20 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 
   /** Creates and deletes pods, and advances the rolling update. Returns the delay until failed pods may be replaced. */
-  const manage = async (
+  const syncPods = async (
     set: DaemonSet,
     hash: string,
-    old: readonly ControllerRevision[],
+    oldRevisions: readonly ControllerRevision[],
   ): Promise<number | undefined> => {
     const state = await readState(set, hash);
-    const key = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
-    const upkeep = planDaemonSetUpkeep(state, (node) => failures.wait(key(node), state.now));
+    const backoffKey = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
+    const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.wait(backoffKey(node), state.now));
     recordEndedPods(set, upkeep);
     await applyPlan(state, upkeep);
     // If pods were created or deleted, the rolling update continues in the sync that this triggers.
     const settled = upkeep.create.length === 0 && upkeep.delete.length === 0;
     if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await applyPlan(state, rollingUpdate(state));
-    await revisions.cleanUp(old, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
+    await revisions.cleanUp(oldRevisions, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
     return upkeep.retryMs;
   };
 
@@ -134,14 +134,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     )
       return;
     // Keep the latest collision count, which the revision sync writes separately.
-    const next = (latest: DaemonSet): DaemonSet => ({
+    const withStatus = (latest: DaemonSet): DaemonSet => ({
       ...latest,
       status: {
         ...status,
         ...(latest.status?.collisionCount === undefined ? {} : { collisionCount: latest.status.collisionCount }),
       },
     });
-    await modifyIfSameUid(setClient, set, next, "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(setClient, set, withStatus, "status").catch(ignoreErrors(isNotFound));
   };
 
   return async (key): Promise<ReconcileResult> => {
@@ -149,11 +149,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const set = sets.get(namespace, name);
     // Revisions may be deleted before the pods of a terminating DaemonSet, so an explanation could be wrong.
     if (!set || set.metadata.deletionTimestamp) return notes.record(key);
-    const { hash, old } = await revisions.sync(set, () => claimPods(set));
+    const { hash, old: oldRevisions } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;
     let failure: unknown;
     try {
-      retryMs = await manage(set, hash, old);
+      retryMs = await syncPods(set, hash, oldRevisions);
     } catch (error) {
       failure = error;
     }

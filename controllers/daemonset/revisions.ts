@@ -56,16 +56,16 @@ export class DaemonRevisions {
       fresh: () => this.deps.sets.get(namespace, name),
     });
     const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
-    const text = patchText(set.spec.template);
-    const old = labelled.filter((revision) => dataText(revision) !== text);
-    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === text));
-    const number = nextRevision(sortRevisions(old));
+    const templateText = patchText(set.spec.template);
+    const old = labelled.filter((revision) => dataText(revision) !== templateText);
+    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === templateText));
+    const revisionNumber = nextRevision(sortRevisions(old));
     const current = matching.at(-1);
-    if (!current) return { hash: hashOf(await this.createRevision(set, number)), old };
+    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), old };
     if (matching.length > 1) await this.mergeDuplicates(current, matching.slice(0, -1), await pods());
-    if (current.revision < number)
+    if (current.revision < revisionNumber)
       await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
-        latest.revision < number ? { ...latest, revision: number as number } : undefined,
+        latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
       );
     return { hash: hashOf(current), old };
   }
@@ -80,10 +80,10 @@ export class DaemonRevisions {
     }));
   }
 
-  private async createRevision(set: DaemonSet, number: Int64): Promise<ControllerRevision> {
-    const { namespace = "", name: parent = "", annotations } = set.metadata;
+  private async createRevision(set: DaemonSet, revisionNumber: Int64): Promise<ControllerRevision> {
+    const { namespace = "", name: setName = "", annotations } = set.metadata;
     const hash = computeHash(set.spec.template, set.status?.collisionCount, this.deps.release);
-    const name = `${parent}-${hash}`;
+    const name = `${setName}-${hash}`;
     const labels = {
       ...set.spec.template.metadata?.labels,
       [REVISION_HASH]: hash,
@@ -100,7 +100,7 @@ export class DaemonRevisions {
           ownerReferences: [controllerRef(set, DAEMON_SET)],
         },
         data: templatePatch(set.spec.template),
-        revision: number as number,
+        revision: revisionNumber as number,
       });
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
@@ -138,9 +138,9 @@ export class DaemonRevisions {
 
   /** Deletes the oldest revisions without pods, so that at most `limit` old ones stay. */
   async cleanUp(old: readonly ControllerRevision[], pods: readonly Pod[], limit: number): Promise<void> {
-    const live = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH]));
-    const expendable = sortRevisions(old).filter((revision) => !live.has(hashOf(revision)));
-    for (const { metadata } of expendable.slice(0, Math.max(0, old.length - limit)))
+    const hashesInUse = new Set(pods.map((pod) => pod.metadata.labels?.[REVISION_HASH]));
+    const unusedRevisions = sortRevisions(old).filter((revision) => !hashesInUse.has(hashOf(revision)));
+    for (const { metadata } of unusedRevisions.slice(0, Math.max(0, old.length - limit)))
       await this.deps.revisions.delete(metadata.namespace ?? "", metadata.name ?? "");
   }
 }

@@ -81,9 +81,9 @@ export function newSetAnnotations(
     changed = true;
   }
   const text = current?.[REVISION];
-  const old = text ? parseInt64(text) : 0;
-  if (old === undefined) return undefined;
-  if (old < newRevision) {
+  const currentRevision = text ? parseInt64(text) : 0;
+  if (currentRevision === undefined) return undefined;
+  if (currentRevision < newRevision) {
     next[REVISION] = String(newRevision);
     changed = true;
     if (text !== undefined) {

@@ -47,11 +47,11 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   const outdated = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
   const statements: DecisionStatement[] = [];
   const timedOut = findCondition(deployment.status?.conditions, "Progressing")?.reason === "ProgressDeadlineExceeded";
-  const deadline = timedOut
+  const deadlineNote = timedOut
     ? say`, and has made no progress for progressDeadlineSeconds (${deployment.spec.progressDeadlineSeconds})`
     : "";
   if (deployment.spec.paused) {
-    if (newSet && outdated.length === 0) return explainUnavailable(deployment, sets, deadline);
+    if (newSet && outdated.length === 0) return explainUnavailable(deployment, sets, deadlineNote);
     return [
       {
         about,
@@ -62,13 +62,13 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
       },
     ];
   }
-  if (outdated.length === 0 && updated >= desired) return explainUnavailable(deployment, sets, deadline);
+  if (outdated.length === 0 && updated >= desired) return explainUnavailable(deployment, sets, deadlineNote);
   if (!isRollingUpdate(deployment)) {
     if (!hasOldPods) return statements;
     return [
       {
         about,
-        state: say`is not rolled out${deadline}`,
+        state: say`is not rolled out${deadlineNote}`,
         because: say`pods of ${outdated.map((set) => set.metadata.name).join(", ")} still exist`,
         rule: "Recreate",
         waitsFor: outdated.map(replicaSetRef),
@@ -81,7 +81,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
   return [
     {
       about,
-      state: say`has ${updated} of ${desired} pods updated${deadline}`,
+      state: say`has ${updated} of ${desired} pods updated${deadlineNote}`,
       because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(deployment)}`,
       rule: `RollingUpdate with maxUnavailable ${deployment.spec.strategy?.rollingUpdate?.maxUnavailable}, maxSurge ${deployment.spec.strategy?.rollingUpdate?.maxSurge}`,
       waitsFor: allSets(sets).filter(hasUnavailableReplicas).map(replicaSetRef),
@@ -91,7 +91,7 @@ export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: b
 }
 
 /** Explains a rollout in which all pods are updated, but some are unavailable. */
-function explainUnavailable(deployment: Deployment, sets: Sets, deadline: Phrase | ""): DecisionStatement[] {
+function explainUnavailable(deployment: Deployment, sets: Sets, deadlineNote: Phrase | ""): DecisionStatement[] {
   const { newSet } = sets;
   if (
     !newSet ||
@@ -102,7 +102,7 @@ function explainUnavailable(deployment: Deployment, sets: Sets, deadline: Phrase
   return [
     {
       about: deploymentRef(deployment),
-      state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(deployment)} pods available${deadline}`,
+      state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(deployment)} pods available${deadlineNote}`,
       because: say`not all pods of ${newSet.metadata.name} are available`,
       waitsFor: [replicaSetRef(newSet)],
       unblocks: say`its pods are available`,

@@ -18,7 +18,7 @@ export const deploymentController: Controller = {
     const queue = createWorkQueue(ctx, { name: "deployment", workers: 5, reconcile });
     const enqueue = (deployment: Deployment): void => queue.add(keyOf(deployment));
 
-    const remove = [
+    const removeHandlers = [
       deployments.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
       sets.handle({
         canWait: true,
@@ -38,6 +38,6 @@ export const deploymentController: Controller = {
         },
       }),
     ];
-    return stoppable(...remove, queue.stop);
+    return stoppable(...removeHandlers, queue.stop);
   },
 };

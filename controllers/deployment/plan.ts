@@ -37,15 +37,15 @@ export interface Sets {
 export const allSets = ({ newSet, oldSets }: Sets): ReplicaSet[] => (newSet ? [...oldSets, newSet] : [...oldSets]);
 const activeSets = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => sizeOf(set) > 0);
 
-const texts = new WeakMap<object, string>();
+const serializedTemplates = new WeakMap<object, string>();
 /** Serializes a pod template without its hash label. */
 function serializeTemplate(template: PodTemplateSpec): string {
-  let text = texts.get(template);
+  let text = serializedTemplates.get(template);
   if (text === undefined) {
     const { labels, ...metadata } = template.metadata ?? {};
     const { [HASH_LABEL]: _, ...rest } = labels ?? {};
     text = canonicalJson({ metadata: { ...metadata, labels: rest }, spec: template.spec });
-    texts.set(template, text);
+    serializedTemplates.set(template, text);
   }
   return text;
 }
@@ -62,8 +62,8 @@ export function splitNewAndOld(deployment: Deployment, sets: readonly ReplicaSet
 /** Whether `spec.replicas` differs from the desired-replicas annotation of an active ReplicaSet. */
 export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
   activeSets(allSets(sets)).some((set) => {
-    const annotated = getIntAnnotation(set, DESIRED_REPLICAS);
-    return annotated !== undefined && annotated !== desiredReplicas(deployment);
+    const annotatedReplicas = getIntAnnotation(set, DESIRED_REPLICAS);
+    return annotatedReplicas !== undefined && annotatedReplicas !== desiredReplicas(deployment);
   });
 
 /**
@@ -112,27 +112,27 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
     steps.push({ set, to });
   };
 
-  let cleaned = 0;
+  let unhealthyRemoved = 0;
   for (const set of old) {
-    if (cleaned >= maxScaleDown) break;
+    if (unhealthyRemoved >= maxScaleDown) break;
     const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
     if (unhealthy === 0) continue;
     // More available pods than replicas means that the ReplicaSet was just scaled down. Wait for its status to catch
     // up.
     if (unhealthy < 0) return steps;
-    const amount = Math.min(maxScaleDown - cleaned, unhealthy);
+    const amount = Math.min(maxScaleDown - unhealthyRemoved, unhealthy);
     shrink(set, amount);
-    cleaned += amount;
+    unhealthyRemoved += amount;
   }
 
-  const spare = totalAvailable([...old, newSet]) - minAvailable;
-  let scaledDown = 0;
+  const availableAboveMinimum = totalAvailable([...old, newSet]) - minAvailable;
+  let healthyRemoved = 0;
   for (const set of old) {
-    if (scaledDown >= spare) break;
-    const amount = Math.min(sizes.get(set)!, spare - scaledDown);
+    if (healthyRemoved >= availableAboveMinimum) break;
+    const amount = Math.min(sizes.get(set)!, availableAboveMinimum - healthyRemoved);
     if (amount === 0) continue;
     shrink(set, amount);
-    scaledDown += amount;
+    healthyRemoved += amount;
   }
   return steps;
 }
@@ -145,13 +145,15 @@ export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
   const alive = sets.oldSets.filter((set) => !set.metadata.deletionTimestamp);
   const surplus = alive.length - (deployment.spec.revisionHistoryLimit ?? 0);
   if (surplus <= 0) return [];
-  const compare = (a: ReplicaSet, b: ReplicaSet): number => {
-    const ra = revisionOf(a);
-    const rb = revisionOf(b);
-    return ra === undefined || rb === undefined || ra === rb ? byAge(a, b) : compareInt64(ra, rb);
+  const byRevision = (a: ReplicaSet, b: ReplicaSet): number => {
+    const revisionA = revisionOf(a);
+    const revisionB = revisionOf(b);
+    return revisionA === undefined || revisionB === undefined || revisionA === revisionB
+      ? byAge(a, b)
+      : compareInt64(revisionA, revisionB);
   };
   return alive
-    .sort(compare)
+    .sort(byRevision)
     .slice(0, surplus)
     .filter(
       (set) =>

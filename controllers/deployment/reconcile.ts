@@ -69,15 +69,15 @@ interface DeploymentContext extends ReconcilerDeps {
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const informer = deps.informers.informer(DEPLOYMENTS);
-  const resources: DeploymentContext = {
+  const context: DeploymentContext = {
     ...deps,
     deployments: deps.client.resource(DEPLOYMENTS),
     replicaSets: deps.client.resource(REPLICA_SETS),
     sets: deps.informers.informer(REPLICA_SETS),
     pods: deps.informers.informer(PODS),
   };
-  addControllerIndex(resources.sets);
-  addControllerIndex(resources.pods);
+  addControllerIndex(context.sets);
+  addControllerIndex(context.pods);
   return async (key) => {
     const { namespace, name } = splitKey(key);
     const deployment = informer.get(namespace, name);
@@ -87,11 +87,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       gvk: DEPLOYMENT,
       selector: labelSelectorAsSelector(deployment.spec.selector),
       kind: "ReplicaSet",
-      candidates: [...ownedBy(resources.sets, deployment.metadata.uid ?? ""), ...orphans(resources.sets, namespace)],
-      resource: resources.replicaSets,
-      fresh: () => resources.deployments.get(namespace, name),
+      candidates: [...ownedBy(context.sets, deployment.metadata.uid ?? ""), ...orphans(context.sets, namespace)],
+      resource: context.replicaSets,
+      fresh: () => context.deployments.get(namespace, name),
     });
-    const sync = new DeploymentSync(resources, deployment, owned);
+    const sync = new DeploymentSync(context, deployment, owned);
     try {
       const result = await sync.run();
       deps.notes.record(key, sync.explain());
@@ -123,13 +123,13 @@ class DeploymentSync {
         calculateStatus(this.deployment, allSets(this.sets()), this.sets().newSet, this.context.clock.now()),
       );
     }
-    const pause = pauseCondition(this.deployment, this.context.clock.now());
-    if (pause) await this.writeCondition(pause);
+    const pauseChange = pauseCondition(this.deployment, this.context.clock.now());
+    if (pauseChange) await this.writeCondition(pauseChange);
     if (this.deployment.spec.paused) {
       await this.syncNewSet(false);
       return this.scaleOnly();
     }
-    if (rollbackTo(this.deployment) !== undefined) return this.rollback();
+    if (requestedRollbackRevision(this.deployment) !== undefined) return this.rollback();
     await this.syncNewSet(false);
     if (isScalingEvent(this.deployment, this.sets())) return this.scaleOnly();
     return this.deployment.spec.strategy?.type === "Recreate" ? this.recreate() : this.rollingUpdate();
@@ -153,7 +153,8 @@ class DeploymentSync {
   private async scaleOnly(): Promise<ReconcileResult> {
     const sets = this.sets();
     await this.scaleAll(planScaling(this.deployment, sets));
-    if (this.deployment.spec.paused && rollbackTo(this.deployment) === undefined) await this.cleanup(sets);
+    if (this.deployment.spec.paused && requestedRollbackRevision(this.deployment) === undefined)
+      await this.deleteOldRevisions(sets);
     return this.updateStatus(calculateStatus(this.deployment, allSets(sets), sets.newSet, this.context.clock.now()));
   }
 
@@ -163,9 +164,9 @@ class DeploymentSync {
     const newSet = sets.newSet!;
     if ((await this.scaleAll(planNewSet(this.deployment, newSet, sets))) > 0) return this.updateRolloutStatus(sets);
     // As upstream, ignore errors here: the next sync retries.
-    const shrunk = await this.scaleAll(planOldSets(this.deployment, newSet, sets)).catch(() => 0);
-    if (shrunk > 0) return this.updateRolloutStatus(sets);
-    if (isComplete(this.deployment, this.deployment.status)) await this.cleanup(sets);
+    const scaledDownCount = await this.scaleAll(planOldSets(this.deployment, newSet, sets)).catch(() => 0);
+    if (scaledDownCount > 0) return this.updateRolloutStatus(sets);
+    if (isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
     return this.updateRolloutStatus(sets);
   }
 
@@ -179,7 +180,7 @@ class DeploymentSync {
     const newSet = sets.newSet!;
     if (sizeOf(newSet) !== desiredReplicas(this.deployment))
       await this.scaleAll([{ set: newSet, to: desiredReplicas(this.deployment) }]);
-    if (isComplete(this.deployment, this.deployment.status)) await this.cleanup(sets);
+    if (isComplete(this.deployment, this.deployment.status)) await this.deleteOldRevisions(sets);
     return this.updateRolloutStatus(sets);
   }
 
@@ -207,13 +208,13 @@ class DeploymentSync {
         set,
       });
       if (!changed) continue;
-      this.replace(changed);
+      this.replaceOwnedSet(changed);
       if (from !== step.to) scaled++;
     }
     return scaled;
   }
 
-  private async cleanup(sets: Sets): Promise<void> {
+  private async deleteOldRevisions(sets: Sets): Promise<void> {
     if (!hasHistoryLimit(this.deployment)) return;
     for (const { metadata } of planCleanup(this.deployment, sets)) {
       await this.context.replicaSets
@@ -225,16 +226,16 @@ class DeploymentSync {
   /**
    * Updates the new ReplicaSet's annotations and the Deployment's revision. Optionally creates a missing ReplicaSet.
    */
-  private async syncNewSet(create: boolean): Promise<void> {
+  private async syncNewSet(createIfMissing: boolean): Promise<void> {
     const { newSet, oldSets } = this.sets();
     if (!newSet) {
-      if (create) await this.createNewSet(oldSets);
+      if (createIfMissing) await this.createNewSet(oldSets);
       return;
     }
     const refreshed = refreshNewSet(this.context.replicaSets, this.deployment, newSet, oldSets);
     if (refreshed) {
       // This write triggers another sync, which updates the Deployment's revision.
-      this.replace(await refreshed);
+      this.replaceOwnedSet(await refreshed);
       return;
     }
     const foundCondition =
@@ -311,7 +312,7 @@ class DeploymentSync {
   private async rollback(): Promise<ReconcileResult> {
     await this.syncNewSet(true);
     const replicaSets = allSets(this.sets());
-    const revision = rollbackTo(this.deployment) || lastRevision(replicaSets);
+    const revision = requestedRollbackRevision(this.deployment) || lastRevision(replicaSets);
     const warn = (reason: string, message: string): void =>
       this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
     const target = revision === 0 ? undefined : replicaSets.find((set) => revisionOf(set) === revision);
@@ -345,7 +346,7 @@ class DeploymentSync {
     }
   }
 
-  private replace(set: ReplicaSet): void {
+  private replaceOwnedSet(set: ReplicaSet): void {
     this.ownedSets = this.ownedSets.map((owned) => (owned.metadata.uid === set.metadata.uid ? set : owned));
   }
 
@@ -353,8 +354,8 @@ class DeploymentSync {
     const now = this.context.clock.now();
     const status = calculateRolloutStatus(this.deployment, allSets({ newSet, oldSets }), newSet, now);
     if (!sameStatus(this.deployment.status, status)) return this.updateStatus(status);
-    const after = nextProgressCheck(this.deployment, status, now);
-    return after === undefined ? undefined : { requeueAfterMs: after };
+    const delayMs = nextProgressCheck(this.deployment, status, now);
+    return delayMs === undefined ? undefined : { requeueAfterMs: delayMs };
   }
 
   private async updateStatus(status: DeploymentStatus): Promise<ReconcileResult> {
@@ -399,5 +400,5 @@ class DeploymentSync {
  * Reads the revision from the rollback annotation, where 0 means the previous revision. Returns undefined if no
  * rollback is requested.
  */
-const rollbackTo = (deployment: Deployment): Int64 | undefined =>
+const requestedRollbackRevision = (deployment: Deployment): Int64 | undefined =>
   parseInt64(deployment.metadata.annotations?.[ROLLBACK_TO] ?? "");

@@ -40,9 +40,9 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
 export function newSetSize(deployment: Deployment, total: number, current: number): number {
   const desired = desiredReplicas(deployment);
   if (!isRollingUpdate(deployment)) return desired;
-  const maxReplicas =
+  const headroom =
     desired + scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) - total;
-  return maxReplicas <= 0 ? current : current + Math.min(maxReplicas, desired - current);
+  return headroom <= 0 ? current : current + Math.min(headroom, desired - current);
 }
 
 /** Sorts ReplicaSets oldest first, breaking ties by name. */
@@ -57,14 +57,17 @@ export const isSaturated = (deployment: Deployment, set: ReplicaSet | undefined)
   set.metadata.annotations?.[DESIRED_REPLICAS] === String(desiredReplicas(deployment)) &&
   (set.status?.availableReplicas ?? 0) === desiredReplicas(deployment);
 
-const round = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
+const roundHalfAwayFromZero = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
 
 /** How many pods a set gains or loses, in proportion to its share of the Deployment's former size. */
 function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
   if (desiredReplicas(deployment) === 0) return -sizeOf(set);
-  const before = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
-  if (before === 0) return 0;
-  return round((sizeOf(set) * (desiredReplicas(deployment) + maxSurge(deployment))) / before) - sizeOf(set);
+  const formerMaxReplicas = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
+  if (formerMaxReplicas === 0) return 0;
+  return (
+    roundHalfAwayFromZero((sizeOf(set) * (desiredReplicas(deployment) + maxSurge(deployment))) / formerMaxReplicas) -
+    sizeOf(set)
+  );
 }
 
 /**
@@ -75,23 +78,26 @@ export function proportionalSizes(
   deployment: Deployment,
   active: readonly ReplicaSet[],
 ): { set: ReplicaSet; size: number }[] {
-  const allowed = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
-  const add = allowed - totalSize(active);
+  const allowedTotal = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
+  const totalChange = allowedTotal - totalSize(active);
   const sets = [...active];
   // Among sets of one size, the newer grows first and the older shrinks first.
-  if (add > 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(b, a));
-  else if (add < 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
-  let added = 0;
+  if (totalChange > 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(b, a));
+  else if (totalChange < 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
+  let distributed = 0;
   const sizes = sets.map((set) => {
     let share = 0;
-    if (add !== 0 && sizeOf(set) !== 0 && add !== added) {
-      const part = proportionalChange(deployment, set);
+    if (totalChange !== 0 && sizeOf(set) !== 0 && totalChange !== distributed) {
+      const proportionalShare = proportionalChange(deployment, set);
       // Limit the share to the part of the change that has not been distributed yet.
-      share = add > 0 ? Math.min(part, add - added) : Math.max(part, add - added);
+      share =
+        totalChange > 0
+          ? Math.min(proportionalShare, totalChange - distributed)
+          : Math.max(proportionalShare, totalChange - distributed);
     }
-    added += share;
+    distributed += share;
     return { set, size: sizeOf(set) + share };
   });
-  if (sizes.length > 0 && add !== 0) sizes[0].size = Math.max(0, sizes[0].size + add - added);
+  if (sizes.length > 0 && totalChange !== 0) sizes[0].size = Math.max(0, sizes[0].size + totalChange - distributed);
   return sizes;
 }

@@ -16,11 +16,11 @@ import { HASH_LABEL, type Scale } from "./plan.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./replica-counts.js";
 
 export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const;
-const MAX_NAME = 253;
+const MAX_NAME_LENGTH = 253;
 
 /** Builds the ReplicaSet name `name-hash`, truncating the Deployment's name to fit the length limit. */
-const setName = (deployment: string, hash: string): string =>
-  `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
+const replicaSetName = (deployment: string, hash: string): string =>
+  `${deployment.slice(0, MAX_NAME_LENGTH - 1 - hash.length)}-${hash}`;
 
 /** Builds the ReplicaSet for the Deployment's template. */
 export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaSet[], release: Release): ReplicaSet {
@@ -38,7 +38,7 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
     metadata: {
-      name: setName(deployment.metadata.name ?? "", hash),
+      name: replicaSetName(deployment.metadata.name ?? "", hash),
       namespace: deployment.metadata.namespace,
       labels,
       annotations: { ...annotations, ...withReplicas(undefined, desired, desired + maxSurge(deployment)) },
@@ -53,7 +53,7 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
   };
 }
 
-const annotated = (
+const metadataWithAnnotations = (
   set: ReplicaSet,
   annotations: Readonly<Record<string, string>> | undefined,
 ): ReplicaSet["metadata"] =>
@@ -73,7 +73,7 @@ export function refreshNewSet(
     const { minReadySeconds: _, ...spec } = current.spec;
     return {
       ...current,
-      metadata: annotated(current, annotations),
+      metadata: metadataWithAnnotations(current, annotations),
       spec: minReadySeconds ? { ...spec, minReadySeconds } : spec,
     };
   });
@@ -89,11 +89,11 @@ export async function scaleSet(
   const from = sizeOf(set);
   if (!force && from === to) return undefined;
   const desired = desiredReplicas(deployment);
-  const counts = withReplicas(set.metadata.annotations, desired, desired + maxSurge(deployment));
-  if (from === to && !counts) return undefined;
+  const replicaAnnotations = withReplicas(set.metadata.annotations, desired, desired + maxSurge(deployment));
+  if (from === to && !replicaAnnotations) return undefined;
   const scaled = await modifyIfSameUid(client, set, (current) => ({
     ...current,
-    metadata: annotated(current, counts),
+    metadata: metadataWithAnnotations(current, replicaAnnotations),
     spec: { ...current.spec, replicas: to },
   }));
   if (from !== to) {

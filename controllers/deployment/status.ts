@@ -96,11 +96,12 @@ export function calculateStatus(
 
 /** Omits zero values as Go does. Pointer fields keep their 0. */
 function omitZeroValues(status: DeploymentStatus): DeploymentStatus {
-  const pointers = new Set(["terminatingReplicas", "collisionCount"]);
+  const pointerFields = new Set(["terminatingReplicas", "collisionCount"]);
   return Object.fromEntries(
     Object.entries(status).filter(
       ([key, value]) =>
-        value !== undefined && (pointers.has(key) || (value !== 0 && !(Array.isArray(value) && value.length === 0))),
+        value !== undefined &&
+        (pointerFields.has(key) || (value !== 0 && !(Array.isArray(value) && value.length === 0))),
     ),
   );
 }
@@ -195,9 +196,10 @@ export function nextProgressCheck(deployment: Deployment, status: DeploymentStat
     return undefined;
   // A completed rollout cannot time out, even if it loses pods (DeploymentTimedOut), so it needs no recheck.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
-  const after = (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
+  const remainingMs =
+    (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
   // The check must come after the deadline: add a second, as upstream does, or 1 ms if less than a second remains.
-  return after < 1000 ? Math.max(after, 0) + 1 : after + 1000;
+  return remainingMs < 1000 ? Math.max(remainingMs, 0) + 1 : remainingMs + 1000;
 }
 
 /**

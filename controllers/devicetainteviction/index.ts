@@ -10,7 +10,7 @@ import {
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { addConditionAndDeletePod } from "../runtime/writes.js";
-import { claimDeadline, isEvicting, type PoolLookup, podDeadline } from "./plan.js";
+import { claimDeadline, hasNoExecuteTaint, type PoolLookup, podDeadline } from "./plan.js";
 import { trackTaintRules } from "./rules.js";
 
 const NAME = "device-taint-eviction-controller";
@@ -55,16 +55,16 @@ export const deviceTaintEvictionController: Controller = {
         if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
         const { uid = "" } = pod.metadata;
         const now = ctx.clock.now();
-        const due = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list());
-        if (due === Number.POSITIVE_INFINITY) {
+        const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, rules?.list());
+        if (evictAt === Number.POSITIVE_INFINITY) {
           if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;
         }
         pendingEvictions.add(uid);
         rules?.refreshStatus();
-        if (due > now) return { requeueAfterMs: due - now };
+        if (evictAt > now) return { requeueAfterMs: evictAt - now };
         recordEvent(pod, "Marking for deletion");
-        const causes = rules?.evicting(pod) ?? [];
+        const evictingRules = rules?.evicting(pod) ?? [];
         await addConditionAndDeletePod(
           client,
           pod,
@@ -72,7 +72,7 @@ export const deviceTaintEvictionController: Controller = {
           "Device Taint manager: deleting due to NoExecute taint",
           timestamp(now),
         );
-        rules?.countEviction(causes);
+        rules?.countEviction(evictingRules);
         return undefined;
       },
     });
@@ -83,7 +83,7 @@ export const deviceTaintEvictionController: Controller = {
     };
     const onSlice = (slice: ResourceSlice, old?: ResourceSlice): void => {
       const { driver, pool, devices = [] } = slice.spec;
-      if ([...devices, ...(old?.spec.devices ?? [])].some(isEvicting))
+      if ([...devices, ...(old?.spec.devices ?? [])].some(hasNoExecuteTaint))
         for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) enqueuePodsOf(claim);
     };
     return stoppable(

@@ -22,14 +22,16 @@ import { ruleTaintsOf } from "../runtime/device-taint-rules.js";
 /** The slices of a pool. */
 export type PoolLookup = (driver: string, pool: string) => readonly ResourceSlice[];
 
-export const isEvicting = ({ taints = [] }: Device): boolean => taints.some(({ effect }) => effect === "NoExecute");
+export const hasNoExecuteTaint = ({ taints = [] }: Device): boolean =>
+  taints.some(({ effect }) => effect === "NoExecute");
 
 /** Finds an allocated device in the newest generation of its pool. */
 function findDevice({ driver, pool, device }: DeviceRequestAllocationResult, slicesOf: PoolLookup): Device | undefined {
   const slices = slicesOf(driver, pool);
-  const newest = Math.max(...slices.map(({ spec }) => spec.pool.generation));
+  const newestGeneration = Math.max(...slices.map(({ spec }) => spec.pool.generation));
   for (const { spec } of slices) {
-    const found = spec.pool.generation === newest ? spec.devices?.find(({ name }) => name === device) : undefined;
+    const found =
+      spec.pool.generation === newestGeneration ? spec.devices?.find(({ name }) => name === device) : undefined;
     if (found) return found;
   }
   return undefined;

@@ -12,14 +12,14 @@ export interface RuleImpact {
   readonly evictedPods: number;
 }
 
-const count = (amount: number, singular: string, plural = `${singular}s`): string =>
+const formatCount = (amount: number, singular: string, plural = `${singular}s`): string =>
   `${amount} ${amount === 1 ? singular : plural}`;
 
 export function evictionCondition(
   effect: string | undefined,
   { podNamespaces, publishedDevices, allocatedDevices, evictedPods }: RuleImpact,
 ): Pick<Condition, "type" | "status" | "reason" | "message"> {
-  const evicted = evictedPods > 0 ? [`${count(evictedPods, "pod")} evicted since starting the controller.`] : [];
+  const evicted = evictedPods > 0 ? [`${formatCount(evictedPods, "pod")} evicted since starting the controller.`] : [];
   const condition = (status: "True" | "False", reason: string, ...sentences: string[]) => ({
     type: "EvictionInProgress",
     status,
@@ -27,14 +27,14 @@ export function evictionCondition(
     message: [...sentences, ...evicted].join(" "),
   });
   const pods = podNamespaces.length;
-  const namespaces = count(new Set(podNamespaces).size, "namespace", "different namespaces");
+  const namespaces = formatCount(new Set(podNamespaces).size, "namespace", "different namespaces");
   if (effect === "None")
     return condition(
       "False",
       "NoEffect",
-      `${count(publishedDevices, "published device")} selected.`,
-      `${count(allocatedDevices, "allocated device")} selected.`,
-      `${count(pods, "pod")} would be evicted in ${namespaces} if the effect was NoExecute.`,
+      `${formatCount(publishedDevices, "published device")} selected.`,
+      `${formatCount(allocatedDevices, "allocated device")} selected.`,
+      `${formatCount(pods, "pod")} would be evicted in ${namespaces} if the effect was NoExecute.`,
       "This information will not be updated again. Recreate the DeviceTaintRule to trigger an update.",
     );
   if (effect !== "NoExecute")
@@ -43,6 +43,6 @@ export function evictionCondition(
   return condition(
     "True",
     "PodsPendingEviction",
-    `${count(pods, "pod needs", "pods need")} to be evicted in ${namespaces}.`,
+    `${formatCount(pods, "pod needs", "pods need")} to be evicted in ${namespaces}.`,
   );
 }

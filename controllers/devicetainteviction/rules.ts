@@ -54,8 +54,11 @@ export function trackTaintRules(
       ),
     );
 
-  function measure(rule: DeviceTaintRule): RuleImpact {
-    const noExecute = { ...rule, spec: { ...rule.spec, taint: { key: "", ...rule.spec.taint, effect: "NoExecute" } } };
+  function measureImpact(rule: DeviceTaintRule): RuleImpact {
+    const ruleAsNoExecute = {
+      ...rule,
+      spec: { ...rule.spec, taint: { key: "", ...rule.spec.taint, effect: "NoExecute" } },
+    };
     const published = slices.list().flatMap(({ spec: { driver, pool, devices = [] } }) => {
       const isOutdated = slicesOf(driver, pool.name).some(({ spec }) => spec.pool.generation > pool.generation);
       return isOutdated ? [] : devices.map(({ name }) => ({ driver, pool: pool.name, device: name }));
@@ -64,7 +67,7 @@ export function trackTaintRules(
     return {
       podNamespaces: pods
         .list()
-        .filter((pod) => pod.spec.nodeName && !pod.metadata.deletionTimestamp && evicts(noExecute, pod))
+        .filter((pod) => pod.spec.nodeName && !pod.metadata.deletionTimestamp && evicts(ruleAsNoExecute, pod))
         .map(({ metadata }) => metadata.namespace ?? ""),
       publishedDevices: published.filter((device) => ruleSelects(rule, device)).length,
       allocatedDevices: allocated.filter((device) => ruleSelects(rule, device)).length,
@@ -78,7 +81,7 @@ export function trackTaintRules(
     const { uid, generation } = rule.metadata;
     const lastTransitionTime = timestamp(ctx.clock.now());
     const condition = {
-      ...evictionCondition(rule.spec.taint?.effect, measure(rule)),
+      ...evictionCondition(rule.spec.taint?.effect, measureImpact(rule)),
       observedGeneration: generation,
       lastTransitionTime,
     };

@@ -31,8 +31,8 @@ import {
 } from "./plan.js";
 import { createScaleFinder } from "./scale.js";
 
-const GVK = { apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
-const POD = { apiVersion: "v1", kind: "Pod" };
+const BUDGET_GVK = { apiVersion: "policy/v1", kind: "PodDisruptionBudget" };
+const POD_GVK = { apiVersion: "v1", kind: "Pod" };
 
 const selects = (budget: PodDisruptionBudget, pod: Pod): boolean =>
   matchesLabelSelector(budget.spec.selector, pod.metadata.labels);
@@ -58,12 +58,12 @@ export const disruptionController = (served: ServedResources): Controller => ({
       type: "Normal" | "Warning",
       reason: string,
       message: string,
-    ): void => recorder.event(withGvk(budget, GVK), type, reason, message);
+    ): void => recorder.event(withGvk(budget, BUDGET_GVK), type, reason, message);
 
     /** Writes the status if it has changed. A concurrent change to the budget causes a conflict and a requeue. */
-    const write = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
+    const writeStatus = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
       if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
-      await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, GVK), status });
+      await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, BUDGET_GVK), status });
     };
 
     const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
@@ -103,12 +103,12 @@ export const disruptionController = (served: ServedResources): Controller => ({
       // Upstream's message also repeats the namespace.
       for (const pod of disruptions.overdue)
         recorder.event(
-          withGvk(pod, POD),
+          withGvk(pod, POD_GVK),
           "Warning",
           "NotDeleted",
           `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`,
         );
-      await write(
+      await writeStatus(
         budget,
         buildStatus(
           budget,
@@ -134,21 +134,21 @@ export const disruptionController = (served: ServedResources): Controller => ({
         } catch (error) {
           if (isConflict(error)) throw error;
           if (isNotFound(error)) return undefined;
-          await write(budget, failedStatus(budget, errorMessage(error), clock.now()));
+          await writeStatus(budget, failedStatus(budget, errorMessage(error), clock.now()));
           return undefined;
         }
       },
     });
 
     /** Resets the DisruptionTarget condition of pods that were never deleted. */
-    const staleQueue = createWorkQueue(ctx, {
+    const staleConditionQueue = createWorkQueue(ctx, {
       name: "stale-pod-disruption",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        const wait = pod && getDisruptionTimeout(pod, clock.now());
-        if (wait === undefined) return undefined;
-        if (wait > 0) return { requeueAfterMs: wait };
+        const remainingMs = pod && getDisruptionTimeout(pod, clock.now());
+        if (remainingMs === undefined) return undefined;
+        if (remainingMs > 0) return { requeueAfterMs: remainingMs };
         const { generation: observedGeneration } = pod?.metadata ?? {};
         const clearStaleCondition = (current: Pod): Pod | undefined =>
           getDisruptionTimeout(current, clock.now()) !== 0
@@ -187,13 +187,13 @@ export const disruptionController = (served: ServedResources): Controller => ({
       if (matching.length > 1) {
         const { namespace, name } = pod.metadata;
         const message = `Pod ${JSON.stringify(namespace)}/${JSON.stringify(name)} matches multiple PodDisruptionBudgets.  Chose ${JSON.stringify(first.metadata.name)} arbitrarily.`;
-        recorder.event(withGvk(pod, POD), "Warning", "MultiplePodDisruptionBudgets", message);
+        recorder.event(withGvk(pod, POD_GVK), "Warning", "MultiplePodDisruptionBudgets", message);
       }
       queue.add(keyOf(first));
     };
     const onPodChange = (pod: Pod): void => {
       enqueueBudget(pod);
-      if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleQueue.add(keyOf(pod));
+      if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleConditionQueue.add(keyOf(pod));
     };
 
     const cleanups = [
@@ -201,6 +201,6 @@ export const disruptionController = (served: ServedResources): Controller => ({
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
       pods.handle({ canWait: true, add: onPodChange, update: onPodChange, delete: enqueueBudget }),
     ];
-    return stoppable(...cleanups, queue.stop, staleQueue.stop);
+    return stoppable(...cleanups, queue.stop, staleConditionQueue.stop);
   },
 });

@@ -52,20 +52,20 @@ interface Disrupted {
 }
 
 export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
-  const result: Record<string, string> = {};
+  const awaitingDeletion: Record<string, string> = {};
   const overdue: Pod[] = [];
   let recheckAt: number | undefined;
   for (const pod of pods) {
-    const since = budget.status?.disruptedPods?.[pod.metadata.name ?? ""];
-    if (since === undefined || pod.metadata.deletionTimestamp) continue;
-    const until = (parseTime(since) ?? 0) + DELETION_TIMEOUT;
-    if (until < now) overdue.push(pod);
+    const evictedAt = budget.status?.disruptedPods?.[pod.metadata.name ?? ""];
+    if (evictedAt === undefined || pod.metadata.deletionTimestamp) continue;
+    const deletionDeadline = (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT;
+    if (deletionDeadline < now) overdue.push(pod);
     else {
-      result[pod.metadata.name ?? ""] = since;
-      recheckAt = Math.min(recheckAt ?? until, until);
+      awaitingDeletion[pod.metadata.name ?? ""] = evictedAt;
+      recheckAt = Math.min(recheckAt ?? deletionDeadline, deletionDeadline);
     }
   }
-  return { pods: result, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
+  return { pods: awaitingDeletion, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
 }
 
 /** Counts the ready pods that are neither terminating nor recently evicted. */
@@ -75,8 +75,8 @@ export const countHealthyPods = (
   now: number,
 ): number =>
   pods.filter((pod) => {
-    const since = disruptedPods[pod.metadata.name ?? ""];
-    const isEvicted = since !== undefined && (parseTime(since) ?? 0) + DELETION_TIMEOUT > now;
+    const evictedAt = disruptedPods[pod.metadata.name ?? ""];
+    const isEvicted = evictedAt !== undefined && (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT > now;
     return !pod.metadata.deletionTimestamp && !isEvicted && isPodReady(pod);
   }).length;
 

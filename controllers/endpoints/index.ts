@@ -13,7 +13,7 @@ import {
 } from "../runtime/endpoints/pods.js";
 import { planEndpoints } from "./plan.js";
 
-const LEADER = "control-plane.alpha.kubernetes.io/leader";
+const LEADER_ANNOTATION = "control-plane.alpha.kubernetes.io/leader";
 
 /** Maintains the legacy Endpoints object of each Service with a selector. Source: pkg/controller/endpoint. */
 export const endpointsController: Controller = {
@@ -49,17 +49,17 @@ export const endpointsController: Controller = {
         }
         if (!hasManagedEndpoints(service)) return;
         const selected = podsForService(pods, service);
-        const next = planEndpoints(service, selected, current, triggerTimes.next(key, service, selected));
-        if (!next) return;
+        const desired = planEndpoints(service, selected, current, triggerTimes.next(key, service, selected));
+        if (!desired) return;
         try {
-          if (current) await client.update(namespace, next);
-          else await client.create(namespace, next);
+          if (current) await client.update(namespace, desired);
+          else await client.create(namespace, desired);
         } catch (error) {
           if (isNamespaceTerminating(error)) return;
           const [reason, text] = current
             ? ["FailedToUpdateEndpoint", `Failed to update endpoint ${key}`]
             : ["FailedToCreateEndpoint", `Failed to create endpoint for service ${key}`];
-          recorder.event(next, "Warning", reason, `${text}: ${errorMessage(error)}`);
+          recorder.event(desired, "Warning", reason, `${text}: ${errorMessage(error)}`);
           throw error;
         }
       },
@@ -73,7 +73,7 @@ export const endpointsController: Controller = {
         // are kept.
         add: (endpoints) =>
           (isStarting || ctx.isOldWork?.()) &&
-          endpoints.metadata.annotations?.[LEADER] === undefined &&
+          endpoints.metadata.annotations?.[LEADER_ANNOTATION] === undefined &&
           queue.add(keyOf(endpoints)),
         delete: (endpoints) => queue.add(keyOf(endpoints)),
       }),

@@ -47,7 +47,7 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
     if (!shouldPodBeInEndpoints(pod, publishNotReady)) continue;
     const address = buildAddress(service, pod);
     if (!address) continue;
-    const add = (ports: EndpointPort[]): void => {
+    const addSubset = (ports: EndpointPort[]): void => {
       subsets.push(
         publishNotReady || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
       );
@@ -55,13 +55,13 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
     const ports = service.spec?.ports ?? [];
     if (ports.length === 0) {
       // Only a headless service may have no ports.
-      if (service.spec?.clusterIP === "None") add([]);
+      if (service.spec?.clusterIP === "None") addSubset([]);
       continue;
     }
     for (const servicePort of ports) {
       const port = findPort(pod, servicePort);
       if (port === undefined) continue;
-      add([
+      addSubset([
         {
           ...(servicePort.name ? { name: servicePort.name } : {}),
           port,
@@ -74,7 +74,7 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
   return repackSubsets(subsets);
 }
 
-const count = (subsets: readonly EndpointSubset[], field: "addresses" | "notReadyAddresses"): number =>
+const countAddresses = (subsets: readonly EndpointSubset[], field: "addresses" | "notReadyAddresses"): number =>
   subsets.reduce((n, subset) => n + (subset[field]?.length ?? 0), 0);
 
 /**
@@ -82,23 +82,23 @@ const count = (subsets: readonly EndpointSubset[], field: "addresses" | "notRead
  * Source: truncateEndpoints.
  */
 export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
-  const ready = count(subsets, "addresses");
-  const notReady = count(subsets, "notReadyAddresses");
+  const ready = countAddresses(subsets, "addresses");
+  const notReady = countAddresses(subsets, "notReadyAddresses");
   if (ready + notReady <= max) return subsets;
   // If the ready addresses alone exceed the limit, truncate them and drop the others. Otherwise truncate only the
   // addresses that are not ready.
-  const cutReady = ready > max;
-  const field = cutReady ? "addresses" : "notReadyAddresses";
-  const capacity = cutReady ? max : max - ready;
-  let left = capacity;
+  const truncatesReady = ready > max;
+  const field = truncatesReady ? "addresses" : "notReadyAddresses";
+  const capacity = truncatesReady ? max : max - ready;
+  let remainingCapacity = capacity;
   return subsets.map((subset) => {
-    const fractionOfTotal = (subset[field]?.length ?? 0) / (cutReady ? ready : notReady);
-    const share = Math.min(Math.ceil(fractionOfTotal * capacity), left);
+    const fractionOfTotal = (subset[field]?.length ?? 0) / (truncatesReady ? ready : notReady);
+    const share = Math.min(Math.ceil(fractionOfTotal * capacity), remainingCapacity);
     const kept = (subset[field] ?? []).slice(0, share);
-    left -= kept.length;
+    remainingCapacity -= kept.length;
     const { addresses, notReadyAddresses: _, ...rest } = subset;
-    const keptReady = cutReady ? kept : (addresses ?? []);
-    const keptNotReady = cutReady ? [] : kept;
+    const keptReady = truncatesReady ? kept : (addresses ?? []);
+    const keptNotReady = truncatesReady ? [] : kept;
     return {
       ...(keptReady.length > 0 ? { addresses: keptReady } : {}),
       ...(keptNotReady.length > 0 ? { notReadyAddresses: keptNotReady } : {}),
@@ -119,12 +119,12 @@ function labelsAreCorrect(
 
 /** Serializes subsets for comparison, ignoring each target's resourceVersion. */
 const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
-  const addressKey = (addressKey: EndpointAddress): unknown => {
-    const reference = addressKey.targetRef;
+  const addressKey = (address: EndpointAddress): unknown => {
+    const reference = address.targetRef;
     return [
-      addressKey.ip,
-      addressKey.hostname ?? "",
-      addressKey.nodeName ?? null,
+      address.ip,
+      address.hostname ?? "",
+      address.nodeName ?? null,
       reference
         ? [
             reference.kind ?? "",
@@ -137,7 +137,7 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
         : null,
     ];
   };
-  const port = (port: EndpointPort): unknown => [
+  const portKey = (port: EndpointPort): unknown => [
     port.name ?? "",
     port.port,
     port.protocol ?? "",
@@ -147,7 +147,7 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
     subsets.map((subset) => [
       (subset.addresses ?? []).map(addressKey),
       (subset.notReadyAddresses ?? []).map(addressKey),
-      (subset.ports ?? []).map(port),
+      (subset.ports ?? []).map(portKey),
     ]),
   );
 };
@@ -160,12 +160,12 @@ export function planEndpoints(
   service: Service,
   pods: readonly Pod[],
   current: Endpoints | undefined,
-  time: string | undefined,
+  triggerTime: string | undefined,
 ): Endpoints | undefined {
   const subsets = subsetsFor(service, pods);
   const serviceLabels = service.metadata.labels ?? {};
   const total = current
-    ? count(current.subsets ?? [], "addresses") + count(current.subsets ?? [], "notReadyAddresses")
+    ? countAddresses(current.subsets ?? [], "addresses") + countAddresses(current.subsets ?? [], "notReadyAddresses")
     : 0;
   if (
     current &&
@@ -178,14 +178,18 @@ export function planEndpoints(
     return undefined;
   }
   const truncated = truncate(subsets);
-  const { [LAST_CHANGE_TRIGGER_TIME]: _, [OVER_CAPACITY]: __, ...rest } = current?.metadata.annotations ?? {};
+  const {
+    [LAST_CHANGE_TRIGGER_TIME]: _,
+    [OVER_CAPACITY]: _overCapacity,
+    ...rest
+  } = current?.metadata.annotations ?? {};
   const annotations = {
     ...rest,
     ...(truncated === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
-    ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}),
+    ...(triggerTime ? { [LAST_CHANGE_TRIGGER_TIME]: triggerTime } : {}),
   };
-  const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = serviceLabels;
-  const { annotations: ____, ...metadata } = current?.metadata ?? {
+  const { [HEADLESS_SERVICE_LABEL]: _headless, ...labels } = serviceLabels;
+  const { annotations: _oldAnnotations, ...metadata } = current?.metadata ?? {
     name: service.metadata.name,
     namespace: service.metadata.namespace,
   };

@@ -59,7 +59,7 @@ const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
   JSON.stringify(endpointsOf(a).map(({ hints }) => hints)) === JSON.stringify(endpointsOf(b).map(({ hints }) => hints));
 
 /** Applies `change` to every endpoint. An otherwise unchanged slice is added to the updates if its hints change. */
-function changeAll({ changes, unchanged }: HintInput, change: (endpoint: Endpoint) => Endpoint): SliceChanges {
+function updateAllEndpoints({ changes, unchanged }: HintInput, change: (endpoint: Endpoint) => Endpoint): SliceChanges {
   const hinted = (slice: EndpointSlice): EndpointSlice => mapEndpoints(slice, change);
   const stale = unchanged.filter((slice) => !sameHints(hinted(slice), slice));
   return {
@@ -87,7 +87,7 @@ export function withHints(
     state.drop(type);
     return {
       event,
-      changes: changeAll(
+      changes: updateAllEndpoints(
         input,
         distribution && TRAFFIC_DISTRIBUTIONS.includes(distribution) ? hintByDistribution(distribution) : withoutHints,
       ),
@@ -98,7 +98,7 @@ export function withHints(
     state.drop(type);
     return {
       event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: topologyHints.message },
-      changes: changeAll(input, withoutHints),
+      changes: updateAllEndpoints(input, withoutHints),
     };
   }
   const event = state.isAnnounced
@@ -109,12 +109,12 @@ export function withHints(
         message: "Topology Aware Hints has been enabled",
       } as const);
   state.put(type, topologyHints.perZone);
-  const created = changes.create.length;
+  const createCount = changes.create.length;
   return {
     event,
     changes: {
-      create: topologyHints.slices.slice(0, created),
-      update: topologyHints.slices.slice(created),
+      create: topologyHints.slices.slice(0, createCount),
+      update: topologyHints.slices.slice(createCount),
       delete: changes.delete,
     },
   };

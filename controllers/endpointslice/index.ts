@@ -41,22 +41,22 @@ export const endpointSliceController: Controller = {
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(SERVICE_INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
     /** The hint state of each Service that has topology hints. */
-    const hinted = new Map<string, HintState>();
+    const hintStateByService = new Map<string, HintState>();
     const zones = watchZones(nodes, () => {
-      for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
+      for (const [key, state] of hintStateByService) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
     const triggerTimes = new TriggerTimeTracker();
     /**
      * Slices with a write in flight. The informer event caused by that write is ignored. Source:
      * k8s.io/endpointslice/util EndpointSliceTracker.
      */
-    const writing = new Set<string>();
-    const write = async (slice: EndpointSlice, operation: () => Promise<unknown>): Promise<void> => {
-      writing.add(keyOf(slice));
+    const slicesBeingWritten = new Set<string>();
+    const trackWrite = async (slice: EndpointSlice, operation: () => Promise<unknown>): Promise<void> => {
+      slicesBeingWritten.add(keyOf(slice));
       try {
         await operation();
       } finally {
-        writing.delete(keyOf(slice));
+        slicesBeingWritten.delete(keyOf(slice));
       }
     };
 
@@ -65,14 +65,15 @@ export const endpointSliceController: Controller = {
       const service = services.get(namespace, name);
       if (!service) {
         triggerTimes.forget(key);
-        hinted.delete(key);
+        hintStateByService.delete(key);
         return;
       }
       if (!hasManagedEndpoints(service)) return;
       const selected = podsForService(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
-      const time = triggerTimes.next(key, service, selected);
-      const hints = hinted.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
+      const triggerTime = triggerTimes.next(key, service, selected);
+      const hints =
+        hintStateByService.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
       const plan = planSlices({
         service,
         pods: selected,
@@ -81,13 +82,17 @@ export const endpointSliceController: Controller = {
         shares: zones.shares,
         hints,
       });
-      const create = service.metadata.deletionTimestamp ? [] : plan.create;
+      const slicesToCreate = service.metadata.deletionTimestamp ? [] : plan.create;
       try {
         await Promise.all([
-          ...create.map((slice) => client.create(namespace, withTriggerTime(slice, time))),
-          ...plan.update.map((slice) => write(slice, () => client.update(namespace, withTriggerTime(slice, time)))),
+          ...slicesToCreate.map((slice) => client.create(namespace, withTriggerTime(slice, triggerTime))),
+          ...plan.update.map((slice) =>
+            trackWrite(slice, () => client.update(namespace, withTriggerTime(slice, triggerTime))),
+          ),
           ...plan.delete.map((slice) =>
-            write(slice, () => client.delete(namespace, slice.metadata.name ?? "")).catch(ignoreErrors(isNotFound)),
+            trackWrite(slice, () => client.delete(namespace, slice.metadata.name ?? "")).catch(
+              ignoreErrors(isNotFound),
+            ),
           ),
         ]);
       } catch (error) {
@@ -95,8 +100,8 @@ export const endpointSliceController: Controller = {
         if (isNamespaceTerminating(error)) return;
         throw error;
       }
-      if (plan.hints.isEmpty) hinted.delete(key);
-      else hinted.set(key, plan.hints);
+      if (plan.hints.isEmpty) hintStateByService.delete(key);
+      else hintStateByService.set(key, plan.hints);
       const involvedObject = { apiVersion: "v1", kind: "Service", ...service };
       for (const { type, reason, message } of plan.events) recorder.event(involvedObject, type, reason, message);
       if (plan.errors.length > 0) {
@@ -137,13 +142,13 @@ export const endpointSliceController: Controller = {
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
-          const isOwnWrite = writing.delete(keyOf(slice));
+          const isOwnWrite = slicesBeingWritten.delete(keyOf(slice));
           if (isOwnWrite || !isChanged(slice, old)) return;
           onSliceChange(old);
           onSliceChange(slice);
         },
         delete: (slice) => {
-          const isOwnWrite = writing.delete(keyOf(slice));
+          const isOwnWrite = slicesBeingWritten.delete(keyOf(slice));
           if (!isOwnWrite) onSliceChange(slice);
         },
       }),

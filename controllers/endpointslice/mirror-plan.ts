@@ -60,29 +60,29 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
   const { groups, warnings } = desiredGroups(endpoints);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
-  const byKey = new Map<string, EndpointSlice[]>();
+  const existingByGroup = new Map<string, EndpointSlice[]>();
   for (const slice of existing) {
     const key = `${slice.addressType}-${portsKey(slice.ports)}`;
-    byKey.set(key, [...(byKey.get(key) ?? []), slice]);
+    existingByGroup.set(key, [...(existingByGroup.get(key) ?? []), slice]);
   }
   for (const [key, group] of groups) {
-    const slices = byKey.get(key) ?? [];
+    const slices = existingByGroup.get(key) ?? [];
     if (group.endpoints.size === 0) {
       changes.delete.push(...slices);
       continue;
     }
     changes.delete.push(...slices.slice(1));
-    if (slices[0] && isCurrent(slices[0], endpoints, group)) continue;
+    if (slices[0] && isUpToDate(slices[0], endpoints, group)) continue;
     (slices[0] ? changes.update : changes.create).push(mirrorSlice(endpoints, group, slices[0]));
   }
-  for (const [key, slices] of byKey) if (!groups.has(key)) changes.delete.push(...slices);
+  for (const [key, slices] of existingByGroup) if (!groups.has(key)) changes.delete.push(...slices);
   return { ...reuseDeletedSlices(changes, () => true), warnings };
 }
 
 function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
   const groups = new Map<string, EndpointGroup>();
-  let invalid = 0;
-  let skipped = 0;
+  let invalidCount = 0;
+  let skippedCount = 0;
   for (const subset of repackSubsets(endpoints.subsets ?? [])) {
     const ports = sortPorts(
       (subset.ports ?? []).map((port) => ({
@@ -105,29 +105,32 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       if (added >= MAX_PER_SUBSET) break;
       const type = familyOf(address.ip);
       if (!type) {
-        invalid++;
+        invalidCount++;
         continue;
       }
       const endpoint = toEndpoint(address, ready);
       groups.get(`${type}-${portsKey(ports)}`)?.endpoints.set(endpointKey(endpoint), endpoint);
       added++;
     }
-    skipped += addresses.length - added;
+    skippedCount += addresses.length - added;
   }
   const warnings: [string, string][] = [];
-  if (invalid > 0)
-    warnings.push(["InvalidIPAddress", `Skipped ${invalid} invalid IP addresses when mirroring to EndpointSlices`]);
+  if (invalidCount > 0)
+    warnings.push([
+      "InvalidIPAddress",
+      `Skipped ${invalidCount} invalid IP addresses when mirroring to EndpointSlices`,
+    ]);
   // The skipped addresses include the invalid ones. Any others exceeded the limit.
-  if (skipped > invalid) {
+  if (skippedCount > invalidCount) {
     warnings.push([
       "TooManyAddressesToMirror",
-      `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skipped} addresses were skipped`,
+      `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skippedCount} addresses were skipped`,
     ]);
   }
   return { groups, warnings };
 }
 
-function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
+function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
   const current = endpointsOf(slice);
   const owned = (slice.metadata.ownerReferences ?? []).some(
     (owner) => owner.kind === "Endpoints" && owner.uid === endpoints.metadata.uid,

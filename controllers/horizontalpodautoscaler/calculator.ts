@@ -23,7 +23,8 @@ export interface Tolerances {
   readonly down: number;
 }
 
-const isWithinTolerance = ({ up, down }: Tolerances, usage: number): boolean => 1 - down <= usage && usage <= 1 + up;
+const isWithinTolerance = ({ up, down }: Tolerances, usageRatio: number): boolean =>
+  1 - down <= usageRatio && usageRatio <= 1 + up;
 
 /** The target's pods and their metrics. */
 export interface CalculatorInput {
@@ -59,13 +60,13 @@ function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   const condition = podCondition(pod, "Ready");
   const started = parseTimestamp(pod.status?.startTime);
   if (!condition || Number.isNaN(started)) return true;
-  const since = parseTimestamp(condition.lastTransitionTime);
+  const readinessChangedAt = parseTimestamp(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
   // During initialization, the pod must have been ready for the sample's whole window. Later, an unready pod is ignored
   // only if its readiness last changed within the initial delay.
   return started + INITIALIZATION_MS > now
-    ? isUnready || sample.at < since + sample.window
-    : isUnready && started + READINESS_DELAY_MS > since;
+    ? isUnready || sample.at < readinessChangedAt + sample.window
+    : isUnready && started + READINESS_DELAY_MS > readinessChangedAt;
 }
 
 function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
@@ -87,7 +88,7 @@ function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPo
 }
 
 interface UsageRatio {
-  readonly usage: number;
+  readonly usageRatio: number;
   readonly average: number;
   readonly utilization?: number;
 }
@@ -109,29 +110,31 @@ function propose(
   target: UsageTarget,
 ): ReplicaProposal {
   const { replicas, tolerances } = input;
-  const { usage, ...status } = target.ratio(samples);
+  const { usageRatio, ...status } = target.ratio(samples);
   const unchanged: ReplicaProposal = { replicas, ...status };
-  const withUnready = unready.length > 0 && usage > 1;
-  if (!withUnready && missing.length === 0)
-    return isWithinTolerance(tolerances, usage) ? unchanged : { replicas: Math.ceil(usage * ready), ...status };
+  const countsUnreadyPods = unready.length > 0 && usageRatio > 1;
+  if (!countsUnreadyPods && missing.length === 0)
+    return isWithinTolerance(tolerances, usageRatio)
+      ? unchanged
+      : { replicas: Math.ceil(usageRatio * ready), ...status };
   const adjustedSamples = new Map(samples);
-  const assume = (pods: readonly string[], value: (pod: string) => number): void => {
+  const assumeUsage = (pods: readonly string[], value: (pod: string) => number): void => {
     for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), at: 0, window: 0 });
   };
-  if (usage !== 1) assume(missing, usage < 1 ? target.fallbackUsage : () => 0);
-  if (withUnready) assume(unready, () => 0);
-  const adjustedUsage = target.ratio(adjustedSamples).usage;
+  if (usageRatio !== 1) assumeUsage(missing, usageRatio < 1 ? target.fallbackUsage : () => 0);
+  if (countsUnreadyPods) assumeUsage(unready, () => 0);
+  const adjustedRatio = target.ratio(adjustedSamples).usageRatio;
   // The usage assumed for missing and unready pods must not reverse the scaling direction.
   if (
-    isWithinTolerance(tolerances, adjustedUsage) ||
-    (usage < 1 && adjustedUsage > 1) ||
-    (usage > 1 && adjustedUsage < 1)
+    isWithinTolerance(tolerances, adjustedRatio) ||
+    (usageRatio < 1 && adjustedRatio > 1) ||
+    (usageRatio > 1 && adjustedRatio < 1)
   )
     return unchanged;
-  const wanted = Math.ceil(adjustedUsage * adjustedSamples.size);
-  return (adjustedUsage < 1 && wanted > replicas) || (adjustedUsage > 1 && wanted < replicas)
+  const proposedReplicas = Math.ceil(adjustedRatio * adjustedSamples.size);
+  return (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas)
     ? unchanged
-    : { replicas: wanted, ...status };
+    : { replicas: proposedReplicas, ...status };
 }
 
 const NO_PODS = "no pods returned by selector while calculating replica count";
@@ -146,7 +149,7 @@ function groupMeasuredPods(input: CalculatorInput): GroupedPods {
 /** Proposes replicas for a Utilization target. `getRequests` throws if a pod has no resource request. */
 export function proposeForUtilization(
   input: CalculatorInput,
-  percent: number,
+  targetPercent: number,
   getRequests: () => PodAmounts,
 ): ReplicaProposal {
   const groups = groupMeasuredPods(input);
@@ -165,22 +168,22 @@ export function proposeForUtilization(
       }
       if (requested === 0) throw new Error("no metrics returned matched known pods");
       const utilization = Math.trunc((used * 100) / requested);
-      return { usage: utilization / percent, utilization, average: Math.trunc(used / count) };
+      return { usageRatio: utilization / targetPercent, utilization, average: Math.trunc(used / count) };
     },
-    fallbackUsage: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, percent)) / 100),
+    fallbackUsage: (pod) => Math.trunc(((requests.get(pod) ?? 0) * Math.max(100, targetPercent)) / 100),
   });
 }
 
 /** Proposes replicas for an AverageValue target, given in milli-units. */
-export function proposeForAverageValue(input: CalculatorInput, amount: number): ReplicaProposal {
+export function proposeForAverageValue(input: CalculatorInput, targetAverage: number): ReplicaProposal {
   return propose(input, groupMeasuredPods(input), {
     ratio(samples) {
       let used = 0;
       for (const { value } of samples.values()) used += value;
       const average = Math.trunc(used / samples.size);
-      return { usage: average / amount, average };
+      return { usageRatio: average / targetAverage, average };
     },
-    fallbackUsage: () => amount,
+    fallbackUsage: () => targetAverage,
   });
 }
 
@@ -191,12 +194,14 @@ export function proposeForAverageValue(input: CalculatorInput, amount: number): 
 export function proposeForValue(
   { replicas, pods, tolerances }: Pick<CalculatorInput, "replicas" | "pods" | "tolerances">,
   value: number,
-  wanted: number,
+  targetValue: number,
 ): number {
-  if (replicas === 0) return Math.ceil(value / wanted);
-  if (isWithinTolerance(tolerances, value / wanted)) return replicas;
+  if (replicas === 0) return Math.ceil(value / targetValue);
+  if (isWithinTolerance(tolerances, value / targetValue)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
-  return Math.ceil((value / wanted) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length);
+  return Math.ceil(
+    (value / targetValue) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length,
+  );
 }
 
 /**

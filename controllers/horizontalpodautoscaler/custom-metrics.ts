@@ -87,17 +87,17 @@ export function proposeForObject(
 ): MetricOutcome {
   const { type, value, averageValue } = target;
   const isPerPod = type === "AverageValue" && averageValue !== undefined;
-  const summary = `failed to get object metric value: ${isPerPod ? `failed to get ${metric.name} object metric: ` : ""}`;
-  return tryProposal("FailedGetObjectMetric", summary, () => {
+  const errorPrefix = `failed to get object metric value: ${isPerPod ? `failed to get ${metric.name} object metric: ` : ""}`;
+  return tryProposal("FailedGetObjectMetric", errorPrefix, () => {
     // Throws if the selector is invalid.
     labelSelectorAsSelector(metric.selector);
     if (!isPerPod && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
     // The odd order of the namespace, name and slash in the older message matches upstream.
-    const context = metricsContext.features.HPARewordedErrors
+    const fetchErrorPrefix = metricsContext.features.HPARewordedErrors
       ? `unable to get metric ${metric.name} on ${describedObject.kind} ${metricsContext.namespace}/${describedObject.name}: `
       : `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
-    const [reading] = withErrorPrefix(context, () => requireReadings(response, "custom"));
+    const [reading] = withErrorPrefix(fetchErrorPrefix, () => requireReadings(response, "custom"));
     const buildStatus = (current: object): MetricProposal["status"] => ({
       type: "Object",
       object: { describedObject, metric, current },

@@ -24,9 +24,9 @@ export function explainAutoscaler({ metadata, spec, status }: Autoscaler): Decis
         unblocks: say`it has`,
       },
     ];
-  const failed = (type: string) =>
+  const findFalseCondition = (type: string) =>
     status.conditions?.find((condition) => condition.type === type && condition.status === "False");
-  const unable = failed("AbleToScale");
+  const unable = findFalseCondition("AbleToScale");
   if (unable)
     return [
       {
@@ -38,7 +38,7 @@ export function explainAutoscaler({ metadata, spec, status }: Autoscaler): Decis
         unblocks: say`${target} exists and can be scaled`,
       },
     ];
-  const inactive = failed("ScalingActive");
+  const inactive = findFalseCondition("ScalingActive");
   if (!inactive) return [];
   const { reason = "", message = "" } = inactive;
   if (reason === "ScalingDisabled")

@@ -44,10 +44,10 @@ export interface NormalizedReplicas {
 }
 
 /** --horizontal-pod-autoscaler-downscale-stabilization, in seconds. */
-const STABILIZATION = 300;
+const STABILIZATION_SECONDS = 300;
 
 /** Without `spec.behavior`, one step scales up to at most twice the current size, or to 4 if that is more. */
-const GROWTH = { factor: 2, least: 4 };
+const DEFAULT_SCALE_UP = { factor: 2, least: 4 };
 
 const READY: ScalingReason = { reason: "ReadyForNewScale", message: "recommended size matches current size" };
 const SCALE_DOWN_STABILIZED: ScalingReason = {
@@ -106,7 +106,7 @@ interface StabilizedRecommendation {
 
 /** The highest recommendation in the stabilization window. */
 function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): StabilizedRecommendation {
-  const since = now - STABILIZATION * 1000;
+  const since = now - STABILIZATION_SECONDS * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
   return {
     replicas,
@@ -141,18 +141,20 @@ const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number,
 
 /** Returns the replica limit that the scaling policies allow. `sign` is 1 for scaling up and -1 for scaling down. */
 function policyLimit(
-  { scaleUpEvents: grown, scaleDownEvents: shrunk }: ScaleHistory,
+  { scaleUpEvents, scaleDownEvents }: ScaleHistory,
   { current, now }: ScalingRequest,
   { selectPolicy, policies = [] }: HPAScalingRules,
   sign: 1 | -1,
 ): number {
   if (selectPolicy === "Disabled") return current;
   const limits = policies.map(({ type, value, periodSeconds }) => {
-    const before =
-      current - replicaChangeInPeriod(grown, periodSeconds, now) + replicaChangeInPeriod(shrunk, periodSeconds, now);
-    if (type === "Pods") return before + sign * value;
-    const share = before * (1 + (sign * value) / 100);
-    return sign > 0 ? Math.ceil(share) : Math.trunc(share);
+    const replicasAtPeriodStart =
+      current -
+      replicaChangeInPeriod(scaleUpEvents, periodSeconds, now) +
+      replicaChangeInPeriod(scaleDownEvents, periodSeconds, now);
+    if (type === "Pods") return replicasAtPeriodStart + sign * value;
+    const percentLimit = replicasAtPeriodStart * (1 + (sign * value) / 100);
+    return sign > 0 ? Math.ceil(percentLimit) : Math.trunc(percentLimit);
   });
   // Choose the limit that allows the largest change, or the smallest change if the policy is "Min".
   const picksLowest = sign > 0 ? selectPolicy === "Min" : selectPolicy !== "Min";
@@ -164,7 +166,7 @@ const limited = (replicas: number, reason: ScalingReason) => ({ replicas, limit:
 const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN_RANGE, isLimited: false } });
 
 function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest) {
-  const rateLimit = Math.max(GROWTH.factor * current, GROWTH.least);
+  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.least);
   if (desired < min) return limited(min, TOO_FEW);
   if (desired > Math.min(max, rateLimit))
     return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
@@ -195,7 +197,7 @@ function applyBehaviorLimits(
 export function normalizeDesiredReplicas(history: ScaleHistory, request: ScalingRequest): NormalizedReplicas {
   const { behavior } = request;
   const up = behavior?.scaleUp ?? {};
-  const down = { stabilizationWindowSeconds: STABILIZATION, ...behavior?.scaleDown };
+  const down = { stabilizationWindowSeconds: STABILIZATION_SECONDS, ...behavior?.scaleDown };
   const {
     replicas: stabilized,
     recommendations,
@@ -226,8 +228,8 @@ export function recordScaleEvent(
 ): ScaleHistory {
   if (!behavior) return history;
   const addEvent = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
-    const longest = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
-    return withRecord(changes, now - longest * 1000, { replicas: Math.abs(to - from), at: now });
+    const longestPeriodSeconds = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
+    return withRecord(changes, now - longestPeriodSeconds * 1000, { replicas: Math.abs(to - from), at: now });
   };
   return to > from
     ? { ...history, scaleUpEvents: addEvent(history.scaleUpEvents, behavior.scaleUp) }

@@ -116,13 +116,13 @@ function proposeForResource(
   context: MetricsContext,
   buildStatus: (current: object) => MetricStatus,
 ): MetricProposal {
-  const { proposal, description: text } = computeResourceReplicas(source, container, context);
+  const { proposal, description } = computeResourceReplicas(source, container, context);
   const { replicas, average, utilization } = proposal;
   const current = {
     averageValue: formatResourceAmount(source.name, average),
     ...(utilization === undefined ? {} : { averageUtilization: utilization }),
   };
-  return { replicas, name: text, status: buildStatus(current) };
+  return { replicas, name: description, status: buildStatus(current) };
 }
 
 /** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */

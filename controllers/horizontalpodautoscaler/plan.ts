@@ -116,12 +116,12 @@ export function planWithoutScale(hpa: Autoscaler, error: string, now: number): A
 }
 
 /** The rescale that is needed if the replica count is outside minReplicas and maxReplicas. */
-function rescaleIntoBounds({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale"] {
+function rescaleIntoBounds({ spec }: Autoscaler, currentReplicas: number): AutoscalerPlan["rescale"] {
   const { maxReplicas, minReplicas = 1 } = spec;
-  if (current > maxReplicas)
+  if (currentReplicas > maxReplicas)
     return { replicas: maxReplicas, reason: "Current number of replicas above Spec.MaxReplicas" };
   // From zero replicas, the metrics decide, and may propose more than the minimum.
-  return current > 0 && current < minReplicas
+  return currentReplicas > 0 && currentReplicas < minReplicas
     ? { replicas: minReplicas, reason: "Current number of replicas below Spec.MinReplicas" }
     : undefined;
 }
@@ -147,26 +147,31 @@ export const needsMetrics = (
   !isScalingDisabled(hpa, replicas, features) && !rescaleIntoBounds(hpa, replicas) && selector !== "" && !selectorFault;
 
 /** Plans one sync. The replica bounds are checked first, as they need no metrics. */
-export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?: ScaleHistory): AutoscalerPlan {
-  const current = target.replicas;
-  const history = before ?? beginHistory(current, now);
+export function plan(
+  hpa: Autoscaler,
+  target: ScaleTarget,
+  now: number,
+  previousHistory?: ScaleHistory,
+): AutoscalerPlan {
+  const currentReplicas = target.replicas;
+  const history = previousHistory ?? beginHistory(currentReplicas, now);
   const baseConditions = setCondition(
     hpa.status?.conditions ?? [],
     ["AbleToScale", "True", "SucceededGetScale", "the HPA controller was able to get the target's current scale"],
     now,
   );
-  if (isScalingDisabled(hpa, current, target.features)) {
+  if (isScalingDisabled(hpa, currentReplicas, target.features)) {
     const message = "scaling is disabled since the replica count of the target is zero";
     const inactive = setCondition(baseConditions, ["ScalingActive", "False", "ScalingDisabled", message], now);
     const conditions = target.features.HPAScaleToZero ? inactive : removeCondition(inactive, "ScaledToZero");
     return { status: buildStatus(hpa, 0, 0, conditions), events: [], history };
   }
-  const bound = rescaleIntoBounds(hpa, current);
-  if (bound)
+  const boundsRescale = rescaleIntoBounds(hpa, currentReplicas);
+  if (boundsRescale)
     return {
-      status: buildStatus(hpa, current, hpa.status?.desiredReplicas ?? 0, baseConditions),
+      status: buildStatus(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, baseConditions),
       events: [],
-      rescale: bound,
+      rescale: boundsRescale,
       history,
     };
   const invalidSelectorPlan = planInvalidSelector(hpa, target, baseConditions, now);
@@ -232,13 +237,13 @@ function planMetrics(
   target: ScaleTarget,
   baseConditions: AutoscalerConditions,
   now: number,
-  before: ScaleHistory,
+  previousHistory: ScaleHistory,
 ): AutoscalerPlan {
-  const { replicas: current, pods, metrics, answers, running } = target;
+  const { replicas: currentReplicas, pods, metrics, answers, running } = target;
   const context: MetricsContext = {
     features: target.features,
     namespace: hpa.metadata.namespace ?? "",
-    replicas: current,
+    replicas: currentReplicas,
     running,
     pods,
     metrics,
@@ -257,30 +262,31 @@ function planMetrics(
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const hasSettlingPods = pods.some((pod) => isSettling(pod, now));
   const [firstFailure] = failures;
-  if (!highest || (firstFailure && highest.replicas < current)) {
+  if (!highest || (firstFailure && highest.replicas < currentReplicas)) {
     const message = `the HPA was unable to compute the replica count: ${firstFailure?.message}`;
     const conditions = firstFailure
       ? setCondition(baseConditions, ["ScalingActive", "False", firstFailure.reason, message], now)
       : baseConditions;
     const error = `invalid metrics (${failures.length} invalid out of ${outcomes.length}), first error is: ${firstFailure?.error}`;
     return {
-      ...planFailure(hpa, buildStatus(hpa, current, 0, conditions, statuses), events, error),
+      ...planFailure(hpa, buildStatus(hpa, currentReplicas, 0, conditions, statuses), events, error),
       waits: hasSettlingPods,
     };
   }
-  const active = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
-  const allowed = normalizeDesiredReplicas(before, {
+  const activeMessage = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
+  const normalized = normalizeDesiredReplicas(previousHistory, {
     now,
-    current,
+    current: currentReplicas,
     desired: highest.replicas,
     min: hpa.spec.minReplicas ?? 1,
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
   });
-  const { ableToScale, limit } = allowed;
+  const { ableToScale, limit } = normalized;
   // A stabilization window or a percentage policy must not hold the target at zero after minReplicas was raised.
-  const replicas = current === 0 ? Math.max(allowed.replicas, hpa.spec.minReplicas ?? 1) : allowed.replicas;
-  let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", active], now);
+  const replicas =
+    currentReplicas === 0 ? Math.max(normalized.replicas, hpa.spec.minReplicas ?? 1) : normalized.replicas;
+  let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", activeMessage], now);
   conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
   conditions = setCondition(
     conditions,
@@ -288,54 +294,59 @@ function planMetrics(
     now,
   );
   let reason: string;
-  if (highest.replicas > current) reason = `${highest.name} above target`;
-  else if (highest.replicas < current) reason = "All metrics below target";
-  else if (replicas > allowed.replicas) reason = "Current number of replicas below Spec.MinReplicas";
+  if (highest.replicas > currentReplicas) reason = `${highest.name} above target`;
+  else if (highest.replicas < currentReplicas) reason = "All metrics below target";
+  else if (replicas > normalized.replicas) reason = "Current number of replicas below Spec.MinReplicas";
   else reason = "";
   return {
-    status: buildStatus(hpa, current, current, conditions, statuses),
+    status: buildStatus(hpa, currentReplicas, currentReplicas, conditions, statuses),
     events,
-    ...(replicas === current ? {} : { rescale: { replicas, reason } }),
-    history: allowed.history,
-    waits: hasSettlingPods || allowed.waits,
+    ...(replicas === currentReplicas ? {} : { rescale: { replicas, reason } }),
+    history: normalized.history,
+    waits: hasSettlingPods || normalized.waits,
   };
 }
 
 /** Updates a plan with the outcome of resizing the target. `error` is set if the resize failed. */
 export function planAfterRescale(
   hpa: Autoscaler,
-  before: AutoscalerPlan,
+  rescalePlan: AutoscalerPlan,
   error: string | undefined,
   now: number,
   features: Features,
 ): AutoscalerPlan {
-  const { replicas = 0, reason = "" } = before.rescale ?? {};
-  const { conditions = [], currentReplicas = 0, currentMetrics } = before.status;
+  const { replicas = 0, reason = "" } = rescalePlan.rescale ?? {};
+  const { conditions = [], currentReplicas = 0, currentMetrics } = rescalePlan.status;
   const withEvent = (type: AutoscalerEvent["type"], name: string, message: string): readonly AutoscalerEvent[] => [
-    ...before.events,
+    ...rescalePlan.events,
     { type, reason: name, message },
   ];
   if (error !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${error}`;
-    const unable = setCondition(conditions ?? [], ["AbleToScale", "False", "FailedUpdateScale", message], now);
+    const failureConditions = setCondition(
+      conditions ?? [],
+      ["AbleToScale", "False", "FailedUpdateScale", message],
+      now,
+    );
     return {
-      ...before,
-      status: buildStatus(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, unable, currentMetrics),
+      ...rescalePlan,
+      status: buildStatus(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, failureConditions, currentMetrics),
       events: withEvent("Warning", "FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${error}`),
     };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
-  const able = setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now);
+  const successConditions = setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now);
   const scaledToZero: ConditionUpdate =
     replicas === 0
       ? ["ScaledToZero", "True", "ScaledToZero", "the HPA controller scaled the workload to zero"]
       : ["ScaledToZero", "False", "NotScaledToZero", "the HPA controller did not scale the workload to zero"];
   const rescaled = features.HPAScaleToZero
-    ? setCondition(able, scaledToZero, now)
-    : removeCondition(able, "ScaledToZero");
+    ? setCondition(successConditions, scaledToZero, now)
+    : removeCondition(successConditions, "ScaledToZero");
   return {
     status: { ...buildStatus(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
-    history: before.history && recordScaleEvent(before.history, hpa.spec.behavior, currentReplicas, replicas, now),
+    history:
+      rescalePlan.history && recordScaleEvent(rescalePlan.history, hpa.spec.behavior, currentReplicas, replicas, now),
   };
 }

@@ -34,7 +34,7 @@ const GVK = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler" };
 /** The interval between syncs of an autoscaler (--horizontal-pod-autoscaler-sync-period). */
 export const SYNC_MS = 15_000;
 /** The number of attempts in client-go's retry.DefaultRetry. */
-const ATTEMPTS = 5;
+const MAX_RESIZE_ATTEMPTS = 5;
 
 interface AutoscalerDeps {
   readonly features: Features;
@@ -72,11 +72,11 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   async function fetchScale(hpa: Autoscaler): Promise<ResourceScale> {
     const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
     const group = groupOf(apiVersion);
-    const mappings = served.list().filter((resource) => resource.group === group && resource.kind === kind);
-    if (mappings.length === 0)
+    const candidateResources = served.list().filter((resource) => resource.group === group && resource.kind === kind);
+    if (candidateResources.length === 0)
       throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
     let firstError: unknown;
-    for (const resource of mappings) {
+    for (const resource of candidateResources) {
       try {
         return { resource, scale: await client.resource(resource).getScale(hpa.metadata.namespace ?? "", name) };
       } catch (error) {
@@ -126,7 +126,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
         await target.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
         return undefined;
       } catch (error) {
-        if (!isConflict(error) || attempt >= ATTEMPTS) return errorMessage(error);
+        if (!isConflict(error) || attempt >= MAX_RESIZE_ATTEMPTS) return errorMessage(error);
         latest = await target.getScale(namespace, name).catch(() => latest);
       }
     }
@@ -181,14 +181,16 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       selector,
       selectorFault: selector === "" ? undefined : validateSelector(hpa, selector),
     };
-    const wanted = needsMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
-    const metrics = wanted.some(({ resource, containerResource }) => resource ?? containerResource)
+    const metricSpecs = needsMetrics(hpa, scale) ? (hpa.spec.metrics ?? []) : [];
+    const metrics = metricSpecs.some(({ resource, containerResource }) => resource ?? containerResource)
       ? await fetchPodMetrics(namespace, selector)
       : [];
-    const answers = await adapters(wanted, namespace, selector);
+    const answers = await adapters(metricSpecs, namespace, selector);
     const running = target.scale.status?.replicas ?? 0;
-    const parsed = selectors.get(key);
-    const selected = parsed ? pods.list(namespace).filter((pod) => parsed.matches(pod.metadata.labels ?? {})) : [];
+    const parsedSelector = selectors.get(key);
+    const selected = parsedSelector
+      ? pods.list(namespace).filter((pod) => parsedSelector.matches(pod.metadata.labels ?? {}))
+      : [];
     const planned = plan(hpa, { ...scale, metrics, answers, running, pods: selected }, clock.now(), histories.get(key));
     const result = planned.rescale
       ? planAfterRescale(hpa, planned, await resize(target, planned.rescale.replicas), clock.now(), features)

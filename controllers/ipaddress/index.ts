@@ -20,7 +20,7 @@ export const ipAddressRepairController: Controller = {
     const services = ctx.informers.informer(SERVICES);
     const addresses = ctx.informers.informer(IP_ADDRESSES);
     const cidrs = ctx.informers.informer(SERVICE_CIDRS);
-    const event = createEventSeriesRecorder(ctx, client, NAME);
+    const recordEvent = createEventSeriesRecorder(ctx, client, NAME);
     const listers: AddressListers = {
       address: (name) => addresses.get("", name),
       service: (namespace, name) => services.get(namespace, name),
@@ -37,7 +37,7 @@ export const ipAddressRepairController: Controller = {
         const service = services.get(namespace, name);
         if (!service) return;
         for (const { address, write, finding } of planService(service, listers)) {
-          if (finding) event(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
+          if (finding) recordEvent(service, "Warning", finding.reason, "ClusterIPAllocation", finding.note);
           if (write === "recreate") await removeAddress(address);
           if (write) await client.resource(IP_ADDRESSES).create("", addressObject(address, service));
         }
@@ -47,11 +47,11 @@ export const ipAddressRepairController: Controller = {
       name: `${NAME} addresses`,
       workers: 5,
       reconcile: async (name) => {
-        const object = addresses.get("", name);
-        const plan = object && planAddress(object, listers, ctx.clock.now());
-        if (!object || !plan) return;
+        const ipAddress = addresses.get("", name);
+        const plan = ipAddress && planAddress(ipAddress, listers, ctx.clock.now());
+        if (!ipAddress || !plan) return;
         if ("againMs" in plan) return { requeueAfterMs: plan.againMs };
-        event(object, "Warning", plan.remove.reason, "IPAddressAllocation", plan.remove.note);
+        recordEvent(ipAddress, "Warning", plan.remove.reason, "IPAddressAllocation", plan.remove.note);
         await removeAddress(name);
       },
     });
@@ -59,8 +59,8 @@ export const ipAddressRepairController: Controller = {
     const enqueueService = (service: Service): void => {
       if (planService(service, listers).length > 0) serviceQueue.add(keyOf(service));
     };
-    const enqueueAddress = (object: IPAddress): void => {
-      if (planAddress(object, listers, ctx.clock.now())) addressQueue.add(keyOf(object));
+    const enqueueAddress = (ipAddress: IPAddress): void => {
+      if (planAddress(ipAddress, listers, ctx.clock.now())) addressQueue.add(keyOf(ipAddress));
     };
     const cleanups = [
       services.handle({ canWait: true, add: enqueueService, update: enqueueService }),
@@ -69,7 +69,7 @@ export const ipAddressRepairController: Controller = {
     let timer: Timer;
     const resync = (): void => {
       for (const service of services.list()) enqueueService(service);
-      for (const object of addresses.list()) enqueueAddress(object);
+      for (const ipAddress of addresses.list()) enqueueAddress(ipAddress);
       timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
     };
     timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");

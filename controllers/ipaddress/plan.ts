@@ -48,14 +48,14 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
         note: `Cluster IP ${label} is not within any configured Service CIDR; please recreate service`,
       },
     };
-  const object = listers.address(address);
-  if (!object)
+  const ipAddress = listers.address(address);
+  if (!ipAddress)
     return {
       address,
       write: "create",
       finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${label} is not allocated; repairing` },
     };
-  const parent: Partial<ParentReference> = object.spec?.parentRef ?? {};
+  const parent: Partial<ParentReference> = ipAddress.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
     address,
     write: "recreate",
@@ -65,16 +65,18 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
     },
   };
   if (parent.group || parent.resource !== "services") return wrongReferenceFix;
-  const labelled = hasAllocatorLabels(object, address);
+  const labelled = hasAllocatorLabels(ipAddress, address);
   const isOwned = (parent.namespace ?? "") === namespace && parent.name === name;
   if (isOwned) return labelled ? undefined : { address, write: "recreate" };
-  const other = listers.service(parent.namespace ?? "", parent.name ?? "");
-  if (!other) return wrongReferenceFix;
+  const referencedService = listers.service(parent.namespace ?? "", parent.name ?? "");
+  if (!referencedService) return wrongReferenceFix;
   const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
   return {
     address,
     ...(labelled ? {} : { write: "recreate" as const }),
-    ...(hasClusterIP(other, address) ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } } : {}),
+    ...(hasClusterIP(referencedService, address)
+      ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } }
+      : {}),
   };
 }
 
@@ -88,10 +90,10 @@ export function planService(service: Service, listers: AddressListers): AddressF
 /** Either deletes an IPAddress with an Event, or checks it again after `againMs`. Undefined leaves it alone. */
 type AddressPlan = { readonly remove: AddressProblem } | { readonly againMs: number } | undefined;
 
-export function planAddress(object: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {
-  if (!isAllocated(object)) return undefined;
-  const address = object.metadata.name ?? "";
-  const { group = "", resource = "", namespace = "", name = "" } = object.spec?.parentRef ?? {};
+export function planAddress(ipAddress: IPAddress, listers: Pick<AddressListers, "service">, now: number): AddressPlan {
+  if (!isAllocated(ipAddress)) return undefined;
+  const address = ipAddress.metadata.name ?? "";
+  const { group = "", resource = "", namespace = "", name = "" } = ipAddress.spec?.parentRef ?? {};
   const remove = (reason: string, note: string): AddressPlan => ({ remove: { reason, note } });
   if (group !== "" || resource !== "services") {
     const label = `&ParentReference{Group:${group},Resource:${resource},Namespace:${namespace},Name:${name},}`;
@@ -101,7 +103,7 @@ export function planAddress(object: IPAddress, listers: Pick<AddressListers, "se
     );
   }
   const service = listers.service(namespace, name);
-  const age = now - Date.parse(object.metadata.creationTimestamp ?? "");
+  const age = now - Date.parse(ipAddress.metadata.creationTimestamp ?? "");
   if (!service) {
     if (age <= GRACE_MS) return { againMs: GRACE_MS - age + 1 };
     return remove(

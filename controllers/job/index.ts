@@ -47,7 +47,7 @@ export const jobController: Controller = {
         await removeTrackingFinalizer(podClient, pod);
       },
     });
-    const releaseAll = (job: Job): void => {
+    const enqueueFinalizerRemovals = (job: Job): void => {
       for (const pod of pods.list(job.metadata.namespace))
         if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
     };
@@ -76,20 +76,20 @@ export const jobController: Controller = {
       jobs.handle({
         add: enqueue,
         update(job) {
-          if (isJobFinished(job.status?.conditions)) releaseAll(job);
+          if (isJobFinished(job.status?.conditions)) enqueueFinalizerRemovals(job);
           enqueue(job);
         },
         delete(job) {
           enqueue(job);
-          releaseAll(job);
+          enqueueFinalizerRemovals(job);
         },
       }),
       pods.handle({
         canWait: true,
         add: onPodChange,
         update(pod, old) {
-          const before = controllerOf(old)?.uid === controllerOf(pod)?.uid ? undefined : jobOf(old);
-          if (before) enqueue(before);
+          const formerOwner = controllerOf(old)?.uid === controllerOf(pod)?.uid ? undefined : jobOf(old);
+          if (formerOwner) enqueue(formerOwner);
           onPodChange(pod);
         },
         delete: onPodDelete,

@@ -24,8 +24,8 @@ export class Indexes {
       if (first >= completions) break;
       if (Number.isNaN(last)) continue;
       const end = Math.min(last, completions - 1);
-      const before = intervals.at(-1);
-      if (before && before[1] === first - 1) intervals[intervals.length - 1] = [before[0], end];
+      const previous = intervals.at(-1);
+      if (previous && previous[1] === first - 1) intervals[intervals.length - 1] = [previous[0], end];
       else intervals.push([first, end]);
     }
     return new Indexes(intervals);
@@ -51,9 +51,9 @@ export class Indexes {
   union(other: Indexes): Indexes {
     const intervals: IndexInterval[] = [];
     for (const [first, last] of [...this.intervals, ...other.intervals].sort((a, b) => a[0] - b[0])) {
-      const before = intervals.at(-1);
-      if (!before || first > before[1] + 1) intervals.push([first, last]);
-      else if (before[1] < last) intervals[intervals.length - 1] = [before[0], last];
+      const previous = intervals.at(-1);
+      if (!previous || first > previous[1] + 1) intervals.push([first, last]);
+      else if (previous[1] < last) intervals[intervals.length - 1] = [previous[0], last];
     }
     return new Indexes(intervals);
   }

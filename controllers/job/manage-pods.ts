@@ -41,7 +41,7 @@ export interface ManagedPods {
 interface JobPods {
   /** The pods of a Job; adopts matching pods without an owner. */
   list(job: Job): Promise<Pod[]>;
-  remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], release: boolean): Promise<ManagedPods>;
+  remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], removeFinalizer: boolean): Promise<ManagedPods>;
   manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
 }
 
@@ -56,11 +56,11 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     job: Job,
     survey: Survey,
     podsToDelete: readonly Pod[],
-    release: boolean,
+    removeFinalizer: boolean,
   ): Promise<ManagedPods> => {
     const results = await Promise.allSettled(
       podsToDelete.map(async (pod) => {
-        if (release) await removeTrackingFinalizer(podClient, pod);
+        if (removeFinalizer) await removeTrackingFinalizer(podClient, pod);
         await podControl.delete(job, pod.metadata.name ?? "");
       }),
     );

@@ -34,10 +34,10 @@ function withIndexVariable<T extends Container>(container: T): T {
 }
 
 /** The failure counts of the index. `replaced` is its last failed pod. */
-function failureCounts(job: Job, replaced: Pod | undefined): Record<string, string> {
-  const counts = replaced ? matchPodFailurePolicy(job.spec.podFailurePolicy, replaced).counts : false;
-  const failures = replaced ? indexFailures(replaced) + (counts ? 1 : 0) : 0;
-  const ignored = replaced ? ignoredIndexFailures(replaced) + (counts ? 0 : 1) : 0;
+function failureCountAnnotations(job: Job, replaced: Pod | undefined): Record<string, string> {
+  const countsTowardLimit = replaced ? matchPodFailurePolicy(job.spec.podFailurePolicy, replaced).counts : false;
+  const failures = replaced ? indexFailures(replaced) + (countsTowardLimit ? 1 : 0) : 0;
+  const ignored = replaced ? ignoredIndexFailures(replaced) + (countsTowardLimit ? 0 : 1) : 0;
   return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };
 }
 
@@ -55,7 +55,7 @@ export function buildJobPod(job: Job, index?: number, replaced?: Pod): Pod {
   metadata.annotations = {
     ...metadata.annotations,
     [COMPLETION_INDEX]: String(index),
-    ...(job.spec.backoffLimitPerIndex === undefined ? {} : failureCounts(job, replaced)),
+    ...(job.spec.backoffLimitPerIndex === undefined ? {} : failureCountAnnotations(job, replaced)),
   };
   const { initContainers, containers } = pod.spec;
   pod.spec = {

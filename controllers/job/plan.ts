@@ -50,7 +50,7 @@ function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
   return limit === 0 ? restarts > 0 : restarts >= limit;
 }
 
-function failureMessage(job: Job, pods: readonly Pod[]): string | undefined {
+function podFailurePolicyMessage(job: Job, pods: readonly Pod[]): string | undefined {
   if (!job.spec.podFailurePolicy) return undefined;
   for (const pod of pods) {
     const message = isPodFailed(pod, job) ? matchPodFailurePolicy(job.spec.podFailurePolicy, pod).failsJob : undefined;
@@ -78,16 +78,17 @@ export function earlyFinishCondition(
 ): JobCondition | undefined {
   const failure = (reason: string, message: string): JobCondition =>
     condition("FailureTarget", "True", reason, message, now);
-  const met = findCondition(job, "SuccessCriteriaMet");
-  if (isTrue(met)) return met;
-  const target = findCondition(job, "FailureTarget");
-  if (isTrue(target)) return condition("Failed", "True", target.reason ?? "", target.message ?? "", now);
-  const message = failureMessage(job, pods);
+  const successCriteriaMet = findCondition(job, "SuccessCriteriaMet");
+  if (isTrue(successCriteriaMet)) return successCriteriaMet;
+  const failureTarget = findCondition(job, "FailureTarget");
+  if (isTrue(failureTarget))
+    return condition("Failed", "True", failureTarget.reason ?? "", failureTarget.message ?? "", now);
+  const message = podFailurePolicyMessage(job, pods);
   if (message !== undefined) return failure("PodFailurePolicy", message);
   if (failed > (job.spec.backoffLimit ?? 0) || restartsExceedLimit(job, pods))
     return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
-  const until = deadline(job);
-  if (until !== undefined && now >= until)
+  const deadlineAt = deadline(job);
+  if (deadlineAt !== undefined && now >= deadlineAt)
     return failure("DeadlineExceeded", "Job was active longer than specified deadline");
   if (!indexes) return undefined;
   const completions = job.spec.completions ?? 0;
@@ -129,7 +130,7 @@ const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
  */
 function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
   const pods: Pod[] = [];
-  let left = active;
+  let remaining = active;
   if (isIndexed(job)) {
     const byIndex = new Map<number, Pod[]>();
     for (const pod of active) {
@@ -143,10 +144,10 @@ function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): 
       pods.push(...ranked.slice(0, -1));
       kept.push(ranked.at(-1) as Pod);
     }
-    left = kept;
+    remaining = kept;
   }
   if (pods.length >= atLeast) return pods;
-  return [...pods, ...sortPodsForDeletion(left).slice(0, atLeast - pods.length)];
+  return [...pods, ...sortPodsForDeletion(remaining).slice(0, atLeast - pods.length)];
 }
 
 function wantedActive(job: Job, { succeeded, active }: Survey): number {
@@ -159,8 +160,10 @@ function wantedActive(job: Job, { succeeded, active }: Survey): number {
 function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: number): number[] {
   const busy = replacesOnlyFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
   const busyIndexes = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));
-  const settled = (indexes?.succeeded ?? Indexes.NONE).union(busyIndexes).union(indexes?.failed ?? Indexes.NONE);
-  return settled.missing(count, job.spec.completions ?? 0);
+  const unavailableIndexes = (indexes?.succeeded ?? Indexes.NONE)
+    .union(busyIndexes)
+    .union(indexes?.failed ?? Indexes.NONE);
+  return unavailableIndexes.missing(count, job.spec.completions ?? 0);
 }
 
 /** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
@@ -172,15 +175,15 @@ export function plan(job: Job, survey: Survey, now: number): JobPlan {
   if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
   const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0), BURST);
   if (missing <= 0) return EMPTY_PLAN;
-  const perIndex = survey.indexes?.failed !== undefined;
-  const wait = perIndex ? 0 : remainingTime(survey.record, now);
+  const hasBackoffPerIndex = survey.indexes?.failed !== undefined;
+  const wait = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
   if (wait > 0) return { ...EMPTY_PLAN, waitMs: wait };
   if (!isIndexed(job)) return { delete: [], create: missing };
   const indexes = pendingIndexes(job, survey, missing);
-  if (!perIndex) return { delete: [], create: indexes.length, indexes };
+  if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
   const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
-  const due = indexes.filter((_, i) => delays[i] === 0);
-  return due.length === 0 && delays.length > 0
+  const dueIndexes = indexes.filter((_, i) => delays[i] === 0);
+  return dueIndexes.length === 0 && delays.length > 0
     ? { ...EMPTY_PLAN, waitMs: Math.min(...delays) }
-    : { delete: [], create: due.length, indexes: due };
+    : { delete: [], create: dueIndexes.length, indexes: dueIndexes };
 }

@@ -56,8 +56,8 @@ export function isPodFailed(pod: Pod, job: Job): boolean {
 export const isPodSucceeded = (pod: Pod): boolean => pod.status?.phase === "Succeeded";
 
 /** The latest of `initial` and the containers' finish times. Undefined if a container has not terminated. */
-function latestEnd(before: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
-  let latest = before;
+function latestEnd(initial: number | undefined, statuses: readonly ContainerStatus[]): number | undefined {
+  let latest = initial;
   for (const status of statuses) {
     const finishedAt = parseTime(status.state?.terminated?.finishedAt);
     if (finishedAt === undefined) return undefined;
@@ -83,9 +83,10 @@ export function finishTime(pod: Pod): number {
   );
   if (lastExit !== undefined) return lastExit;
   const ready = podCondition(pod, "Ready");
-  const unready = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
-  if (unready !== undefined) return unready;
-  const deleted = parseTime(pod.metadata.deletionTimestamp);
-  if (deleted !== undefined) return deleted - milliseconds(pod.metadata.deletionGracePeriodSeconds ?? 0);
+  const unreadySince = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
+  if (unreadySince !== undefined) return unreadySince;
+  const deletionDeadline = parseTime(pod.metadata.deletionTimestamp);
+  if (deletionDeadline !== undefined)
+    return deletionDeadline - milliseconds(pod.metadata.deletionGracePeriodSeconds ?? 0);
   return parseTime(pod.metadata.creationTimestamp) ?? 0;
 }

@@ -74,15 +74,15 @@ export function matchSuccessPolicy(
 ): string | undefined {
   if (succeeded.total === 0) return undefined;
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
-    const { succeededCount: count } = rule;
-    let met: boolean;
+    const { succeededCount: requiredCount } = rule;
+    let isMet: boolean;
     if (rule.succeededIndexes !== undefined) {
       const wanted = Indexes.parse(rule.succeededIndexes, completions);
       if (wanted.total === 0) continue;
-      const have = wanted.overlap(succeeded);
-      met = have === wanted.total || (count !== undefined && have >= count);
-    } else met = count !== undefined && succeeded.total >= count;
-    if (met) return `Matched rules at index ${i}`;
+      const matchedCount = wanted.overlap(succeeded);
+      isMet = matchedCount === wanted.total || (requiredCount !== undefined && matchedCount >= requiredCount);
+    } else isMet = requiredCount !== undefined && succeeded.total >= requiredCount;
+    if (isMet) return `Matched rules at index ${i}`;
   }
   return undefined;
 }

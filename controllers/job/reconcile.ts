@@ -28,11 +28,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const jobClient = deps.client.resource(JOBS);
   const jobPods = createJobPods(deps.client, pods, deps.recorder);
   /** The backoff record of each Job. As upstream, the records are lost on a restart. */
-  const records = new Map<string, BackoffRecord>();
+  const backoffRecords = new Map<string, BackoffRecord>();
 
-  const record = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
+  const recordEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string): void =>
     deps.recorder.event(withGvk(job, JOB), type, reason, message);
-  const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), record);
+  const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), recordEvent);
 
   /**
    * Updates the Suspended condition, and records an Event when it changes. Suspending clears `startTime` and resuming
@@ -44,7 +44,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       : condition("Suspended", "False", "JobResumed", "Job resumed", now);
     const conditions = withCondition(status.conditions, next);
     if (conditions.length === 0 || conditions === status.conditions) return status;
-    record(job, "Normal", job.spec.suspend ? "Suspended" : "Resumed", next.message ?? "");
+    recordEvent(job, "Normal", job.spec.suspend ? "Suspended" : "Resumed", next.message ?? "");
     const { startTime: _, ...rest } = status;
     return { ...rest, conditions, ...(job.spec.suspend ? {} : { startTime: timestamp(now) }) };
   };
@@ -53,54 +53,59 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const { namespace, name } = splitKey(key);
     const job = jobs.get(namespace, name);
     if (!job || isJobFinished(job.status?.conditions)) {
-      records.delete(key);
+      backoffRecords.delete(key);
       deps.notes.record(key, job && explainFinishedJob(job));
       return;
     }
     if (isManagedElsewhere(job)) return;
-    const observed = surveyPods(job, await jobPods.list(job), records.get(key) ?? NO_FAILURES);
+    const survey = surveyPods(job, await jobPods.list(job), backoffRecords.get(key) ?? NO_FAILURES);
     const now = deps.clock.now();
     let status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
     if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
-    const started: Job = { ...job, status };
+    const startedJob: Job = { ...job, status };
 
-    let finished = earlyFinishCondition(started, observed, now);
+    let finishCondition = earlyFinishCondition(startedJob, survey, now);
     let podCounts: ManagedPods = {
-      active: observed.active.length,
-      ready: observed.ready,
-      terminating: observed.terminating,
+      active: survey.active.length,
+      ready: survey.ready,
+      terminating: survey.terminating,
       failure: undefined,
     };
     let waitMs: number | undefined;
-    if (finished) {
-      podCounts = await jobPods.remove(job, observed, observed.active, false);
+    if (finishCondition) {
+      podCounts = await jobPods.remove(job, survey, survey.active, false);
       // The Job is not finished until its active pods are deleted.
-      if (podCounts.active > 0) finished = undefined;
+      if (podCounts.active > 0) finishCondition = undefined;
     } else {
-      const managed = !job.metadata.deletionTimestamp;
-      if (managed) {
-        const next = plan(started, observed, now);
-        podCounts = await jobPods.manage(job, observed, next);
-        waitMs = next.waitMs;
+      const managesPods = !job.metadata.deletionTimestamp;
+      if (managesPods) {
+        const podPlan = plan(startedJob, survey, now);
+        podCounts = await jobPods.manage(job, survey, podPlan);
+        waitMs = podPlan.waitMs;
       }
-      if (isComplete(job, observed.succeeded, podCounts.active))
-        finished = condition(
+      if (isComplete(job, survey.succeeded, podCounts.active))
+        finishCondition = condition(
           "SuccessCriteriaMet",
           "True",
           "CompletionsReached",
           "Reached expected number of succeeded pods",
           now,
         );
-      else if (managed) status = syncSuspendedCondition(job, status, now);
+      else if (managesPods) status = syncSuspendedCondition(job, status, now);
     }
-    deps.notes.record(key, finished ? undefined : explainRunningJob(job, observed, now, waitMs, podCounts.failure));
+    deps.notes.record(
+      key,
+      finishCondition ? undefined : explainRunningJob(job, survey, now, waitMs, podCounts.failure),
+    );
     status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
-    await trackStatus(job, observed, planTracking({ ...job, status }, status, observed, finished, now), () =>
-      records.set(key, observed.record),
+    await trackStatus(job, survey, planTracking({ ...job, status }, status, survey, finishCondition, now), () =>
+      backoffRecords.set(key, survey.record),
     ).catch(ignoreErrors(isNotFound));
     if (podCounts.failure !== undefined) throw podCounts.failure;
-    const until = deadline({ ...job, status });
-    const delays = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);
+    const deadlineAt = deadline({ ...job, status });
+    const delays = [waitMs, deadlineAt === undefined || finishCondition ? undefined : deadlineAt - now].filter(
+      (ms) => ms !== undefined,
+    );
     return delays.length > 0 ? { requeueAfterMs: Math.min(...delays) } : undefined;
   };
 }

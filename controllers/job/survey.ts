@@ -49,17 +49,17 @@ export const isIndexed = (job: Job): boolean => job.spec.completionMode === "Ind
 /**
  * The finished pods that still have the tracking finalizer, and are not yet listed in `status.uncountedTerminatedPods`.
  */
-function uncounted(
+function newlyFinishedPods(
   job: Job,
   pods: readonly Pod[],
-  counted: readonly string[] | undefined,
+  listedUids: readonly string[] | undefined,
   finished: (pod: Pod) => boolean,
 ): Pod[] {
-  const countedUids = new Set(counted ?? []);
+  const listed = new Set(listedUids ?? []);
   return pods.filter(
     (pod) =>
       isTracked(pod) &&
-      !countedUids.has(pod.metadata.uid ?? "") &&
+      !listed.has(pod.metadata.uid ?? "") &&
       (!isIndexed(job) || isValidIndex(completionIndex(pod), job)) &&
       finished(pod),
   );
@@ -79,16 +79,21 @@ function failsIndex(job: Job, pod: Pod): boolean {
 }
 
 /** Finds the last failed pod of each index that still needs a replacement pod. */
-function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], settled: Indexes): Map<number, Pod> {
+function podsAwaitingReplacement(
+  job: Job,
+  pods: readonly Pod[],
+  active: readonly Pod[],
+  finishedIndexes: Indexes,
+): Map<number, Pod> {
   const running = new Set(active.map(completionIndex));
   const result = new Map<number, Pod>();
   for (const pod of pods) {
     const index = completionIndex(pod);
     if (!isTracked(pod) || !isValidIndex(index, job) || !isPodFailed(pod, job)) continue;
     // If the index has a running pod, that pod's annotations already carry the failure count.
-    if (settled.has(index) || running.has(index)) continue;
-    const other = result.get(index);
-    if (!other || (allIndexFailures(other) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(other)))
+    if (finishedIndexes.has(index) || running.has(index)) continue;
+    const latest = result.get(index);
+    if (!latest || (allIndexFailures(latest) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(latest)))
       result.set(index, pod);
   }
   return result;
@@ -96,32 +101,32 @@ function awaitedPods(job: Job, pods: readonly Pod[], active: readonly Pod[], set
 
 export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {
   const status = job.status ?? {};
-  const { succeeded: countedSucceeded, failed: countedFailed } = status.uncountedTerminatedPods ?? {};
+  const { succeeded: listedSucceeded, failed: listedFailed } = status.uncountedTerminatedPods ?? {};
   const active = pods.filter(isPodActive);
-  const newlySucceeded = uncounted(job, pods, countedSucceeded, isPodSucceeded);
-  const newlyFailed = uncounted(job, pods, countedFailed, (pod) => isPodFailed(pod, job));
+  const newlySucceeded = newlyFinishedPods(job, pods, listedSucceeded, isPodSucceeded);
+  const newlyFailed = newlyFinishedPods(job, pods, listedFailed, (pod) => isPodFailed(pod, job));
   const policy = job.spec.podFailurePolicy;
-  const counting = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).counts);
+  const countedFailures = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).counts);
   const base = {
     pods,
     active,
     ready: active.filter(isPodReady).length,
     terminating: pods.filter(isPodTerminating).length,
-    succeeded: (status.succeeded ?? 0) + newlySucceeded.length + (countedSucceeded?.length ?? 0),
-    failed: (status.failed ?? 0) + counting.length + (countedFailed?.length ?? 0),
+    succeeded: (status.succeeded ?? 0) + newlySucceeded.length + (listedSucceeded?.length ?? 0),
+    failed: (status.failed ?? 0) + countedFailures.length + (listedFailed?.length ?? 0),
     record: nextRecord(record, newlySucceeded, newlyFailed),
   };
   if (!isIndexed(job)) return base;
   const completions = job.spec.completions ?? 0;
   const before = Indexes.parse(status.completedIndexes, completions);
   const succeeded = before.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
-  const perIndex = job.spec.backoffLimitPerIndex !== undefined;
-  const failed = perIndex
+  const hasBackoffPerIndex = job.spec.backoffLimitPerIndex !== undefined;
+  const failed = hasBackoffPerIndex
     ? Indexes.parse(status.failedIndexes, completions).union(
         Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))),
       )
     : undefined;
-  const awaited = failed ? awaitedPods(job, pods, active, succeeded.union(failed)) : new Map<number, Pod>();
+  const awaited = failed ? podsAwaitingReplacement(job, pods, active, succeeded.union(failed)) : new Map<number, Pod>();
   return {
     ...base,
     succeeded: succeeded.total,

@@ -68,21 +68,22 @@ export function createStatusTracker(
       current = await write(current, normalized);
       storedStatus = normalized;
     };
-    const before = current;
+    const jobBeforeSave = current;
     await save(status);
-    if (current !== before) onSaved();
+    if (current !== jobBeforeSave) onSaved();
     const results = await Promise.allSettled(release.map((pod) => removeTrackingFinalizer(podClient, pod)));
-    const tracked = trackedUids(survey.pods);
+    const uidsWithFinalizer = trackedUids(survey.pods);
     for (const [i, pod] of release.entries())
-      if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
-    const counted = countReleasedPods(status, tracked);
+      if (results[i]?.status === "fulfilled") uidsWithFinalizer.delete(pod.metadata.uid ?? "");
+    const countedStatus = countReleasedPods(status, uidsWithFinalizer);
     const failure = firstFailure(results);
     if (failure !== undefined) {
-      await save(counted);
+      await save(countedStatus);
       throw failure;
     }
-    const finished = final && !more ? addTerminalCondition(counted, final, status.terminating ?? 0) : undefined;
-    await save(finished ?? counted);
-    if (finished && final) recordFinish(current, final);
+    const finishedStatus =
+      final && !more ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
+    await save(finishedStatus ?? countedStatus);
+    if (finishedStatus && final) recordFinish(current, final);
   };
 }

@@ -21,20 +21,20 @@ const uidOf = (pod: Pod): string => pod.metadata.uid ?? "";
  */
 export function countReleasedPods(status: JobStatus, tracked: ReadonlySet<string>): JobStatus {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
-  const left = {
+  const stillTracked = {
     succeeded: succeeded.filter((uid) => tracked.has(uid)),
     failed: failed.filter((uid) => tracked.has(uid)),
   };
-  const newlySucceeded = succeeded.length - left.succeeded.length;
-  const newlyFailed = failed.length - left.failed.length;
+  const newlySucceeded = succeeded.length - stillTracked.succeeded.length;
+  const newlyFailed = failed.length - stillTracked.failed.length;
   if (newlySucceeded === 0 && newlyFailed === 0) return status;
   return {
     ...status,
     succeeded: (status.succeeded ?? 0) + newlySucceeded,
     failed: (status.failed ?? 0) + newlyFailed,
     uncountedTerminatedPods: {
-      ...(left.succeeded.length > 0 ? { succeeded: left.succeeded } : {}),
-      ...(left.failed.length > 0 ? { failed: left.failed } : {}),
+      ...(stillTracked.succeeded.length > 0 ? { succeeded: stillTracked.succeeded } : {}),
+      ...(stillTracked.failed.length > 0 ? { failed: stillTracked.failed } : {}),
     },
   };
 }
@@ -70,7 +70,7 @@ function canRemoveFinalizer(
 /** Plans the status update and finalizer removals. `finished` is the condition that ends the Job, if any. */
 export function planTracking(
   job: Job,
-  before: JobStatus,
+  initialStatus: JobStatus,
   survey: Survey,
   finished: JobCondition | undefined,
   now: number,
@@ -79,14 +79,14 @@ export function planTracking(
   const pods = indexed
     ? [...survey.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
     : survey.pods;
-  let status = countReleasedPods(before, trackedUids(pods));
+  let status = countReleasedPods(initialStatus, trackedUids(pods));
   const succeeded = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(status.uncountedTerminatedPods?.failed ?? [])];
-  const recorded = {
-    succeeded: new Set(before.uncountedTerminatedPods?.succeeded),
-    failed: new Set(before.uncountedTerminatedPods?.failed),
+  const alreadyListed = {
+    succeeded: new Set(initialStatus.uncountedTerminatedPods?.succeeded),
+    failed: new Set(initialStatus.uncountedTerminatedPods?.failed),
   };
-  const doneIndexes: number[] = [];
+  const succeededIndexes: number[] = [];
   const release: Pod[] = [];
   let changed = false;
   let hasMore = false;
@@ -97,20 +97,20 @@ export function planTracking(
     release.push(pod);
     const uid = uidOf(pod);
     const index = completionIndex(pod);
-    const valid = !indexed || isValidIndex(index, job);
-    if (isPodSucceeded(pod) && !recorded.failed.has(uid)) {
+    const hasValidIndex = !indexed || isValidIndex(index, job);
+    if (isPodSucceeded(pod) && !alreadyListed.failed.has(uid)) {
       // Recording the index already prevents counting a success twice.
-      if (indexed && valid && index !== undefined && !survey.indexes?.before.has(index)) {
-        doneIndexes.push(index);
+      if (indexed && hasValidIndex && index !== undefined && !survey.indexes?.before.has(index)) {
+        succeededIndexes.push(index);
         changed = true;
-      } else if (!indexed && !recorded.succeeded.has(uid)) {
+      } else if (!indexed && !alreadyListed.succeeded.has(uid)) {
         succeeded.push(uid);
         changed = true;
       }
     } else if (
       (isFailed || (finished && finished.type !== "SuccessCriteriaMet")) &&
-      !recorded.failed.has(uid) &&
-      valid
+      !alreadyListed.failed.has(uid) &&
+      hasValidIndex
     ) {
       // Once a Job is finished, all pods that have not ended by then count as failed.
       if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).counts) {
@@ -118,7 +118,7 @@ export function planTracking(
         changed = true;
       }
     }
-    if (doneIndexes.length + succeeded.length + failed.length >= MAX_UNCOUNTED) {
+    if (succeededIndexes.length + succeeded.length + failed.length >= MAX_UNCOUNTED) {
       hasMore = true;
       break;
     }
@@ -131,9 +131,9 @@ export function planTracking(
         ...(failed.length > 0 ? { failed } : {}),
       },
     };
-  if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, doneIndexes);
-  const [withCondition, final] = addInterimCondition(status, finished, now);
-  return { status: withCondition, release, ...(final ? { final } : {}), more: hasMore };
+  if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, succeededIndexes);
+  const [statusWithCondition, final] = addInterimCondition(status, finished, now);
+  return { status: statusWithCondition, release, ...(final ? { final } : {}), more: hasMore };
 }
 
 function withIndexes(

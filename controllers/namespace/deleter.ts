@@ -33,7 +33,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
   const notes = ctx.journal.notes("namespace-controller", "Namespace");
 
   const finalize = async (namespace: Namespace): Promise<void> => {
-    const finalized = (current: Namespace): Namespace | undefined => {
+    const withoutFinalizer = (current: Namespace): Namespace | undefined => {
       const finalizers: string[] = current.spec?.finalizers ?? [];
       if (!finalizers.includes(FINALIZER)) return undefined;
       return {
@@ -41,16 +41,16 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
         spec: { ...current.spec, finalizers: finalizers.filter((finalizer) => finalizer !== FINALIZER).sort() },
       };
     };
-    await modifyIfSameUid(client.resource(NAMESPACES), namespace, finalized, "finalize");
+    await modifyIfSameUid(client.resource(NAMESPACES), namespace, withoutFinalizer, "finalize");
   };
 
   const report = async (namespace: Namespace, content: Content): Promise<void> => {
     const now = timestamp(ctx.clock.now());
-    const reported = (current: Namespace): Namespace | undefined => {
+    const withConditions = (current: Namespace): Namespace | undefined => {
       const conditions = conditionsAfter(current.status?.conditions ?? [], content, now);
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
-    await modifyIfSameUid(client.resource(NAMESPACES), namespace, reported, "status");
+    await modifyIfSameUid(client.resource(NAMESPACES), namespace, withConditions, "status");
   };
 
   /** Deletes the objects of one resource, and returns what is left. */
@@ -77,15 +77,15 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     return { left: informer.list(namespace), errors };
   };
 
-  const deleteContents = async (list: readonly ServedResource[], namespace: string): Promise<Content> => {
+  const deleteContents = async (resources: readonly ServedResource[], namespace: string): Promise<Content> => {
     const errors: string[] = [];
     const remaining = new Map<string, number>();
     const finalizers = new Map<string, number>();
     const examples: NamedObject[] = [];
     await Promise.all(
-      list.map(async (resource) => {
-        const { left, errors: failed } = await deleteAllOf(resource, namespace);
-        errors.push(...failed);
+      resources.map(async (resource) => {
+        const { left, errors: resourceErrors } = await deleteAllOf(resource, namespace);
+        errors.push(...resourceErrors);
         if (left.length > 0) remaining.set(`${resource.resource}.${resource.group}`, left.length);
         for (const object of left.slice(0, MAX_NAMES_SHOWN))
           examples.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });

@@ -104,20 +104,20 @@ function start(
       }
       if (!(namespace.spec?.finalizers ?? []).length) return undefined;
       const namespaced = resources.list().filter((resource) => resource.namespaced);
-      const pods = namespaced.find(isPods);
-      if (pods) {
+      const podResource = namespaced.find(isPods);
+      if (podResource) {
         const informer = ctx.informers.informer(PODS);
-        const estimate = podEstimate(
+        const estimateSeconds = podEstimate(
           informer.list(name),
           parseTime(namespace.metadata.deletionTimestamp) ?? 0,
           ctx.clock.now(),
         );
-        const content = await deleter.deleteContents([pods], name);
+        const content = await deleter.deleteContents([podResource], name);
         // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
         // in the conditions.
         if (content.remaining.size > 0) {
           await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
-          return { requeueAfterMs: recheckDelayMs(estimate || FINALIZER_ESTIMATE) };
+          return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE) };
         }
       }
       const local = await deleter.deleteContents(

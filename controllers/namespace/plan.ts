@@ -93,10 +93,10 @@ export function conditionsAfter(
  * estimateGracefulTermination.
  */
 export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {
-  const graces = pods
+  const gracePeriods = pods
     .filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed")
     .map((pod) => Number(pod.spec?.terminationGracePeriodSeconds ?? 0));
-  const estimate = Math.max(0, ...graces);
+  const estimate = Math.max(0, ...gracePeriods);
   return now - deletedAt >= estimate * 1000 ? 0 : estimate;
 }
 

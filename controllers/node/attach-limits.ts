@@ -4,7 +4,7 @@
  */
 
 /** Whether a node has no cloud instance type, like mockube's own nodes. Such nodes have no limit. */
-export const isUnlimited = (machine: string): boolean => /^(mockube\..*)?$/.test(machine);
+export const isUnlimited = (instanceType: string): boolean => /^(mockube\..*)?$/.test(instanceType);
 
 /**
  * EC2 attach limits. Each key lists instance families. Each value is their default limit, followed by `size=limit` for
@@ -69,10 +69,10 @@ const AWS: Readonly<Record<string, string>> = {
 };
 
 /** Returns an EC2 instance type's EBS volume limit, minus one attachment for the root disk. */
-export function ebsLimit(machine: string): number {
-  const [family = "", size = ""] = machine.split(".");
-  const [, sizes] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
-  const [defaultLimit = "27", ...overrides] = sizes?.split(" ") ?? [];
+export function ebsLimit(instanceType: string): number {
+  const [family = "", size = ""] = instanceType.split(".");
+  const [, limitsText] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
+  const [defaultLimit = "27", ...overrides] = limitsText?.split(" ") ?? [];
   const override = overrides.find((entry) => entry.startsWith(`${size}=`));
   return Math.max(1, Number(override?.slice(size.length + 1) ?? defaultLimit) - 1);
 }
@@ -118,17 +118,17 @@ const SHARED_CORE_MACHINES = ["f1-micro", "g1-small", "e2-micro", "e2-small", "e
 const GCP_DEFAULT_LIMIT = 127;
 
 /** Returns the disk limit of a GCP machine type, such as `n4-standard-8`. */
-export function persistentDiskLimit(machine: string): number {
-  if (SHARED_CORE_MACHINES.includes(machine)) return 15;
-  if (machine.startsWith("x4-")) return 39;
-  const [series = "", , size = ""] = machine.split("-");
+export function persistentDiskLimit(instanceType: string): number {
+  if (SHARED_CORE_MACHINES.includes(instanceType)) return 15;
+  if (instanceType.startsWith("x4-")) return 39;
+  const [series = "", , size = ""] = instanceType.split("-");
   const steps = /^\d+$/.test(size) ? GCP[series] : undefined;
   const step = steps?.find(([processors]) => Number(size) <= processors) ?? steps?.at(-1);
   return step?.[1] ?? GCP_DEFAULT_LIMIT;
 }
 
 /** Disk limits of the D series up to v2, by the number in the size's name, which is not a CPU count. */
-const AZURE_SIZES: Readonly<Record<string, number>> = {
+const AZURE_LEGACY_LIMITS: Readonly<Record<string, number>> = {
   1: 4,
   2: 8,
   3: 16,
@@ -141,16 +141,17 @@ const AZURE_SIZES: Readonly<Record<string, number>> = {
   15: 64,
 };
 /** Disk limits of v6 and v7 of the D and E series, by CPU count. */
-const AZURE_NEW: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
+const AZURE_V6_LIMITS: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
 
 /** Returns an Azure VM size's data disk limit. Matches the driver's table for the common series (B, D, E, F, L). */
-export function azureDiskLimit(machine: string): number {
+export function azureDiskLimit(instanceType: string): number {
   // For example, `standard_d4ds_v5` has the series "d", the count "4", the letters "ds" and the version "5".
   const [, series = "", count = "", letters = "", version = ""] =
-    /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(machine.toLowerCase()) ?? [];
+    /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(instanceType.toLowerCase()) ?? [];
   if (!series) return 16;
-  if (series[0] === "d" && letters === "" && (version === "" || version === "2")) return AZURE_SIZES[count] ?? 16;
+  if (series[0] === "d" && letters === "" && (version === "" || version === "2"))
+    return AZURE_LEGACY_LIMITS[count] ?? 16;
   if (series[0] === "f" && version === "") return Math.min(64, Number(count) * 4);
-  if (["6", "7"].includes(version) && ["d", "e"].includes(series)) return AZURE_NEW[count] ?? 64;
+  if (["6", "7"].includes(version) && ["d", "e"].includes(series)) return AZURE_V6_LIMITS[count] ?? 64;
   return Math.min(32, Number(count) * 2);
 }

@@ -13,9 +13,15 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attach-limits.js";
 
-const MIGRATED = ["aws-ebs", "azure-disk", "azure-file", "cinder", "gce-pd", "portworx-volume", "vsphere-volume"].map(
-  (name) => `kubernetes.io/${name}`,
-);
+const MIGRATED_PLUGINS = [
+  "aws-ebs",
+  "azure-disk",
+  "azure-file",
+  "cinder",
+  "gce-pd",
+  "portworx-volume",
+  "vsphere-volume",
+].map((name) => `kubernetes.io/${name}`);
 
 interface Machine {
   readonly name: string;
@@ -74,7 +80,7 @@ export function buildCSINode({ metadata, spec }: Node, environment: ClusterEnvir
     kind: "CSINode",
     metadata: {
       name,
-      annotations: { "storage.alpha.kubernetes.io/migrated-plugins": MIGRATED.join() },
+      annotations: { "storage.alpha.kubernetes.io/migrated-plugins": MIGRATED_PLUGINS.join() },
       ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
     },
     spec: { drivers: DRIVERS[environment]?.(machine) ?? [] },
@@ -95,6 +101,6 @@ export function startCSINodes(ctx: ControllerContext, environment: ClusterEnviro
       await client.create("", buildCSINode(node, environment)).catch(ignoreErrors(isAlreadyExists));
     },
   });
-  const add = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");
-  return stoppable(nodes.handle({ canWait: true, add }), csiNodes.handle({ delete: add }), queue.stop);
+  const enqueue = ({ metadata }: { metadata: { name?: string } }): void => queue.add(metadata.name ?? "");
+  return stoppable(nodes.handle({ canWait: true, add: enqueue }), csiNodes.handle({ delete: enqueue }), queue.stop);
 }

@@ -12,9 +12,9 @@ import { getTolerationTime } from "./eviction-plan.js";
 
 const NAME = "taint-eviction-controller";
 
-const noExecute = (node: Node | undefined): Taint[] =>
+const noExecuteTaints = (node: Node | undefined): Taint[] =>
   (node?.spec?.taints ?? []).filter((taint) => taint.effect === "NoExecute");
-const changed = (a: unknown, b: unknown): boolean => !sameJson(a, b);
+const differ = (a: unknown, b: unknown): boolean => !sameJson(a, b);
 
 /** A pod that will be evicted. */
 interface TimedEviction {
@@ -65,7 +65,7 @@ export const taintEvictionController: Controller = {
         const node = nodes.get("", pod.spec.nodeName);
         // If the node is gone, keep any planned eviction. Its `due` then only serves as a value that is neither
         // undefined nor 0.
-        const tolerationMs = node ? getTolerationTime(pod, noExecute(node)) : evictions.get(key)?.due;
+        const tolerationMs = node ? getTolerationTime(pod, noExecuteTaints(node)) : evictions.get(key)?.due;
         if (tolerationMs === undefined) {
           cancel(key);
           return undefined;
@@ -89,7 +89,10 @@ export const taintEvictionController: Controller = {
       },
     });
     const enqueuePod = (pod: Pod): void => {
-      if (pod.spec?.nodeName && (evictions.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0))
+      if (
+        pod.spec?.nodeName &&
+        (evictions.has(keyOf(pod)) || noExecuteTaints(nodes.get("", pod.spec.nodeName)).length > 0)
+      )
         queue.add(keyOf(pod));
     };
     const enqueuePodsOn = (node: Node): void => {
@@ -98,10 +101,10 @@ export const taintEvictionController: Controller = {
     const cleanups = [
       nodes.handle({
         add: (node) => {
-          if (noExecute(node).length > 0) enqueuePodsOn(node);
+          if (noExecuteTaints(node).length > 0) enqueuePodsOn(node);
         },
         update: (node, old) => {
-          if (changed(noExecute(node), noExecute(old))) enqueuePodsOn(node);
+          if (differ(noExecuteTaints(node), noExecuteTaints(old))) enqueuePodsOn(node);
         },
       }),
       pods.handle(
@@ -109,10 +112,10 @@ export const taintEvictionController: Controller = {
           add: enqueuePod,
           update: (pod, old) => {
             const { uid, generation } = old.metadata;
-            const moved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
+            const isReplacedOrMoved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
             if (
-              moved ||
-              (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))
+              isReplacedOrMoved ||
+              (pod.metadata.generation !== generation && differ(pod.spec.tolerations, old.spec.tolerations))
             )
               enqueuePod(pod);
           },

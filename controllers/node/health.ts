@@ -47,9 +47,9 @@ export function observe(
     (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
   const hasNewHeartbeat =
     lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
-  const before = saved?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
+  const previouslySeenAt = saved?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
-    lastSeenAt: hasNewHeartbeat ? now : before,
+    lastSeenAt: hasNewHeartbeat ? now : previouslySeenAt,
     reported: ready !== undefined,
     heartbeat: ready?.lastHeartbeatTime,
     renewTime: renewed ? renewTime : saved?.renewTime,

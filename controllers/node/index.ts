@@ -39,15 +39,15 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         // A NoExecute taint needs a token from the rate limiter. Request one only once the other taints are up to date.
-        const wait =
+        const evictionDelayMs =
           missingEvictionTaint(node) && planTaints(node, now, false) === undefined
             ? monitor.takeEvictionToken(node)
             : undefined;
-        const evict = wait === 0;
-        if (evict || planTaints(node, now, false)) {
+        const mayEvict = evictionDelayMs === 0;
+        if (mayEvict || planTaints(node, now, false)) {
           await client
             .modify("", name, (current) => {
-              const taints = planTaints(current, now, evict);
+              const taints = planTaints(current, now, mayEvict);
               if (!taints) return undefined;
               const { taints: _, ...spec } = current.spec ?? {};
               return { ...current, spec: taints.length > 0 ? { ...spec, taints } : spec };
@@ -55,7 +55,7 @@ export const nodeLifecycleController: Controller = {
             .catch(ignoreErrors(isNotFound));
         }
         // An infinite delay means that evictions are paused. The monitor then requeues the node.
-        return wait && Number.isFinite(wait) ? { requeueAfterMs: wait } : undefined;
+        return evictionDelayMs && Number.isFinite(evictionDelayMs) ? { requeueAfterMs: evictionDelayMs } : undefined;
       },
     });
     const monitor = runMonitor(ctx, queue.add);
@@ -63,11 +63,11 @@ export const nodeLifecycleController: Controller = {
       if (missingEvictionTaint(node) || planTaints(node, "", false)) queue.add(node.metadata.name ?? "");
     };
     // In a resumed cluster, the existing nodes, which `handle` replays at once, get no second RegisteredNode Event.
-    let wereKnown = ctx.isResumed;
+    let isReplayingKnownNodes = ctx.isResumed;
     const stop = nodes.handle({
       add: (node) => {
         const name = node.metadata.name ?? "";
-        if (!wereKnown && !registered.has(name))
+        if (!isReplayingKnownNodes && !registered.has(name))
           recordEvent(node, "RegisteredNode", `Registered Node ${name} in Controller`);
         registered.add(name);
         enqueue(node);
@@ -78,7 +78,7 @@ export const nodeLifecycleController: Controller = {
         if (registered.delete(name)) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
       },
     });
-    wereKnown = false;
+    isReplayingKnownNodes = false;
     return stoppable(stop, monitor.stop, queue.stop);
   },
 };

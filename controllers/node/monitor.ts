@@ -33,9 +33,9 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   const pods: Informer<Pod> = ctx.informers.informer(PODS);
   const leases = ctx.informers.informer(LEASES);
   const recorder = ctx.recorder("node-controller");
-  const healths = new Map<string, NodeHealth>();
+  const healthByNode = new Map<string, NodeHealth>();
   /** Nodes whose pods may not all be marked as not ready, because of an error or a restart. */
-  const unmarked = new Set<string>();
+  const nodesWithUnmarkedPods = new Set<string>();
   const zones = new Zones();
   let lastCheckAt: number | undefined;
   const podsOn = indexByNode(pods);
@@ -64,9 +64,9 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
         "Node is not ready",
       );
     };
-    unmarked.add(name);
+    nodesWithUnmarkedPods.add(name);
     await Promise.all(podsOn(name).map(markNotReady));
-    unmarked.delete(name);
+    nodesWithUnmarkedPods.delete(name);
   };
 
   const markUnresponsive = async (node: Node): Promise<void> => {
@@ -91,16 +91,16 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     await markPodsNotReady(name);
   };
 
-  const check = async (node: Node, now: number): Promise<void> => {
+  const checkNode = async (node: Node, now: number): Promise<void> => {
     const name = node.metadata.name ?? "";
-    const saved = healths.get(name);
+    const saved = healthByNode.get(name);
     const health = observe(node, ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name), saved, now);
-    healths.set(name, health);
+    healthByNode.set(name, health);
     const ready = readyCondition(node);
-    if (!saved && ready?.status === "Unknown") unmarked.add(name);
-    if (ready?.status === "True") unmarked.delete(name);
+    if (!saved && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
+    if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
     if (isUnresponsive(health, now) && unknownConditions(node, "")) await markUnresponsive(node);
-    else if (unmarked.has(name)) await markPodsNotReady(name);
+    else if (nodesWithUnmarkedPods.has(name)) await markPodsNotReady(name);
     if (missingEvictionTaint(node)) enqueue(name);
   };
 
@@ -111,7 +111,8 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const change = zones.update(allNodes, now);
     if (change === "stop")
       for (const node of allNodes) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
-    if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, lastSeenAt: now });
+    if (change === "resume")
+      for (const [name, health] of healthByNode) healthByNode.set(name, { ...health, lastSeenAt: now });
   };
 
   /** Removes the controller's NoExecute taints from a node. Source: markNodeAsReachable. */
@@ -142,10 +143,10 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       const clockJumpMs =
         lastCheckAt === undefined || now - lastCheckAt < 2 * PERIOD_MS ? 0 : now - lastCheckAt - PERIOD_MS;
       if (clockJumpMs > 0)
-        for (const [name, health] of healths)
-          healths.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
+        for (const [name, health] of healthByNode)
+          healthByNode.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
       lastCheckAt = now;
-      const results = await Promise.allSettled(nodes.list().map((node) => check(node, now)));
+      const results = await Promise.allSettled(nodes.list().map((node) => checkNode(node, now)));
       for (const result of results) {
         if (result.status === "rejected" && !isNotFound(result.reason))
           ctx.log.debug({ error: String(result.reason) }, "a node's health could not be told");
@@ -158,8 +159,8 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   queue.addAfter("", PERIOD_MS);
   const stop = nodes.handle({
     delete: ({ metadata: { name = "" } }: ApiObject) => {
-      healths.delete(name);
-      unmarked.delete(name);
+      healthByNode.delete(name);
+      nodesWithUnmarkedPods.delete(name);
     },
   });
   return {

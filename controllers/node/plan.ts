@@ -9,7 +9,7 @@ const UNSCHEDULABLE = "node.kubernetes.io/unschedulable";
  * The taint key for each condition type and status. Source: node_lifecycle_controller.go
  * nodeConditionToTaintKeyStatusMap.
  */
-const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+const TAINT_KEY_BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Ready: { False: NOT_READY, Unknown: UNREACHABLE },
   MemoryPressure: { True: "node.kubernetes.io/memory-pressure" },
   DiskPressure: { True: "node.kubernetes.io/disk-pressure" },
@@ -18,7 +18,7 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
 };
 const MANAGED_NO_SCHEDULE = new Set([
   UNSCHEDULABLE,
-  ...Object.values(BY_CONDITION).flatMap((keyByStatus) => Object.values(keyByStatus)),
+  ...Object.values(TAINT_KEY_BY_CONDITION).flatMap((keyByStatus) => Object.values(keyByStatus)),
 ]);
 const MANAGED_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
@@ -35,7 +35,7 @@ export const isEvictionTaint = (taint: Taint): boolean =>
 /** The NoExecute taint that the node's Ready condition requires, if the node lacks it. */
 export function missingEvictionTaint(node: Node): Taint | undefined {
   const ready = readyCondition(node);
-  const key = ready && BY_CONDITION.Ready[ready.status];
+  const key = ready && TAINT_KEY_BY_CONDITION.Ready[ready.status];
   return key && !taintsOf(node).some((taint) => taint.effect === "NoExecute" && taint.key === key)
     ? { key, effect: "NoExecute" }
     : undefined;
@@ -50,7 +50,7 @@ export function planTaints(node: Node, now: string, evict: boolean): Taint[] | u
   const taints = taintsOf(node);
   const desired: Taint[] = [];
   for (const { type, status } of conditionsOf(node)) {
-    const key = BY_CONDITION[type]?.[status];
+    const key = TAINT_KEY_BY_CONDITION[type]?.[status];
     if (!key) continue;
     desired.push({ key, effect: "NoSchedule", timeAdded: now });
     if (type === "Ready" && (evict || taints.some(isEvictionTaint)))

@@ -14,7 +14,7 @@ const SECONDARY_RATE = 0.01;
 /** A partially disrupted zone with at most this many nodes evicts nothing (--large-cluster-size-threshold). */
 const LARGE_ZONE = 50;
 /** The fraction of unready nodes at which a zone is unhealthy (--unhealthy-zone-threshold). */
-const UNHEALTHY = 0.55;
+const UNHEALTHY_FRACTION = 0.55;
 
 /** Source: component-helpers node/topology GetZoneKey. */
 export function zoneOf({ metadata: { labels = {} } }: Node): string {
@@ -32,7 +32,7 @@ type ZoneState = "initial" | "normal" | "part" | "whole";
 /** Source: ComputeZoneState. */
 export function zoneState(ready: number, unready: number): ZoneState {
   if (ready === 0 && unready > 0) return "whole";
-  return unready > 2 && unready / (unready + ready) >= UNHEALTHY ? "part" : "normal";
+  return unready > 2 && unready / (unready + ready) >= UNHEALTHY_FRACTION ? "part" : "normal";
 }
 
 /** A token bucket with room for one token. */
@@ -73,10 +73,10 @@ export class Zones {
    */
   update(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
     const counts = new Map<string, { ready: number; unready: number }>();
-    const present = new Set<string>();
+    const zonesWithNodes = new Set<string>();
     for (const node of nodes) {
       const key = zoneOf(node);
-      present.add(key);
+      zonesWithNodes.add(key);
       if (!this.zones.has(key))
         this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, refilledAt: now } });
       if (node.metadata.labels?.["node.kubernetes.io/exclude-disruption"] !== undefined) continue;
@@ -85,16 +85,16 @@ export class Zones {
       if (isNodeReady(node)) count.ready++;
       else count.unready++;
     }
-    for (const key of this.zones.keys()) if (!present.has(key)) this.zones.delete(key);
-    const counted = [...counts].map(([key, { ready, unready }]) => ({
+    for (const key of this.zones.keys()) if (!zonesWithNodes.has(key)) this.zones.delete(key);
+    const zoneUpdates = [...counts].map(([key, { ready, unready }]) => ({
       zone: this.zones.get(key) as NodeZone,
       size: ready + unready,
       state: zoneState(ready, unready),
     }));
-    const isFullyDisrupted = counted.every(({ state }) => state === "whole");
-    const wasFullyDisrupted = counted.every(({ zone }) => zone.state === "whole");
+    const isFullyDisrupted = zoneUpdates.every(({ state }) => state === "whole");
+    const wasFullyDisrupted = zoneUpdates.every(({ zone }) => zone.state === "whole");
     if (isFullyDisrupted && wasFullyDisrupted) return undefined;
-    for (const { zone, size, state } of counted) {
+    for (const { zone, size, state } of zoneUpdates) {
       if (isFullyDisrupted || wasFullyDisrupted || zone.state !== state)
         this.setEvictionRate(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
       zone.state = state;

@@ -31,14 +31,14 @@ export const podGCController: Controller = {
     pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
     /** Nodes that have pods but may not exist. */
     const missingNodes = new Set<string>();
-    const check = ({ spec: { nodeName } }: Pod): void => {
+    const noteMissingNode = ({ spec: { nodeName } }: Pod): void => {
       if (nodeName && !nodes.get("", nodeName)) missingNodes.add(nodeName);
     };
     const cleanups = [
       pods.handle({
         canWait: true,
-        add: check,
-        update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod),
+        add: noteMissingNode,
+        update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && noteMissingNode(pod),
       }),
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missingNodes.add(name) }),
     ];
@@ -95,14 +95,14 @@ export const podGCController: Controller = {
       name: "pod-garbage-collector",
       reconcile: async () => {
         const nodeOf = (name: string): Node | undefined => nodes.get("", name);
-        const found = planCollection({
+        const podsToCollect = planCollection({
           pods: candidates(),
           nodeOf,
           quarantine,
           threshold: THRESHOLD,
           now: ctx.clock.now(),
         });
-        await Promise.all(found.map(forceDelete));
+        await Promise.all(podsToCollect.map(forceDelete));
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },
     });

@@ -37,12 +37,12 @@ function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | unde
  * the Deployment's ReplicaSets.
  */
 export function rankForDeletion(pods: readonly Pod[], related: readonly Pod[], now: number): Pod[] {
-  const onNode = new Map<string, number>();
+  const podCountByNode = new Map<string, number>();
   for (const pod of related) {
     const node = pod.spec.nodeName ?? "";
-    if (isPodActive(pod)) onNode.set(node, (onNode.get(node) ?? 0) + 1);
+    if (isPodActive(pod)) podCountByNode.set(node, (podCountByNode.get(node) ?? 0) + 1);
   }
-  const colocatedPods = (pod: Pod): number => onNode.get(pod.spec.nodeName ?? "") ?? 0;
+  const colocatedPods = (pod: Pod): number => podCountByNode.get(pod.spec.nodeName ?? "") ?? 0;
   const compare = (a: Pod, b: Pod): number =>
     byProgress(a, b) ||
     deletionCost(a) - deletionCost(b) ||

@@ -65,7 +65,7 @@ export const resourceClaimController: Controller = {
       if (!deleted) claimQueue.add(key);
       for (const pod of podsUsingClaim(pods, key)) enqueue(pod);
     };
-    const remove = [
+    const removeHandlers = [
       pods.handle({
         canWait: true,
         add: (pod) => onPod(pod, false),
@@ -80,6 +80,6 @@ export const resourceClaimController: Controller = {
       // Fills the informer, so that a pod finds a template that was created before it.
       templates.handle({}),
     ];
-    return stoppable(...remove, podQueue.stop, claimQueue.stop);
+    return stoppable(...removeHandlers, podQueue.stop, claimQueue.stop);
   },
 };

@@ -15,7 +15,7 @@ type Consumer = v1.ResourceClaimConsumerReference;
 export const FINALIZER = "resource.kubernetes.io/delete-protection";
 /** Names the entry of the pod's `spec.resourceClaims` that a claim was created for. */
 export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
-const MAX_BASE = 57;
+const MAX_BASE_NAME_LENGTH = 57;
 const MAX_CONSUMERS = 256;
 
 /** Whether the pod has terminated or will never run. */
@@ -28,8 +28,9 @@ export const isDone = (pod: Pod): boolean =>
  */
 function baseName(pod: string, entry: string): string {
   const fullName = `${pod}-${entry}-`;
-  if (fullName.length <= MAX_BASE) return fullName;
-  const cut = (name: string): string => name.slice(0, Math.trunc((name.length * MAX_BASE) / fullName.length));
+  if (fullName.length <= MAX_BASE_NAME_LENGTH) return fullName;
+  const cut = (name: string): string =>
+    name.slice(0, Math.trunc((name.length * MAX_BASE_NAME_LENGTH) / fullName.length));
   return `${cut(pod)}-${cut(entry)}`;
 }
 
@@ -86,13 +87,13 @@ export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | u
   const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
   if (validReservations.length < reservedFor.length) {
     // Deallocate a claim without consumers, so that its devices can be reused.
-    const kept = validReservations.length === 0 && hasFinalizer ? undefined : allocation;
+    const keptAllocation = validReservations.length === 0 && hasFinalizer ? undefined : allocation;
     plan.status = {
       ...rest,
-      ...(kept ? { allocation: kept } : {}),
+      ...(keptAllocation ? { allocation: keptAllocation } : {}),
       ...(validReservations.length ? { reservedFor: validReservations } : {}),
     };
-    if (hasFinalizer && !kept) plan.unprotect = true;
+    if (hasFinalizer && !keptAllocation) plan.unprotect = true;
   } else if (hasFinalizer && claim.metadata.deletionTimestamp && validReservations.length === 0) {
     if (allocation) plan.status = rest;
     plan.unprotect = true;

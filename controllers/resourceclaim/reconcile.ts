@@ -45,11 +45,11 @@ export class ResourceClaims {
     const { namespace, name } = splitKey(key);
     const pod = this.pods.get(namespace, name);
     if (!pod || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return;
-    const created: { name: string; resourceClaimName: string }[] = [];
+    const claimStatuses: { name: string; resourceClaimName: string }[] = [];
     for (const entry of pod.spec.resourceClaims ?? []) {
       try {
         const claim = await this.ensureClaim(namespace, pod, entry);
-        if (claim) created.push({ name: entry.name, resourceClaimName: claim });
+        if (claim) claimStatuses.push({ name: entry.name, resourceClaimName: claim });
       } catch (error) {
         const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
         this.events.event(
@@ -61,8 +61,8 @@ export class ResourceClaims {
         throw error;
       }
     }
-    if (created.some(({ name: entry, resourceClaimName }) => !this.isInPodStatus(pod, entry, resourceClaimName)))
-      await this.updatePodStatus(namespace, name, created);
+    if (claimStatuses.some(({ name: entry, resourceClaimName }) => !this.isInPodStatus(pod, entry, resourceClaimName)))
+      await this.updatePodStatus(namespace, name, claimStatuses);
     if (pod.spec.nodeName) await this.reserve(namespace, pod);
   }
 
@@ -75,22 +75,22 @@ export class ResourceClaims {
    * entry needs no generated claim.
    */
   private async ensureClaim(namespace: string, pod: Pod, entry: PodResourceClaim): Promise<string | undefined> {
-    const template = entry.resourceClaimTemplateName;
+    const templateName = entry.resourceClaimTemplateName;
     const reference = resolvePodClaim(pod, entry);
-    if (!template || reference === "unneeded") return undefined;
+    if (!templateName || reference === "unneeded") return undefined;
     if (reference !== "missing") {
       const claim = this.claims.get(namespace, reference.name);
       if (claim && isClaimForPod(pod, claim)) return reference.name;
     }
     // The claim may exist although the pod's status does not name it yet.
-    const orphan = this.claims
+    const unlistedClaim = this.claims
       .byIndex(BY_POD, pod.metadata.uid ?? "")
       .find((claim) => claim.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
-    if (orphan) return orphan.metadata.name;
-    const claimTemplate = this.templates.get(namespace, template);
+    if (unlistedClaim) return unlistedClaim.metadata.name;
+    const claimTemplate = this.templates.get(namespace, templateName);
     if (!claimTemplate)
       throw new Error(
-        `resource claim template "${template}": resourceclaimtemplate.resource.k8s.io "${template}" not found`,
+        `resource claim template "${templateName}": resourceclaimtemplate.resource.k8s.io "${templateName}" not found`,
       );
     try {
       return (await this.claimClient.create(namespace, buildClaim(claimTemplate, pod, entry))).metadata.name;

@@ -64,10 +64,10 @@ class Quotas implements RunningController {
   private readonly priorityQueue;
   /** The usage freed since the last recount, by quota key. */
   private readonly released = new Map<string, ResourceList>();
-  private readonly handlers: (() => void)[] = [];
+  private readonly cleanups: (() => void)[] = [];
   /** Resources that a quota limits, whose objects are watched. */
   private readonly watched = new Map<string, WatchedResource>();
-  private resync: Timer | undefined;
+  private resyncTimer: Timer | undefined;
 
   constructor(
     private readonly ctx: ControllerContext,
@@ -91,11 +91,11 @@ class Quotas implements RunningController {
       workers: 5,
       reconcile: this.reconcile,
     });
-    this.handlers.push(
+    this.cleanups.push(
       this.quotas.handle({
         add: (quota) => {
           this.queue.add(keyOf(quota));
-          this.armResync();
+          this.scheduleResync();
         },
         // Status writes by this controller or by admission do not trigger a recount.
         update: (quota, old) => {
@@ -105,13 +105,13 @@ class Quotas implements RunningController {
       }),
     );
     const unsubscribe = served.onChange?.(() => this.onKindsChanged());
-    if (unsubscribe) this.handlers.push(unsubscribe);
+    if (unsubscribe) this.cleanups.push(unsubscribe);
   }
 
   stop(): void {
-    for (const off of this.handlers) off();
+    for (const cleanup of this.cleanups) cleanup();
     for (const { stop } of this.watched.values()) stop();
-    this.ctx.clock.clearTimeout(this.resync);
+    this.ctx.clock.clearTimeout(this.resyncTimer);
     this.queue.stop();
     this.priorityQueue.stop();
   }
@@ -128,14 +128,14 @@ class Quotas implements RunningController {
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));
   }
 
-  private armResync(): void {
+  private scheduleResync(): void {
     const resync = (): void => {
-      this.resync = undefined;
+      this.resyncTimer = undefined;
       const quotas = this.quotas.list();
       for (const quota of quotas) this.queue.add(keyOf(quota));
-      if (quotas.length > 0) this.armResync();
+      if (quotas.length > 0) this.scheduleResync();
     };
-    this.resync ??= this.ctx.clock.setTimeout(resync, FULL_RESYNC_MS, "periodic");
+    this.resyncTimer ??= this.ctx.clock.setTimeout(resync, FULL_RESYNC_MS, "periodic");
   }
 
   /** All namespaced resources that quotas can limit, each once. */
@@ -170,10 +170,12 @@ class Quotas implements RunningController {
     this.released.delete(key);
     if (!quota) return;
     const context = this.evaluationContext();
-    const hard = Object.keys(quota.spec?.hard ?? {});
-    const concerned = this.countableResources().filter(({ evaluator }) => evaluator.matching(hard, context).length > 0);
-    for (const counted of concerned) this.watchResource(counted);
-    const measured = concerned.map(({ resource, evaluator }) => ({
+    const limitNames = Object.keys(quota.spec?.hard ?? {});
+    const limitedResources = this.countableResources().filter(
+      ({ evaluator }) => evaluator.matching(limitNames, context).length > 0,
+    );
+    for (const counted of limitedResources) this.watchResource(counted);
+    const measured = limitedResources.map(({ resource, evaluator }) => ({
       evaluator,
       objects: () => this.ctx.informers.informer(resource).list(namespace),
     }));

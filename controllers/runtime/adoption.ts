@@ -54,7 +54,7 @@ export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOpt
   const claimed: T[] = [];
   const errors: unknown[] = [];
   const matches = (object: T): boolean => selector.matches(object.metadata.labels) && (!filter || filter(object));
-  let mayAdopt: Promise<void> | undefined;
+  let ownerCheck: Promise<void> | undefined;
   for (const object of request.candidates) {
     const controller = controllerOf(object);
     try {
@@ -65,8 +65,8 @@ export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOpt
         continue;
       }
       if (owner.metadata.deletionTimestamp || !matches(object) || object.metadata.deletionTimestamp) continue;
-      mayAdopt ??= recheckDeletionTimestamp(request);
-      claimed.push(await adopt(request, object, mayAdopt));
+      ownerCheck ??= recheckDeletionTimestamp(request);
+      claimed.push(await adopt(request, object, ownerCheck));
     } catch (error) {
       if (!isNotFound(error)) errors.push(error);
     }
@@ -98,11 +98,11 @@ async function recheckDeletionTimestamp(
 async function adopt<T extends ApiObject>(
   request: ClaimObjectsOptions<T>,
   object: T,
-  mayAdopt: Promise<void>,
+  ownerCheck: Promise<void>,
 ): Promise<T> {
   const { namespace = "", name = "", uid } = object.metadata;
   try {
-    await mayAdopt;
+    await ownerCheck;
   } catch (error) {
     throw new Error(`can't adopt ${request.kind} ${namespace}/${name} (${uid}): ${errorMessage(error)}`);
   }

@@ -48,10 +48,10 @@ export function enqueueOwnersHandler<T extends ApiObject>({
   return {
     add: enqueueOwners,
     update(dependent, old) {
-      const now = controllerOf(dependent);
-      const before = controllerOf(old);
-      if (before && before.uid !== now?.uid) enqueueController(old);
-      if (now || before || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
+      const newController = controllerOf(dependent);
+      const oldController = controllerOf(old);
+      if (oldController && oldController.uid !== newController?.uid) enqueueController(old);
+      if (newController || oldController || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
     },
     delete: enqueueController,
   };

@@ -46,12 +46,12 @@ export function explainUnavailablePods(
       waitsFor,
       unblocks: relevantPods.length === 1 ? say`it is Ready` : say`they are Ready`,
     };
-  const since = podReadyTime(relevantPods[0]);
+  const readySince = podReadyTime(relevantPods[0]);
   return {
     because: say`${formatNameList(relevantPods.map((pod) => pod.metadata.name))} ${relevantPods.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
     waitsFor,
     unblocks: say`that time has passed`,
-    ...(since === undefined ? {} : { next: { what: say`available`, at: since + minReadySeconds * 1000 } }),
+    ...(readySince === undefined ? {} : { next: { what: say`available`, at: readySince + minReadySeconds * 1000 } }),
   };
 }
 
@@ -61,17 +61,17 @@ export function explainUnavailablePods(
  */
 export function explainBlockedDeletion(
   about: NamedObject,
-  left: readonly NamedObject[],
-  name: (object: NamedObject) => string,
+  remaining: readonly NamedObject[],
+  nameOf: (object: NamedObject) => string,
   verb: readonly [singular: Phrase, plural: Phrase],
   rule: Phrase,
 ): DecisionStatement {
-  const waitsFor = left.slice(0, MAX_NAMES_SHOWN);
-  const isOne = left.length === 1;
+  const waitsFor = remaining.slice(0, MAX_NAMES_SHOWN);
+  const isOne = remaining.length === 1;
   return {
     about,
     state: say`is not gone`,
-    because: say`${waitsFor.map(name).join(", ")}${left.length > MAX_NAMES_SHOWN ? say` and others` : ""} ${verb[isOne ? 0 : 1]}`,
+    because: say`${waitsFor.map(nameOf).join(", ")}${remaining.length > MAX_NAMES_SHOWN ? say` and others` : ""} ${verb[isOne ? 0 : 1]}`,
     rule,
     waitsFor,
     unblocks: isOne ? say`it is gone` : say`they are gone`,

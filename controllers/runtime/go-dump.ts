@@ -103,7 +103,7 @@ function dumpSpecialType(name: string, value: unknown): string {
 }
 
 /** Go's big.Int stores its magnitude in 64-bit words, least significant first. */
-const WORD = 1n << 64n;
+const WORD_BASE = 1n << 64n;
 
 /** Formats Go's resource.Quantity: as an int64 with a scale if it fits, otherwise as a big decimal in nano-units. */
 function dumpQuantity({
@@ -113,15 +113,16 @@ function dumpQuantity({
   text = "",
   big,
 }: Omit<Quantity, "format"> & { readonly format: string }): string {
-  const small = big
+  const int64Amount = big
     ? "{value:(int64)0 scale:(resource.Scale)0}"
     : `{value:(int64)${unscaled} scale:(resource.Scale)${scale}}`;
   const decimalAmount = big ? dumpBigDecimal(unscaled * 10n ** BigInt(scale + 9)) : NIL;
-  return `{i:(resource.int64Amount)${small} d:(resource.infDecAmount){Dec:(*inf.Dec)${decimalAmount}} s:(string)${text} Format:(resource.Format)${format}}`;
+  return `{i:(resource.int64Amount)${int64Amount} d:(resource.infDecAmount){Dec:(*inf.Dec)${decimalAmount}} s:(string)${text} Format:(resource.Format)${format}}`;
 }
 
 function dumpBigDecimal(billionths: bigint): string {
   const words: bigint[] = [];
-  for (let rest = billionths < 0n ? -billionths : billionths; rest > 0n; rest /= WORD) words.push(rest % WORD);
+  for (let rest = billionths < 0n ? -billionths : billionths; rest > 0n; rest /= WORD_BASE)
+    words.push(rest % WORD_BASE);
   return `{unscaled:(big.Int){neg:(bool)${billionths < 0n} abs:(big.nat)[${words.join(" ")}]} scale:(inf.Scale)9}`;
 }

@@ -10,15 +10,15 @@ import type { Informer } from "../../client/client.js";
 const MAX_LABEL_INDEXES = 16;
 
 /** The keys of labels for which an informer has an index. */
-const indexed = new WeakMap<object, Set<string>>();
+const indexedLabelKeys = new WeakMap<object, Set<string>>();
 
 export const byName = (a: ApiObject, b: ApiObject): number =>
   (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 
 /** Adds an index for a label key if it is missing. Returns false if the informer has no room for another index. */
-function hasIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
-  const keys = indexed.get(informer) ?? new Set<string>();
-  indexed.set(informer, keys);
+function ensureIndex<T extends ApiObject>(informer: Informer<T>, key: string): boolean {
+  const keys = indexedLabelKeys.get(informer) ?? new Set<string>();
+  indexedLabelKeys.set(informer, keys);
   if (keys.has(key) || keys.size === MAX_LABEL_INDEXES) return keys.has(key);
   keys.add(key);
   informer.addIndex(`label/${key}`, ({ metadata: { namespace, labels } }) =>
@@ -37,13 +37,14 @@ export function listByLabels<T extends ApiObject>(
   wanted: Readonly<Record<string, string>> | undefined,
   matches: (object: T) => boolean,
 ): T[] {
-  let fewest: readonly T[] | undefined;
+  let smallestCandidateList: readonly T[] | undefined;
   for (const [key, value] of Object.entries(wanted ?? {})) {
-    const found = hasIndex(informer, key) ? informer.byIndex(`label/${key}`, `${namespace}/${value}`) : undefined;
-    if (found && found.length < (fewest?.length ?? Number.POSITIVE_INFINITY)) fewest = found;
+    const found = ensureIndex(informer, key) ? informer.byIndex(`label/${key}`, `${namespace}/${value}`) : undefined;
+    if (found && found.length < (smallestCandidateList?.length ?? Number.POSITIVE_INFINITY))
+      smallestCandidateList = found;
   }
-  if (!fewest) return informer.list(namespace).filter(matches);
-  return fewest.filter(matches).sort(byName);
+  if (!smallestCandidateList) return informer.list(namespace).filter(matches);
+  return smallestCandidateList.filter(matches).sort(byName);
 }
 
 const BY_SELECTOR = "selector";

@@ -14,33 +14,33 @@ export function scoreAffinity(
 ): number[] {
   /** The summed weights, by topology key and value. */
   const sums = new Map<string, Map<string, number>>();
-  const add = (node: NodeInfo, key: string, weight: number): void => {
+  const addWeight = (node: NodeInfo, key: string, weight: number): void => {
     const value = node.labels[key];
     if (value === undefined) return;
     const byValue = sums.get(key) ?? new Map<string, number>();
     sums.set(key, byValue.set(value, (byValue.get(value) ?? 0) + weight));
   };
   // Add the weights of this pod's terms for each existing pod that they match.
-  const wanted = preferredTerms(pod).map(({ weight, term }) => ({
+  const ownTerms = preferredTerms(pod).map(({ weight, term }) => ({
     weight,
     term: affinityTerm(term, pod, namespaceLabels),
   }));
-  if (wanted.length > 0)
+  if (ownTerms.length > 0)
     for (const node of cluster.nodes)
       for (const other of node.pods.values())
-        for (const { weight, term } of wanted) if (term.matches(other.pod)) add(node, term.topologyKey, weight);
+        for (const { weight, term } of ownTerms) if (term.matches(other.pod)) addWeight(node, term.topologyKey, weight);
   // Add the weights of the existing pods' terms that match this pod.
   for (const { weight, term, owner, byNode } of cluster.preferences.all())
     if (affinityTerm(term, owner, namespaceLabels).matches(pod))
-      for (const [node, pods] of byNode) add(node, term.topologyKey, weight * pods);
+      for (const [node, podCount] of byNode) addWeight(node, term.topologyKey, weight * podCount);
   if (sums.size === 0) return nodes.map(() => 0);
   const scoreOf = ({ labels }: NodeInfo): number =>
     [...sums].reduce(
       (sum, [key, byValue]) => sum + (labels[key] === undefined ? 0 : (byValue.get(labels[key]) ?? 0)),
       0,
     );
-  const raw = nodes.map(scoreOf);
-  const min = Math.min(...raw);
-  const max = Math.max(...raw);
-  return raw.map((score) => (max === min ? 0 : Math.floor((100 * (score - min)) / (max - min))));
+  const rawScores = nodes.map(scoreOf);
+  const min = Math.min(...rawScores);
+  const max = Math.max(...rawScores);
+  return rawScores.map((score) => (max === min ? 0 : Math.floor((100 * (score - min)) / (max - min))));
 }

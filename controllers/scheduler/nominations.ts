@@ -7,38 +7,38 @@ import type { PodInfo } from "./node-info.js";
 const NO_PODS: readonly PodInfo[] = [];
 
 export class Nominations {
-  private readonly nodes = new Map<string, string>();
-  private readonly byNode = new Map<string, Map<string, PodInfo>>();
+  private readonly nodeByPod = new Map<string, string>();
+  private readonly podsByNode = new Map<string, Map<string, PodInfo>>();
 
   get isEmpty(): boolean {
-    return this.nodes.size === 0;
+    return this.nodeByPod.size === 0;
   }
 
   set(info: PodInfo, node: string): void {
     this.delete(info.key);
-    this.nodes.set(info.key, node);
-    const nominated = this.byNode.get(node) ?? new Map<string, PodInfo>();
-    this.byNode.set(node, nominated.set(info.key, info));
+    this.nodeByPod.set(info.key, node);
+    const nominated = this.podsByNode.get(node) ?? new Map<string, PodInfo>();
+    this.podsByNode.set(node, nominated.set(info.key, info));
   }
 
   /** Removes a pod's nomination. Returns whether it had one. */
   delete(key: string): boolean {
-    const node = this.nodes.get(key);
+    const node = this.nodeByPod.get(key);
     if (node === undefined) return false;
-    this.nodes.delete(key);
-    const nominated = this.byNode.get(node);
+    this.nodeByPod.delete(key);
+    const nominated = this.podsByNode.get(node);
     nominated?.delete(key);
-    if (nominated?.size === 0) this.byNode.delete(node);
+    if (nominated?.size === 0) this.podsByNode.delete(node);
     return true;
   }
 
   /** The node a pod is nominated for. */
   nodeOf(key: string): string | undefined {
-    return this.nodes.get(key);
+    return this.nodeByPod.get(key);
   }
   /** The pods that are nominated for a node. */
   podsOn(node: string): readonly PodInfo[] {
-    const nominated = this.byNode.get(node);
+    const nominated = this.podsByNode.get(node);
     return nominated ? [...nominated.values()] : NO_PODS;
   }
 }

@@ -23,7 +23,7 @@ import { NO_CHOICE } from "./volumes.js";
 export interface NoFit {
   readonly message: string;
   /** The first part of `message`, which summarizes why the filters rejected the nodes. */
-  readonly because: string;
+  readonly filterMessage: string;
   /** The plugins that rejected the pod; empty when there are no nodes at all. */
   readonly plugins: ReadonlySet<SchedulerPlugin>;
   /** The new nominated node, "" for none; undefined keeps the current one. */
@@ -44,8 +44,8 @@ const NO_CLAIM_RELEASED = "still not schedulable";
  */
 function postFilter(
   info: PodInfo,
-  because: string,
-  claims: string,
+  filterMessage: string,
+  claimsMessage: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
 ) {
@@ -54,13 +54,13 @@ function postFilter(
   if ("victims" in preemption) {
     const { node, victims } = preemption;
     const outcome = ` preemption: found a potential placement for pod on node ${node.name}, preempting ${victims.length} victims`;
-    return { message: `${because}.${isReworded ? outcome : ""}`, nominated: node.name, victims };
+    return { message: `${filterMessage}.${isReworded ? outcome : ""}`, nominated: node.name, victims };
   }
-  const omitsClaims = isReworded && [NO_CLAIMS, NO_CLAIM_RELEASED].includes(claims);
-  const claimsPart = omitsClaims ? "" : `${claims}, `;
+  const omitsClaims = isReworded && [NO_CLAIMS, NO_CLAIM_RELEASED].includes(claimsMessage);
+  const claimsPart = omitsClaims ? "" : `${claimsMessage}, `;
   const losesNomination = preemption.nomination === "ends";
   return {
-    message: `${because}. ${claimsPart}${preemption.message}`,
+    message: `${filterMessage}. ${claimsPart}${preemption.message}`,
     ...(losesNomination ? { nominated: "" } : {}),
     victims: [],
   };
@@ -88,53 +88,62 @@ export function planPod(
 ): SchedulePlan & { readonly next: number } {
   const nodes = context.cluster.nodes;
   const total = nodes.length;
-  const none = "no nodes available to schedule pods";
-  if (total === 0) return { message: none, because: none, plugins: new Set(), nominated: "", victims: [], next: 0 };
+  const noNodesMessage = "no nodes available to schedule pods";
+  if (total === 0)
+    return {
+      message: noNodesMessage,
+      filterMessage: noNodesMessage,
+      plugins: new Set(),
+      nominated: "",
+      victims: [],
+      next: 0,
+    };
   const state = preFilter(info, context);
   if ("reason" in state) {
-    const because = `0/${total} nodes are available: ${state.reason}`;
+    const filterMessage = `0/${total} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
     // Upstream appends "not found", because its first PostFilter plugin has no PreFilter state to read.
     if (state.plugin !== "DynamicResources")
-      return { message: `${because}. not found`, because, plugins, victims: [], next: start };
-    return { ...postFilter(info, because, NO_CLAIMS, new Map(), context), because, plugins, next: start };
+      return { message: `${filterMessage}. not found`, filterMessage, plugins, victims: [], next: start };
+    return { ...postFilter(info, filterMessage, NO_CLAIMS, new Map(), context), filterMessage, plugins, next: start };
   }
-  const reserved = nominatedNode(state, context);
-  if (reserved) return { ...reserved, next: start };
+  const nominatedPlacement = nominatedNode(state, context);
+  if (nominatedPlacement) return { ...nominatedPlacement, next: start };
   const { feasible, choices, rejected, evaluated } = filterAll(state, nodes, context, start);
   if (feasible.length) {
-    const preferred =
+    const deviceScore =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore: preferred });
+    const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore: deviceScore });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
-  const counts = new Map<string, number>();
+  const nodeCountByReason = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
   for (const rejection of rejected.values()) {
     plugins.add(rejection.plugin);
-    for (const reason of rejection.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    for (const reason of rejection.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
   }
   if (state.allowedNodeNames) {
     plugins.add("NodeAffinity");
-    if (rejected.size < total) counts.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
+    if (rejected.size < total)
+      nodeCountByReason.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", total - rejected.size);
   }
-  const because = `0/${total} nodes are available: ${histogram(counts)}`;
+  const filterMessage = `0/${total} nodes are available: ${histogram(nodeCountByReason)}`;
   // If devices were the obstacle, release an allocated claim, or else the pod's stale claim for extended resources.
-  const frees = plugins.has("DynamicResources")
+  const claimToRelease = plugins.has("DynamicResources")
     ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
-  let claims: string;
-  if (frees) {
-    const action = frees === state.extended?.stale ? "deletion" : "deallocation";
-    claims = `${action} of ResourceClaim completed`;
-  } else if (state.devices.length || state.extended) claims = NO_CLAIM_RELEASED;
-  else claims = NO_CLAIMS;
+  let claimsMessage: string;
+  if (claimToRelease) {
+    const action = claimToRelease === state.extended?.stale ? "deletion" : "deallocation";
+    claimsMessage = `${action} of ResourceClaim completed`;
+  } else if (state.devices.length || state.extended) claimsMessage = NO_CLAIM_RELEASED;
+  else claimsMessage = NO_CLAIMS;
   return {
-    ...postFilter(info, because, claims, rejected, context),
-    because,
+    ...postFilter(info, filterMessage, claimsMessage, rejected, context),
+    filterMessage,
     plugins,
     next: start,
-    ...(frees ? { frees } : {}),
+    ...(claimToRelease ? { frees: claimToRelease } : {}),
   };
 }
 

@@ -17,15 +17,15 @@ const selectorOf = (term: PodAffinityTerm): Selector => labelSelectorAsSelector(
 
 export function affinityTerm(term: PodAffinityTerm, owner: Pod, namespaceLabels: NamespaceLabels): AffinityTerm {
   const selector = selectorOf(term);
-  const byNamespace = term.namespaceSelector ? labelSelectorAsSelector(term.namespaceSelector) : undefined;
-  const names = new Set(term.namespaces ?? []);
+  const namespaceSelector = term.namespaceSelector ? labelSelectorAsSelector(term.namespaceSelector) : undefined;
+  const namespaces = new Set(term.namespaces ?? []);
   // Without namespaces, the term means the pod's own namespace.
-  if (names.size === 0 && !byNamespace) names.add(owner.metadata.namespace ?? "");
+  if (namespaces.size === 0 && !namespaceSelector) namespaces.add(owner.metadata.namespace ?? "");
   return {
     topologyKey: term.topologyKey,
     matches(pod) {
       const namespace = pod.metadata.namespace ?? "";
-      if (!names.has(namespace) && !byNamespace?.matches(namespaceLabels(namespace) ?? {})) return false;
+      if (!namespaces.has(namespace) && !namespaceSelector?.matches(namespaceLabels(namespace) ?? {})) return false;
       return selector.matches(pod.metadata.labels ?? {});
     },
   };

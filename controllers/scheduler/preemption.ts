@@ -69,7 +69,7 @@ function splitByBudget(
   pods: readonly PodInfo[],
   budgets: readonly PodDisruptionBudget[],
 ): readonly [violating: PodInfo[], others: PodInfo[]] {
-  const left = budgets.map((budget) => ({
+  const allowances = budgets.map((budget) => ({
     budget,
     selector: labelSelectorAsSelector(budget.spec?.selector),
     allowed: budget.status?.disruptionsAllowed ?? 0,
@@ -79,7 +79,7 @@ function splitByBudget(
   for (const info of pods) {
     const { namespace, name = "", labels = {} } = info.pod.metadata;
     let violated = false;
-    for (const entry of left) {
+    for (const entry of allowances) {
       if (entry.budget.metadata.namespace !== namespace || entry.selector.empty || !entry.selector.matches(labels))
         continue;
       // the budget has counted the pod already when it was evicted
@@ -102,18 +102,18 @@ function selectVictims(
   context: SchedulingContext,
 ): PreemptionCandidate | { readonly reasons: readonly string[] } {
   const { cluster } = context;
-  const potential = lowerPriorityPods(info, node).sort(byImportance);
-  if (potential.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
-  const removed = new Set(potential);
-  for (const { key } of potential) cluster.removePod(key);
+  const potentialVictims = lowerPriorityPods(info, node).sort(byImportance);
+  if (potentialVictims.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
+  const removed = new Set(potentialVictims);
+  for (const { key } of potentialVictims) cluster.removePod(key);
   const putBack = (other: PodInfo): void => {
     cluster.setPod(other, node.name);
     removed.delete(other);
   };
   try {
-    const without = rerunFilters(info, node, context);
-    if ("reasons" in without) return { reasons: without.reasons };
-    const [violating, nonViolating] = splitByBudget(potential, context.budgets());
+    const verdictWithoutVictims = rerunFilters(info, node, context);
+    if ("reasons" in verdictWithoutVictims) return { reasons: verdictWithoutVictims.reasons };
+    const [violating, nonViolating] = splitByBudget(potentialVictims, context.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
     // The pod fits without any lower-priority pods. Put them back one by one, starting with those that a budget
@@ -146,12 +146,12 @@ const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
 ];
 
 function cheapest(candidates: readonly PreemptionCandidate[]): PreemptionCandidate {
-  let left = candidates;
+  let remaining = candidates;
   for (const cost of COSTS) {
-    const least = Math.min(...left.map(cost));
-    left = left.filter((candidate) => cost(candidate) === least);
+    const least = Math.min(...remaining.map(cost));
+    remaining = remaining.filter((candidate) => cost(candidate) === least);
   }
-  return left[0];
+  return remaining[0];
 }
 
 /** Formats reasons with their counts, sorted as strings. Source: FitError.Error. */
@@ -173,20 +173,21 @@ export function preempt(
 ): Preemption {
   const ineligibility = ineligibilityReason(info, rejected, context);
   if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays" };
-  const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
+  const potentialNodes = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
-    potential.length,
-    Math.max(MIN_CANDIDATE_NODES, Math.floor((potential.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100)),
+    potentialNodes.length,
+    Math.max(MIN_CANDIDATE_NODES, Math.floor((potentialNodes.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100)),
   );
   const candidates: PreemptionCandidate[] = [];
   const counts = new Map<string, number>();
-  for (const node of potential) {
+  for (const node of potentialNodes) {
     const result = selectVictims(info, node, context);
     if ("reasons" in result) for (const reason of result.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     else candidates.push(result);
     if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
   }
   if (candidates.length > 0) return cheapest(candidates);
-  if (total > potential.length) counts.set("Preemption is not helpful for scheduling", total - potential.length);
+  if (total > potentialNodes.length)
+    counts.set("Preemption is not helpful for scheduling", total - potentialNodes.length);
   return { message: `preemption: 0/${total} nodes are available: ${histogram(counts)}.`, nomination: "ends" };
 }

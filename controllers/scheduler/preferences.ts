@@ -55,9 +55,9 @@ export class PlacedPreferences {
     ]) {
       const key = JSON.stringify([pod.metadata.namespace, weight, term]);
       const entry = this.entries.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };
-      const sum = (entry.byNode.get(node) ?? 0) + sign;
-      if (sum === 0) entry.byNode.delete(node);
-      else entry.byNode.set(node, sum);
+      const podCount = (entry.byNode.get(node) ?? 0) + sign;
+      if (podCount === 0) entry.byNode.delete(node);
+      else entry.byNode.set(node, podCount);
       if (entry.byNode.size === 0) this.entries.delete(key);
       else this.entries.set(key, entry);
     }

@@ -30,10 +30,10 @@ export class SchedulingQueue {
   private readonly active = new Map<string, QueuedPod>();
   /** The active pods, sorted lazily. Entries that are no longer in `active` are skipped when popped. */
   private sorted: QueuedPod[] = [];
-  private dirty = false;
+  private needsSort = false;
   private readonly parked = new Map<string, Parked>();
-  private readonly backoff = new Map<string, Timer>();
-  private readonly errors = new Map<string, number>();
+  private readonly backoffTimers = new Map<string, Timer>();
+  private readonly errorCounts = new Map<string, number>();
   private order = 0;
 
   constructor(
@@ -53,16 +53,16 @@ export class SchedulingQueue {
     const entry = { key, priority, order: this.order++ };
     this.active.set(key, entry);
     this.sorted.push(entry);
-    this.dirty = true;
+    this.needsSort = true;
     this.wake();
   }
 
   /** Takes the next pod out of the queue. */
   next(): string | undefined {
-    if (this.dirty) {
+    if (this.needsSort) {
       // Sort in ascending order, because pods are popped from the end.
       this.sorted.sort((a, b) => a.priority - b.priority || b.order - a.order);
-      this.dirty = false;
+      this.needsSort = false;
     }
     for (;;) {
       const entry = this.sorted.pop();
@@ -77,30 +77,30 @@ export class SchedulingQueue {
     return this.active.size;
   }
   has(key: string): boolean {
-    return this.active.has(key) || this.parked.has(key) || this.backoff.has(key);
+    return this.active.has(key) || this.parked.has(key) || this.backoffTimers.has(key);
   }
 
   /** Whether the pod is in backoff. */
   isDelayed(key: string): boolean {
-    return this.backoff.has(key);
+    return this.backoffTimers.has(key);
   }
 
   /** Puts an unschedulable pod aside until a change may help it. */
   park(info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>): void {
-    this.errors.delete(info.key);
+    this.errorCounts.delete(info.key);
     this.parked.set(info.key, { info, plugins, since: this.clock.now() });
   }
 
   /** Requeues a pod with backoff after an error. */
   retry(key: string): void {
-    if (this.backoff.has(key)) return;
-    const errors = this.errors.get(key) ?? 0;
-    this.errors.set(key, errors + 1);
+    if (this.backoffTimers.has(key)) return;
+    const errors = this.errorCounts.get(key) ?? 0;
+    this.errorCounts.set(key, errors + 1);
     const requeue = (): void => {
-      this.backoff.delete(key);
+      this.backoffTimers.delete(key);
       this.add(key);
     };
-    this.backoff.set(key, this.clock.setTimeout(requeue, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
+    this.backoffTimers.set(key, this.clock.setTimeout(requeue, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
   }
 
   /** Activates the unschedulable pods that a change may help. */
@@ -118,30 +118,30 @@ export class SchedulingQueue {
 
   /** Makes all pods active that have waited for longer than `ms`. */
   activateStale(ms: number): void {
-    const before = this.clock.now() - ms;
-    for (const [key, parked] of this.parked) if (parked.since <= before) this.add(key);
+    const cutoff = this.clock.now() - ms;
+    for (const [key, parked] of this.parked) if (parked.since <= cutoff) this.add(key);
   }
 
   /** Forgets a pod that was bound or deleted. */
   remove(key: string): void {
     this.parked.delete(key);
-    this.errors.delete(key);
+    this.errorCounts.delete(key);
     this.dropBackoff(key);
     this.active.delete(key);
   }
 
   stop(): void {
-    for (const timer of this.backoff.values()) this.clock.clearTimeout(timer);
-    this.backoff.clear();
+    for (const timer of this.backoffTimers.values()) this.clock.clearTimeout(timer);
+    this.backoffTimers.clear();
     this.active.clear();
     this.parked.clear();
     this.sorted = [];
   }
 
   private dropBackoff(key: string): void {
-    const timer = this.backoff.get(key);
+    const timer = this.backoffTimers.get(key);
     if (timer === undefined) return;
     this.clock.clearTimeout(timer);
-    this.backoff.delete(key);
+    this.backoffTimers.delete(key);
   }
 }

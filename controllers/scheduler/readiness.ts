@@ -17,14 +17,14 @@ export const hasBindingConditions = (claim: ResourceClaim): boolean => waitingRe
 /** Whether all devices of the claim are ready, or an error message if one has failed. */
 export function claimReadiness(claim: ResourceClaim): boolean | string {
   for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of waitingResults(claim)) {
-    const found = claim.status?.devices?.find(
+    const deviceStatus = claim.status?.devices?.find(
       (status) => status.device === device && status.driver === driver && status.pool === pool,
     );
-    const met = (found?.conditions ?? []).filter(({ status }) => status === "True");
-    const failed = met.find(({ type }) => bindingFailureConditions.includes(type));
+    const trueConditions = (deviceStatus?.conditions ?? []).filter(({ status }) => status === "True");
+    const failed = trueConditions.find(({ type }) => bindingFailureConditions.includes(type));
     if (failed)
       return `device binding failed: claim=${claim.metadata.name}, reason=${failed.reason}, message=${JSON.stringify(failed.message)}`;
-    if (!bindingConditions.every((wanted) => met.some(({ type }) => type === wanted))) return false;
+    if (!bindingConditions.every((wanted) => trueConditions.some(({ type }) => type === wanted))) return false;
   }
   return true;
 }
@@ -33,6 +33,8 @@ export function claimReadiness(claim: ResourceClaim): boolean | string {
 export function hasFailed(claim: ResourceClaim, now: number): boolean {
   if (!hasBindingConditions(claim)) return false;
   const readiness = claimReadiness(claim);
-  const since = parseTime(claim.status?.allocation?.allocationTimestamp);
-  return typeof readiness === "string" || (!readiness && since !== undefined && since + READY_WITHIN_MS < now);
+  const allocatedAt = parseTime(claim.status?.allocation?.allocationTimestamp);
+  return (
+    typeof readiness === "string" || (!readiness && allocatedAt !== undefined && allocatedAt + READY_WITHIN_MS < now)
+  );
 }

@@ -47,7 +47,7 @@ const TIME_SLICE_MS = 4;
 /** Unschedulable pods are retried after this time even if nothing has changed. */
 const MAX_UNSCHEDULABLE_MS = 5 * 60_000;
 
-const isOurs = (pod: Pod): boolean => (pod.spec.schedulerName ?? NAME) === NAME;
+const usesDefaultScheduler = (pod: Pod): boolean => (pod.spec.schedulerName ?? NAME) === NAME;
 const isGated = (pod: Pod): boolean => (pod.spec.schedulingGates?.length ?? 0) > 0;
 
 export class Scheduler implements RunningController {
@@ -56,12 +56,12 @@ export class Scheduler implements RunningController {
   private readonly queue: SchedulingQueue;
   private readonly binding: BindingCycle;
   private readonly evictions: Evictions;
-  private readonly events: EventSeriesRecorder;
+  private readonly recordEvent: EventSeriesRecorder;
   private readonly notes: DecisionNotes;
   private readonly cleanups: (() => void)[] = [];
   private timer: Timer;
   /** The last pod added to a node. `podInfo` reuses its computed requests for a pod of the same template. */
-  private placedLast: PodInfo | undefined;
+  private lastPlacedPod: PodInfo | undefined;
   /** The node index at which the next scheduling cycle starts its search. */
   private nextStart = 0;
   private isDraining = false;
@@ -71,10 +71,12 @@ export class Scheduler implements RunningController {
     this.client = ctx.client.as("system:kube-scheduler", "kube-scheduler");
     this.cache = new SchedulerCache(ctx.informers, () => ctx.clock.now(), ctx.release.features);
     addClaimIndex(this.cache.pods);
-    this.events = createEventSeriesRecorder(ctx, this.client, NAME);
+    this.recordEvent = createEventSeriesRecorder(ctx, this.client, NAME);
     this.notes = ctx.journal.notes(NAME, "Pod");
-    this.binding = new BindingCycle(ctx, this.client, this.events);
-    this.evictions = new Evictions(this.client, ctx.clock, this.events, this.binding, (key) => this.queue.add(key));
+    this.binding = new BindingCycle(ctx, this.client, this.recordEvent);
+    this.evictions = new Evictions(this.client, ctx.clock, this.recordEvent, this.binding, (key) =>
+      this.queue.add(key),
+    );
     this.queue = new SchedulingQueue(
       ctx.clock,
       () => this.wake(),
@@ -145,29 +147,29 @@ export class Scheduler implements RunningController {
     if (old && old.metadata.uid !== pod.metadata.uid) this.onPodGone(old);
     if (isPodTerminal(pod)) this.onPodGone(pod);
     else if (pod.spec.nodeName) this.onAssignedPod(pod, old?.metadata.uid === pod.metadata.uid ? old : undefined);
-    else if (isOurs(pod)) this.onPendingPod(pod, old);
+    else if (usesDefaultScheduler(pod)) this.onPendingPod(pod, old);
   }
 
   private onAssignedPod(pod: Pod, old: Pod | undefined): void {
     const key = keyOf(pod);
     this.dequeue(key);
     this.cache.assumed.delete(key);
-    const before = old?.spec.nodeName ? old : undefined;
+    const oldAssignedPod = old?.spec.nodeName ? old : undefined;
     // Most updates of a scheduled pod change only its status, where only a resize matters.
     const unchanged =
-      before !== undefined &&
+      oldAssignedPod !== undefined &&
       this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName &&
-      before.metadata.generation === pod.metadata.generation &&
-      isEqual(before.metadata.labels, pod.metadata.labels) &&
-      before.metadata.deletionTimestamp === pod.metadata.deletionTimestamp &&
-      isEqual(resizeState(before), resizeState(pod));
+      oldAssignedPod.metadata.generation === pod.metadata.generation &&
+      isEqual(oldAssignedPod.metadata.labels, pod.metadata.labels) &&
+      oldAssignedPod.metadata.deletionTimestamp === pod.metadata.deletionTimestamp &&
+      isEqual(resizeState(oldAssignedPod), resizeState(pod));
     if (unchanged) {
       this.cache.cluster.renewPod(key, pod);
       return;
     }
-    this.placedLast = podInfo(pod, key, this.placedLast);
-    this.cache.cluster.setPod(this.placedLast, pod.spec.nodeName ?? "");
-    this.onClusterChange("Pod", pod, before);
+    this.lastPlacedPod = podInfo(pod, key, this.lastPlacedPod);
+    this.cache.cluster.setPod(this.lastPlacedPod, pod.spec.nodeName ?? "");
+    this.onClusterChange("Pod", pod, oldAssignedPod);
   }
 
   private onPendingPod(pod: Pod, old: Pod | undefined): void {
@@ -195,11 +197,11 @@ export class Scheduler implements RunningController {
 
   /** Nominates a node for the pod; "" clears the nomination. Releasing a node may make other pods schedulable. */
   private nominate(info: PodInfo, node: string): void {
-    const before = this.cache.nominations.nodeOf(info.key) ?? "";
-    if (before === node) return;
+    const previousNode = this.cache.nominations.nodeOf(info.key) ?? "";
+    if (previousNode === node) return;
     if (node) this.cache.nominations.set(info, node);
     else this.cache.nominations.delete(info.key);
-    if (before) this.onNodeReleased(info.pod);
+    if (previousNode) this.onNodeReleased(info.pod);
   }
 
   /** Call this when a pod releases its assigned or nominated node. */
@@ -234,10 +236,10 @@ export class Scheduler implements RunningController {
 
   private removeFromNode(pod: Pod): void {
     const key = keyOf(pod);
-    const placed = this.cache.cluster.nodeOfPod(key) !== undefined;
-    if (placed) this.cache.cluster.removePod(key);
+    const wasPlaced = this.cache.cluster.nodeOfPod(key) !== undefined;
+    if (wasPlaced) this.cache.cluster.removePod(key);
     const wasNominated = this.cache.nominations.delete(key);
-    if (wasNominated || placed) this.onNodeReleased(pod);
+    if (wasNominated || wasPlaced) this.onNodeReleased(pod);
   }
 
   private dequeue(key: string): void {
@@ -255,10 +257,10 @@ export class Scheduler implements RunningController {
 
   private drainQueue(): void {
     if (this.stopped) return;
-    const until = performance.now() + TIME_SLICE_MS;
+    const sliceEnd = performance.now() + TIME_SLICE_MS;
     for (let key = this.queue.next(), count = 1; key !== undefined; key = this.queue.next(), count++) {
       this.schedule(key);
-      if ((performance.now() > until || !canStartWork(this.ctx, count)) && this.queue.length) {
+      if ((performance.now() > sliceEnd || !canStartWork(this.ctx, count)) && this.queue.length) {
         setImmediate(() => this.drainQueue());
         return;
       }
@@ -307,7 +309,10 @@ export class Scheduler implements RunningController {
     }
   }
 
-  private handleUnschedulable(info: PodInfo, { message, because, plugins, nominated, victims, frees }: NoFit): void {
+  private handleUnschedulable(
+    info: PodInfo,
+    { message, filterMessage, plugins, nominated, victims, frees: claimToRelease }: NoFit,
+  ): void {
     const { pod, key } = info;
     // do this before requeueing, so that releasing its own nomination does not reactivate the pod
     if (nominated !== undefined) this.nominate(info, nominated);
@@ -316,11 +321,11 @@ export class Scheduler implements RunningController {
     this.notes.record(key, [
       victims.length > 0
         ? explainPreemption(pod, nominated ?? "", victims)
-        : explainUnschedulable(pod, because, plugins, info.claims),
+        : explainUnschedulable(pod, filterMessage, plugins, info.claims),
       ...claimStatements,
     ]);
     this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominated));
-    if (frees) this.runInBackground(this.binding.reservations.free(frees));
+    if (claimToRelease) this.runInBackground(this.binding.reservations.free(claimToRelease));
     if (!nominated || victims.length === 0) return;
     const displaced = this.cache.nominations.podsOn(nominated).filter((other) => other.priority < info.priority);
     for (const other of displaced) this.runInBackground(this.displace(other));
@@ -349,8 +354,8 @@ export class Scheduler implements RunningController {
 
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
     const { pod, key } = info;
-    const waiting = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
-    this.notes.record(key, waiting.length > 0 ? [explainVolumeWait(pod, node, waiting)] : undefined);
+    const pendingClaimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
+    this.notes.record(key, pendingClaimKeys.length > 0 ? [explainVolumeWait(pod, node, pendingClaimKeys)] : undefined);
     try {
       await this.binding.run(pod, node, choice);
     } catch (error) {
@@ -369,7 +374,7 @@ export class Scheduler implements RunningController {
       return this.reportFailure(current, "SchedulerError", errorMessage(error), "");
     }
     this.cache.forgetChoice(choice);
-    this.events(
+    this.recordEvent(
       pod,
       "Normal",
       "Scheduled",
@@ -380,9 +385,11 @@ export class Scheduler implements RunningController {
 
   /** Reports in the pod's status and in an Event why it was not scheduled. Source: handleSchedulingFailure. */
   private async reportFailure(pod: Pod, reason: string, message: string, nominated?: string): Promise<void> {
-    this.events(pod, "Warning", "FailedScheduling", "Scheduling", message);
-    const unscheduled = (current: Pod): Pod | undefined =>
+    this.recordEvent(pod, "Warning", "FailedScheduling", "Scheduling", message);
+    const withUnscheduledCondition = (current: Pod): Pod | undefined =>
       current.spec.nodeName ? undefined : withPodScheduled(current, reason, message, this.ctx.clock.now(), nominated);
-    await modifyIfSameUid(this.client.resource(PODS), pod, unscheduled, "status").catch(ignoreErrors(isNotFound));
+    await modifyIfSameUid(this.client.resource(PODS), pod, withUnscheduledCondition, "status").catch(
+      ignoreErrors(isNotFound),
+    );
   }
 }

@@ -31,9 +31,9 @@ export class DeviceReservations {
   /** Stores the allocations, and reserves all claims for the pod. Returns the names of the claims. */
   async reserve(pod: Pod, choices: readonly ClaimChoice[]): Promise<readonly string[]> {
     const names: string[] = [];
-    for (const { claim: wanted, allocation, mappings } of choices) {
+    for (const { claim: plannedClaim, allocation, mappings } of choices) {
       // A choice with `mappings` is for extended resources. Its claim is only planned, and must be created first.
-      const claim = mappings ? await this.createClaim(wanted) : wanted;
+      const claim = mappings ? await this.createClaim(plannedClaim) : plannedClaim;
       names.push(claim.metadata.name ?? "");
       if (isReservedFor(claim, pod)) continue;
       if (allocation)
@@ -48,27 +48,28 @@ export class DeviceReservations {
           throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
         if (allocation && latest.status?.allocation)
           throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
-        const stamped = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
-        const stored = stamped ?? latest.status?.allocation;
-        if (!stored) throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
+        const newAllocation = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
+        const effectiveAllocation = newAllocation ?? latest.status?.allocation;
+        if (!effectiveAllocation)
+          throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
         const { name = "", uid = "" } = pod.metadata;
         const reservedFor = [
           ...(latest.status?.reservedFor ?? []),
           ...(isReservedFor(latest, pod) ? [] : [{ resource: "pods", name, uid }]),
         ];
-        return { ...latest, status: { ...latest.status, allocation: stored, reservedFor } };
+        return { ...latest, status: { ...latest.status, allocation: effectiveAllocation, reservedFor } };
       });
       if (mappings) await this.updatePodStatus(pod, claim, mappings);
     }
     return names;
   }
 
-  private async createClaim(wanted: ResourceClaim): Promise<ResourceClaim> {
-    const { name: _, uid: _uid, ...metadata } = wanted.metadata;
+  private async createClaim(plannedClaim: ResourceClaim): Promise<ResourceClaim> {
+    const { name: _, uid: _uid, ...metadata } = plannedClaim.metadata;
     const claim = await this.client
       .resource<ResourceClaim>(RESOURCE_CLAIMS)
-      .create(metadata.namespace ?? "", { ...wanted, metadata });
-    this.createdClaims.set(wanted, claim);
+      .create(metadata.namespace ?? "", { ...plannedClaim, metadata });
+    this.createdClaims.set(plannedClaim, claim);
     return claim;
   }
 
@@ -99,8 +100,8 @@ export class DeviceReservations {
       await this.modify(claim, "status", (latest) => {
         if (!isReservedFor(latest, pod)) return undefined;
         const { reservedFor = [], ...status } = latest.status ?? {};
-        const left = reservedFor.filter(({ uid }) => uid !== pod.metadata.uid);
-        return { ...latest, status: { ...status, ...(left.length ? { reservedFor: left } : {}) } };
+        const remaining = reservedFor.filter(({ uid }) => uid !== pod.metadata.uid);
+        return { ...latest, status: { ...status, ...(remaining.length ? { reservedFor: remaining } : {}) } };
       }).catch(ignoreErrors(isNotFound));
     }
   }

@@ -73,7 +73,7 @@ const copy = (resources: SchedulerResources): SchedulerResources => ({
   scalars: new Map(resources.scalars),
 });
 
-const isInfeasible = ({ status }: Pod): boolean =>
+const isResizeInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
 
 /**
@@ -88,7 +88,7 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   ];
   const status = statuses.find((candidate) => candidate.name === container.name);
   if (!status?.resources) return wanted;
-  const result = isInfeasible(pod) ? noResources() : wanted;
+  const result = isResizeInfeasible(pod) ? noResources() : wanted;
   maxInto(result, fromList(status.resources.requests));
   maxInto(result, fromList(status.allocatedResources));
   return result;
@@ -96,7 +96,7 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
 
 /** The parts of a pod's status on which its requests depend. */
 export const resizeState = (pod: Pod): unknown => [
-  isInfeasible(pod),
+  isResizeInfeasible(pod),
   ...[...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].flatMap(
     ({ name, resources, allocatedResources }) =>
       resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
@@ -121,7 +121,7 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
   sameItems(a.spec.initContainers, b.spec.initContainers, sameContainer) &&
   sameItems(a.status?.containerStatuses, b.status?.containerStatuses, sameStatus) &&
   sameItems(a.status?.initContainerStatuses, b.status?.initContainerStatuses, sameStatus) &&
-  isInfeasible(a) === isInfeasible(b);
+  isResizeInfeasible(a) === isResizeInfeasible(b);
 
 /** The total requests of a pod. With `nonZero`, missing CPU and memory requests get the scoring defaults. */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
@@ -138,20 +138,20 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   for (const container of spec.containers ?? []) addTo(total, requestsOf(container));
   // An init container runs alongside all sidecars declared before it, so their requests add up.
   const sidecars = noResources();
-  const init = noResources();
+  const initPeak = noResources();
   for (const container of spec.initContainers ?? []) {
-    const need = requestsOf(container);
+    const requests = requestsOf(container);
     if (container.restartPolicy === "Always") {
-      addTo(total, need);
-      addTo(sidecars, need);
-      maxInto(init, sidecars);
+      addTo(total, requests);
+      addTo(sidecars, requests);
+      maxInto(initPeak, sidecars);
     } else {
       const peak = copy(sidecars);
-      addTo(peak, need);
-      maxInto(init, peak);
+      addTo(peak, requests);
+      maxInto(initPeak, peak);
     }
   }
-  maxInto(total, init);
+  maxInto(total, initPeak);
   const podLevel = spec.resources?.requests;
   if (podLevel) {
     const podLevelResources = fromList(podLevel);

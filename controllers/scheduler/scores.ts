@@ -34,24 +34,24 @@ interface ScorePlugin {
   score(input: ScoreInput): readonly number[] | undefined;
 }
 
-const freePercent = (wanted: number, size: number): number =>
-  wanted > size ? 0 : Math.floor(((size - wanted) * 100) / size);
+const freePercent = (wanted: number, allocatable: number): number =>
+  wanted > allocatable ? 0 : Math.floor(((allocatable - wanted) * 100) / allocatable);
 
 /**
  * The average percentage of CPU and memory that stays free (LeastAllocated). A resource that the node does not report
  * is ignored. Source: noderesources least_allocated.go.
  */
-function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: NodeInfo): number {
-  const cpu = size.cpu > 0 ? freePercent(used.cpu + nonZero.cpu, size.cpu) : undefined;
-  const memory = size.memory > 0 ? freePercent(used.memory + nonZero.memory, size.memory) : undefined;
+function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable }: NodeInfo): number {
+  const cpu = allocatable.cpu > 0 ? freePercent(used.cpu + nonZero.cpu, allocatable.cpu) : undefined;
+  const memory = allocatable.memory > 0 ? freePercent(used.memory + nonZero.memory, allocatable.memory) : undefined;
   return cpu === undefined || memory === undefined ? (cpu ?? memory ?? 0) : Math.floor((cpu + memory) / 2);
 }
 
 /** Scores CPU and memory balance from 50 to 100, where 100 means equal utilization. Source: balancedResourceScore. */
-function balanceOf(cpu: number, memory: number, size: SchedulerResources): number {
-  if (size.cpu <= 0 || size.memory <= 0) return 100;
-  const cpuFraction = Math.min(1, cpu / size.cpu);
-  const memoryFraction = Math.min(1, memory / size.memory);
+function balanceOf(cpu: number, memory: number, allocatable: SchedulerResources): number {
+  if (allocatable.cpu <= 0 || allocatable.memory <= 0) return 100;
+  const cpuFraction = Math.min(1, cpu / allocatable.cpu);
+  const memoryFraction = Math.min(1, memory / allocatable.memory);
   return Math.trunc((1 - Math.abs((cpuFraction - memoryFraction) / 2)) * 100);
 }
 
@@ -73,7 +73,7 @@ function normalize(raw: number[], reverse = false): number[] {
   return raw.map((value) => (reverse ? 100 - Math.floor((value * 100) / max) : Math.floor((value * 100) / max)));
 }
 
-const untoleratedTaints = ({ pod }: PodInfo, { taints }: NodeInfo): number =>
+const countUntoleratedTaints = ({ pod }: PodInfo, { taints }: NodeInfo): number =>
   taints?.filter((taint) => untoleratedTaint(pod.spec.tolerations, [taint], ["PreferNoSchedule"])).length ?? 0;
 
 const SCORE_PLUGINS: readonly ScorePlugin[] = [
@@ -82,7 +82,7 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
     weight: 3,
     score: ({ info, nodes }) =>
       normalize(
-        nodes.map((node) => untoleratedTaints(info, node)),
+        nodes.map((node) => countUntoleratedTaints(info, node)),
         true,
       ),
   },
@@ -147,8 +147,8 @@ export function chooseNode(input: ScoreInput): NodeInfo {
   nodes.forEach((node, i) => {
     const score = totals[i];
     // Positive if this node wins: by a higher score, then by fewer pods, then by name.
-    const better = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
-    if (better > 0 || bestScore === Number.NEGATIVE_INFINITY) {
+    const advantage = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
+    if (advantage > 0 || bestScore === Number.NEGATIVE_INFINITY) {
       best = node;
       bestScore = score;
     }

@@ -74,8 +74,8 @@ function podsByDomain(
   for (const [node, pods] of constraint.pods) {
     if (!node.node || !isCounted(node)) continue;
     const value = domainOf(node, constraint.topologyKey);
-    const before = domains.get(value);
-    if (before !== undefined && constraint.includes(node)) domains.set(value, before + pods);
+    const countSoFar = domains.get(value);
+    if (countSoFar !== undefined && constraint.includes(node)) domains.set(value, countSoFar + pods);
   }
   return domains;
 }
@@ -97,27 +97,27 @@ export function scoreSpread(
   if (constraints.length === 0) return nodes.map(() => 0);
   // With the default constraints, nodes without a zone are still scored by hostname.
   const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);
-  const scored = isDefault ? nodes : nodes.filter(isCounted);
-  const raw = scored.map(() => 0);
+  const scoredNodes = isDefault ? nodes : nodes.filter(isCounted);
+  const penalties = scoredNodes.map(() => 0);
   for (const constraint of constraints) {
     const isHost = constraint.topologyKey === HOSTNAME;
-    const domains = isHost ? undefined : podsByDomain(constraint, scored, isCounted);
+    const domains = isHost ? undefined : podsByDomain(constraint, scoredNodes, isCounted);
     // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
-    const weight = Math.log((domains?.size ?? scored.length) + 2);
-    for (let i = 0; i < scored.length; i++) {
-      const node = scored[i];
+    const weight = Math.log((domains?.size ?? scoredNodes.length) + 2);
+    for (let i = 0; i < scoredNodes.length; i++) {
+      const node = scoredNodes[i];
       const hasTopologyLabel = isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined;
       if (!hasTopologyLabel) continue;
       const pods = domains ? domains.get(domainOf(node, constraint.topologyKey)) : constraint.pods.get(node);
-      raw[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
+      penalties[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
     }
   }
-  const rounded = raw.map(Math.round);
+  const rounded = penalties.map(Math.round);
   const min = Math.min(...rounded);
   const max = Math.max(...rounded);
   // Invert the penalties, so that the lowest one scores 100.
-  const scores = rounded.map((score) => (max === 0 ? 100 : Math.floor((100 * (max + min - score)) / max)));
-  if (scored.length === nodes.length) return scores;
-  const byNode = new Map(scored.map((node, i) => [node, scores[i]]));
+  const scores = rounded.map((penalty) => (max === 0 ? 100 : Math.floor((100 * (max + min - penalty)) / max)));
+  if (scoredNodes.length === nodes.length) return scores;
+  const byNode = new Map(scoredNodes.map((node, i) => [node, scores[i]]));
   return nodes.map((node) => byNode.get(node) ?? 0);
 }

@@ -21,12 +21,12 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
     .filter((constraint) => constraint.whenUnsatisfiable === action)
     .map((constraint) => {
       const selector: Selector = labelSelectorAsSelector(constraint.labelSelector);
-      const same: Record<string, string> = {};
+      const sharedLabels: Record<string, string> = {};
       for (const key of constraint.matchLabelKeys ?? []) {
         const labels = pod.metadata.labels ?? {};
-        if (Object.hasOwn(labels, key)) same[key] = labels[key];
+        if (Object.hasOwn(labels, key)) sharedLabels[key] = labels[key];
       }
-      const labelKeySelector = Object.keys(same).length ? selectorFromSet(same) : undefined;
+      const labelKeySelector = Object.keys(sharedLabels).length ? selectorFromSet(sharedLabels) : undefined;
       return {
         maxSkew: constraint.maxSkew,
         topologyKey: constraint.topologyKey,
@@ -88,8 +88,8 @@ export function checkSpread(state: SpreadState, pod: Pod, node: NodeInfo): Sprea
     const domains = state.domains[i];
     // With fewer domains than `minDomains`, the smallest count is 0.
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
-    const self = constraint.matches(pod.metadata.labels ?? {}) ? 1 : 0;
-    if ((domains.get(value) ?? 0) + self - minCount > constraint.maxSkew) return "skew";
+    const incomingCount = constraint.matches(pod.metadata.labels ?? {}) ? 1 : 0;
+    if ((domains.get(value) ?? 0) + incomingCount - minCount > constraint.maxSkew) return "skew";
   }
   return "fits";
 }

@@ -89,7 +89,7 @@ export class SchedulerCache {
         storageClass: (name) => this.classes.get("", name),
         volumesFor: (claim) =>
           [volumeIndexKey(claimClass(claim), keyOf(claim)), volumeIndexKey(claimClass(claim))]
-            .flatMap((use) => this.volumes.byIndex(VOLUMES_BY_USE, use))
+            .flatMap((indexKey) => this.volumes.byIndex(VOLUMES_BY_USE, indexKey))
             .map((volume) => this.assumedVolumes.get(volume.metadata.name ?? "") ?? volume),
         claimInUse: (key) => this.cluster.claimInUse(key),
         ...csiListers(informers),

@@ -95,7 +95,7 @@ export function podClaims(
   }
   const bound: PersistentVolumeClaim[] = [];
   const delayed: PersistentVolumeClaim[] = [];
-  let immediate = false;
+  let hasUnboundImmediateClaim = false;
   for (const volume of volumes) {
     const name = claimNameOf(pod, volume);
     if (name === undefined) continue;
@@ -117,9 +117,9 @@ export function podClaims(
       listers.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer"
     )
       delayed.push(claim);
-    else immediate = true;
+    else hasUnboundImmediateClaim = true;
   }
-  if (immediate) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
+  if (hasUnboundImmediateClaim) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
   for (const claim of bound) {
     // Like the VolumeZone plugin, reject the pod if a bound volume does not exist.
     const name = claim.spec.volumeName ?? "";
@@ -175,43 +175,43 @@ export function chooseVolumes(
   }
   const bindings: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
   const provisions: PersistentVolumeClaim[] = [];
-  const findable: PersistentVolumeClaim[] = [];
-  let satisfied = true;
+  const claimsToMatch: PersistentVolumeClaim[] = [];
+  let canBindAll = true;
   for (const claim of claims.delayed) {
-    const selected = annotation(claim, SELECTED_NODE);
-    if (selected === undefined) findable.push(claim);
-    else if (selected === node.name) provisions.push(claim);
-    else satisfied = false;
+    const selectedNode = annotation(claim, SELECTED_NODE);
+    if (selectedNode === undefined) claimsToMatch.push(claim);
+    else if (selectedNode === node.name) provisions.push(claim);
+    else canBindAll = false;
   }
-  if (satisfied) {
+  if (canBindAll) {
     // Match the smallest claims first, so that each gets the smallest sufficient volume.
-    findable.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
-    const excluded = new Set<string>();
-    for (const claim of findable) {
+    claimsToMatch.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
+    const chosenVolumes = new Set<string>();
+    for (const claim of claimsToMatch) {
       const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
         node: node.node,
-        excluded,
+        excluded: chosenVolumes,
         delayBinding: true,
       });
       if (volume) {
-        excluded.add(volume.metadata.name ?? "");
+        chosenVolumes.add(volume.metadata.name ?? "");
         bindings.push({ claim, volume });
       } else provisions.push(claim);
     }
     // Stop at the first claim that cannot be provisioned, and report only its reason.
     for (const claim of provisions) {
       const storageClass = listers.storageClass(claimClass(claim));
-      satisfied =
+      canBindAll =
         !!storageClass?.provisioner &&
         storageClass.provisioner !== NO_PROVISIONER &&
         topologyAllows(storageClass, withDriverZones(node.labels));
-      if (!satisfied || !storageClass) break;
+      if (!canBindAll || !storageClass) break;
       if (hasEnoughCapacity(claim, storageClass, node.labels, listers)) continue;
       reasons.push(NOT_ENOUGH);
       break;
     }
   }
-  if (!satisfied) reasons.push(BIND_CONFLICT);
+  if (!canBindAll) reasons.push(BIND_CONFLICT);
   return reasons.length ? { reasons } : { bindings, provisions };
 }
 
@@ -249,7 +249,7 @@ export function hasDiskConflict(pod: Pod, otherPods: Iterable<{ readonly pod: Po
 }
 
 function conflictsWithPod(disks: readonly Volume[], other: Pod): boolean {
-  const shares = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
+  const overlap = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
     (a ?? []).some((x) => (b ?? []).includes(x));
   for (const b of other.spec.volumes ?? [])
     for (const a of disks) {
@@ -267,7 +267,7 @@ function conflictsWithPod(disks: readonly Volume[], other: Pod): boolean {
         b.rbd &&
         a.rbd.image === b.rbd.image &&
         (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") &&
-        shares(a.rbd.monitors, b.rbd.monitors)
+        overlap(a.rbd.monitors, b.rbd.monitors)
       )
         if (!(a.rbd.readOnly && b.rbd.readOnly)) return true;
     }

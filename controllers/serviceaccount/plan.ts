@@ -40,15 +40,15 @@ export const accountOf = ({ metadata }: ApiObject): string => metadata.annotatio
  * serviceaccount.IsServiceAccountToken.
  */
 export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject): boolean {
-  const wanted = secret.metadata.annotations?.[UID_KEY];
-  return accountOf(secret) === name && (!wanted || wanted === uid);
+  const annotatedUid = secret.metadata.annotations?.[UID_KEY];
+  return accountOf(secret) === name && (!annotatedUid || annotatedUid === uid);
 }
 
-const encoded = (text = ""): string => Buffer.from(text).toString("base64");
+const toBase64 = (text = ""): string => Buffer.from(text).toString("base64");
 
 /** Whether a token Secret is missing data or has an outdated CA certificate. */
 export const needsUpdate = ({ data }: Secret, caCert: string): boolean =>
-  data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
+  data?.["ca.crt"] !== toBase64(caCert) || !data.namespace || !data.token;
 
 /** Fills in the missing data of a token Secret. Existing values are kept, except for an outdated CA certificate. */
 export function withTokenData(
@@ -63,9 +63,9 @@ export function withTokenData(
     metadata: { ...metadata, annotations: { ...metadata.annotations, [NAME_KEY]: name, [UID_KEY]: uid } },
     data: {
       ...data,
-      "ca.crt": encoded(caCert),
-      namespace: data?.namespace || encoded(metadata.namespace),
-      token: data?.token || encoded(token),
+      "ca.crt": toBase64(caCert),
+      namespace: data?.namespace || toBase64(metadata.namespace),
+      token: data?.token || toBase64(token),
     },
   };
 }

@@ -75,8 +75,8 @@ function build(preset: ClassPreset): StorageClass {
   return storageClass;
 }
 
-const ADDON = { "addonmanager.kubernetes.io/mode": "EnsureExists", "kubernetes.io/cluster-service": "true" };
-const ADDON_RECONCILED = { "addonmanager.kubernetes.io/mode": "EnsureExists" };
+const AKS_ADDON_LABELS = { "addonmanager.kubernetes.io/mode": "EnsureExists", "kubernetes.io/cluster-service": "true" };
+const GKE_ADDON_LABELS = { "addonmanager.kubernetes.io/mode": "EnsureExists" };
 
 const gkeDisk = (name: string, type: string, overrides: Partial<ClassPreset> = {}): ClassPreset => ({
   name,
@@ -95,7 +95,7 @@ const azureDisk = (name: string, skuname: string, isDefault = false): ClassPrese
   parameters: { skuname },
   binding: "WaitForFirstConsumer",
   expands: true,
-  labels: ADDON,
+  labels: AKS_ADDON_LABELS,
 });
 
 const azureFile = (name: string, skuName: string): ClassPreset => ({
@@ -104,7 +104,7 @@ const azureFile = (name: string, skuName: string): ClassPreset => ({
   parameters: { skuName },
   binding: "Immediate",
   expands: true,
-  labels: ADDON,
+  labels: AKS_ADDON_LABELS,
   mountOptions: ["mfsymlinks", "actimeo=30", "nosharesock"],
 });
 
@@ -123,7 +123,7 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
   // GKE's default is standard-rwo. The legacy class `standard` uses Immediate binding.
   gke: [
     gkeDisk("premium-rwo", "pd-ssd", {
-      labels: { ...ADDON_RECONCILED, "k8s-app": "gcp-compute-persistent-disk-csi-driver" },
+      labels: { ...GKE_ADDON_LABELS, "k8s-app": "gcp-compute-persistent-disk-csi-driver" },
     }),
     {
       name: "standard",
@@ -132,7 +132,7 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
       binding: "Immediate",
       expands: true,
       annotations: { "components.gke.io/layer": "addon", "storageclass.kubernetes.io/is-default-class": "false" },
-      labels: ADDON_RECONCILED,
+      labels: GKE_ADDON_LABELS,
     },
     gkeDisk("standard-rwo", "pd-balanced", { isDefault: true }),
   ],

@@ -61,10 +61,10 @@ export interface VolumeWriter {
 
 const withAnnotations = <T extends { metadata: { annotations?: Record<string, string> } }>(
   object: T,
-  add: Record<string, string>,
+  addedAnnotations: Record<string, string>,
 ): T => ({
   ...object,
-  metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...add } },
+  metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, ...addedAnnotations } },
 });
 
 /** The claim with its status in `phase`; undefined when nothing changes. Source: pv_controller.go updateClaimStatus. */
@@ -75,18 +75,18 @@ function claimWithStatus(
 ): PersistentVolumeClaim | undefined {
   const latest = claim.status ?? {};
   const next = { ...latest };
-  let dirty = latest.phase !== phase;
+  let hasChanged = latest.phase !== phase;
   next.phase = phase;
   if (!volume) {
     for (const field of ["accessModes", "capacity", "currentVolumeAttributesClassName"] as const)
       if (next[field] !== undefined) {
         delete next[field];
-        dirty = true;
+        hasChanged = true;
       }
   } else {
     if (JSON.stringify(latest.accessModes) !== JSON.stringify(volume.spec.accessModes)) {
       next.accessModes = volume.spec.accessModes;
-      dirty = true;
+      hasChanged = true;
     }
     // Copy the capacity only when the claim becomes Bound. Later it may differ from the volume's during an expansion.
     if (latest.phase !== phase) {
@@ -94,8 +94,8 @@ function claimWithStatus(
       const capacity = annotation(volume, PRE_RESIZE_CAPACITY) ?? volume.spec.capacity?.storage;
       if (capacity === undefined)
         throw new Error(`PersistentVolume "${volume.metadata.name}" is without a storage capacity`);
-      const before = latest.capacity?.storage;
-      if (before === undefined || amount(before) !== amount(capacity))
+      const oldCapacity = latest.capacity?.storage;
+      if (oldCapacity === undefined || amount(oldCapacity) !== amount(capacity))
         next.capacity = { ...volume.spec.capacity, storage: capacity };
     }
     if (
@@ -104,10 +104,10 @@ function claimWithStatus(
       latest.currentVolumeAttributesClassName !== volume.spec.volumeAttributesClassName
     ) {
       next.currentVolumeAttributesClassName = volume.spec.volumeAttributesClassName;
-      dirty = true;
+      hasChanged = true;
     }
   }
-  return dirty ? { ...claim, status: next } : undefined;
+  return hasChanged ? { ...claim, status: next } : undefined;
 }
 
 export function createWriter(client: Client): VolumeWriter {
@@ -164,14 +164,14 @@ export function createWriter(client: Client): VolumeWriter {
     async bindVolume(planned, claim) {
       if (isVolumeBoundToClaim(planned, claim) && planned.spec.claimRef?.uid === claim.metadata.uid) return planned;
       const volume = await changeVolume(planned, (latest) => {
-        const current = latest.spec.claimRef;
-        const hasUid = current?.uid === claim.metadata.uid;
+        const currentRef = latest.spec.claimRef;
+        const hasClaimUid = currentRef?.uid === claim.metadata.uid;
         const isForClaim = isVolumeBoundToClaim(latest, claim);
         // If another claim has taken the volume, write nothing. The check below reports the conflict.
-        if (current && !hasUid && !isForClaim) return undefined;
-        if (hasUid && isForClaim) return undefined;
+        if (currentRef && !hasClaimUid && !isForClaim) return undefined;
+        if (hasClaimUid && isForClaim) return undefined;
         const bound: PersistentVolume = { ...latest, spec: { ...latest.spec, claimRef: claimReference(claim) } };
-        return current || hasAnnotation(latest, BOUND_BY_CONTROLLER)
+        return currentRef || hasAnnotation(latest, BOUND_BY_CONTROLLER)
           ? bound
           : withAnnotations(bound, { [BOUND_BY_CONTROLLER]: "yes" });
       });
@@ -184,11 +184,11 @@ export function createWriter(client: Client): VolumeWriter {
       if (planned.spec.volumeName === name && hasAnnotation(planned, BIND_COMPLETED)) return planned;
       const claim = await changeClaim(planned, (latest) => {
         if (latest.spec.volumeName && latest.spec.volumeName !== name) return undefined;
-        const add: Record<string, string> = {};
+        const addedAnnotations: Record<string, string> = {};
         if (latest.spec.volumeName !== name && !hasAnnotation(latest, BOUND_BY_CONTROLLER))
-          add[BOUND_BY_CONTROLLER] = "yes";
-        if (!hasAnnotation(latest, BIND_COMPLETED)) add[BIND_COMPLETED] = "yes";
-        return withAnnotations({ ...latest, spec: { ...latest.spec, volumeName: name } }, add);
+          addedAnnotations[BOUND_BY_CONTROLLER] = "yes";
+        if (!hasAnnotation(latest, BIND_COMPLETED)) addedAnnotations[BIND_COMPLETED] = "yes";
+        return withAnnotations({ ...latest, spec: { ...latest.spec, volumeName: name } }, addedAnnotations);
       });
       if (claim.spec.volumeName !== name)
         throw new StaleObjectError(`claim ${planned.metadata.name} went to another volume`);
@@ -202,8 +202,8 @@ export function createWriter(client: Client): VolumeWriter {
           return { ...latest, spec: { ...latest.spec, claimRef } };
         }
         const { claimRef: _, ...spec } = latest.spec;
-        const { [BOUND_BY_CONTROLLER]: __, ...annotations } = latest.metadata.annotations ?? {};
-        const { annotations: ___, ...metadata } = latest.metadata;
+        const { [BOUND_BY_CONTROLLER]: _boundByController, ...annotations } = latest.metadata.annotations ?? {};
+        const { annotations: _oldAnnotations, ...metadata } = latest.metadata;
         return { ...latest, metadata: Object.keys(annotations).length ? { ...metadata, annotations } : metadata, spec };
       });
       return (await writer.volumePhase(volume, "Available")).volume;

@@ -15,7 +15,7 @@ interface MemoryChange {
 /** The number of changes in a chunk. Forks share full chunks, and history is dropped by whole chunks. */
 const CHUNK_SIZE = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
-const OVERHEAD = 300;
+const CHANGE_OVERHEAD_BYTES = 300;
 /**
  * The memory limit for history. It holds at least 5,000 changes, far more than occur between a list and the following
  * watch or page. Watches from older revisions get a 410, as in kube-apiserver.
@@ -75,19 +75,19 @@ export class MemoryLog implements RevisionLog {
   /** Lists entries as of revision `atRevision`, by undoing later changes to the live state. */
   listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     // The entry that each key had at `atRevision`, if it has changed since. Undefined means that the key did not exist.
-    const before = new Map<string, KeyValue | undefined>();
+    const pastEntries = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > atRevision && revision >= this.#start; revision--) {
       const { entry, previous } = this.#changeAt(revision);
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
-        before.set(entry.key, previous);
+        pastEntries.set(entry.key, previous);
     }
-    const current = live.list(prefix, from, limit === undefined ? undefined : limit + before.size);
-    if (before.size === 0) return current;
-    const changed = [...before];
+    const current = live.list(prefix, from, limit === undefined ? undefined : limit + pastEntries.size);
+    if (pastEntries.size === 0) return current;
+    const changed = [...pastEntries];
     const historical = changed.flatMap(([, entry]) => entry ?? []);
     const changedLiveCount = changed.filter(([key]) => live.get(key)).length;
     const total = current.entries.length + current.remaining - changedLiveCount + historical.length;
-    const unchanged = current.entries.filter(({ key }) => !before.has(key));
+    const unchanged = current.entries.filter(({ key }) => !pastEntries.has(key));
     const entries = [...unchanged, ...historical].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
     return { entries, remaining: total - entries.length };
   }
@@ -144,4 +144,4 @@ export class MemoryLog implements RevisionLog {
 
 /** Estimates the memory retained only for history. Live entries do not count, because the store holds them anyway. */
 const retainedBytes = ({ type, entry, previous }: MemoryChange): number =>
-  OVERHEAD + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);
+  CHANGE_OVERHEAD_BYTES + entrySize(previous) + (type === "delete" ? entrySize(entry) : 0);

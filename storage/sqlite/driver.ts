@@ -83,13 +83,13 @@ function betterSqlite3(): SqliteDriver["open"] {
   // Check the version first: on older Node versions, better-sqlite3 13 crashes the process instead of throwing.
   if (Number(process.versions.napi) < 10 && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
     throw new Error("better-sqlite3 needs Node 22.14 or newer");
-  const Installed = require("better-sqlite3") as new (file: string, options: object) => Database;
-  return (file, { readOnly = false } = {}) => new Installed(file, { timeout: 0, readonly: readOnly });
+  const DatabaseClass = require("better-sqlite3") as new (file: string, options: object) => Database;
+  return (file, { readOnly = false } = {}) => new DatabaseClass(file, { timeout: 0, readonly: readOnly });
 }
 
 function libsql(): SqliteDriver["open"] {
-  const Installed = createRequire(import.meta.url)("libsql") as Libsql;
-  return (file, options) => (options?.readOnly ? openLibsqlReadOnly : openLibsql)(Installed, file);
+  const DatabaseClass = createRequire(import.meta.url)("libsql") as Libsql;
+  return (file, options) => (options?.readOnly ? openLibsqlReadOnly : openLibsql)(DatabaseClass, file);
 }
 
 /**

@@ -20,7 +20,7 @@ const MAGIC = "SQLite format 3\0";
 const SCHEMA_COOKIE_AT = 40;
 const USER_VERSION_AT = 60;
 /** The offset of the flag for incremental auto_vacuum. */
-const CAN_SHRINK_AT = 64;
+const INCREMENTAL_VACUUM_AT = 64;
 const APPLICATION_ID_AT = 68;
 
 /**
@@ -126,7 +126,7 @@ function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
     throw foreignFileError(file);
   // A file has only a header if the process was killed between `enableIncrementalVacuum` and creating the tables.
   if (
-    header.readInt32BE(CAN_SHRINK_AT) !== 0 &&
+    header.readInt32BE(INCREMENTAL_VACUUM_AT) !== 0 &&
     [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)
   )
     return;

@@ -37,7 +37,7 @@ interface WalHeader {
   /** The size of the WAL in bytes. */
   readonly size: number;
   /** The database page number in the first frame, counted from 1. */
-  readonly page: number;
+  readonly pageNumber: number;
   readonly pageSize: number;
   readonly seal?: Seal;
 }
@@ -66,12 +66,12 @@ function readWalHeader(wal: string): WalHeader | undefined {
   return withOpenFile(wal, (descriptor) => {
     const { size } = fstatSync(descriptor);
     const head = read(descriptor, 0, WAL_HEADER_BYTES + FRAME_HEADER_BYTES);
-    if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { size, page: 0, pageSize: 0 };
+    if (head.length < WAL_HEADER_BYTES + FRAME_HEADER_BYTES) return { size, pageNumber: 0, pageSize: 0 };
     const pageSize = head.readUInt32BE(PAGE_SIZE_AT);
-    const page = head.readUInt32BE(WAL_HEADER_BYTES);
+    const pageNumber = head.readUInt32BE(WAL_HEADER_BYTES);
     const content = read(descriptor, head.length, Math.min(pageSize, MAX_PAGE_BYTES));
     const seal = isFirstFrameValid(head, content) ? parseSealPage(content) : undefined;
-    return { size, page, pageSize, seal };
+    return { size, pageNumber, pageSize, seal };
   });
 }
 
@@ -81,28 +81,29 @@ function readWalHeader(wal: string): WalHeader | undefined {
  */
 function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
   // The checksum covers the WAL header up to its own checksum, the first 8 bytes of the frame header, and the page.
-  const summed = Buffer.concat([
+  const checksummedBytes = Buffer.concat([
     head.subarray(0, HEADER_CHECKSUM_AT),
     head.subarray(WAL_HEADER_BYTES, WAL_HEADER_BYTES + 8),
     content,
   ]);
   const isBigEndian = head.readUInt32BE(0) === BIG_ENDIAN_MAGIC;
-  const readWord = (at: number): number => (isBigEndian ? summed.readUInt32BE(at) : summed.readUInt32LE(at));
-  let first = 0;
-  let second = 0;
-  for (let offset = 0; offset + 8 <= summed.length; offset += 8) {
-    first = (first + readWord(offset) + second) >>> 0;
-    second = (second + readWord(offset + 4) + first) >>> 0;
+  const readWord = (at: number): number =>
+    isBigEndian ? checksummedBytes.readUInt32BE(at) : checksummedBytes.readUInt32LE(at);
+  let checksum1 = 0;
+  let checksum2 = 0;
+  for (let offset = 0; offset + 8 <= checksummedBytes.length; offset += 8) {
+    checksum1 = (checksum1 + readWord(offset) + checksum2) >>> 0;
+    checksum2 = (checksum2 + readWord(offset + 4) + checksum1) >>> 0;
   }
-  return first === head.readUInt32BE(FRAME_CHECKSUM_AT) && second === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
+  return checksum1 === head.readUInt32BE(FRAME_CHECKSUM_AT) && checksum2 === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }
 
 /** Reads the database file's seal and schema version. The seal has the same page number as in the WAL. */
-function readFileSeal(file: string, { page, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
+function readFileSeal(file: string, { pageNumber, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
   const found = withOpenFile(file, (descriptor): [Seal | undefined, number] => {
     const version = read(descriptor, SCHEMA_VERSION_AT, 4);
     return [
-      parseSealPage(read(descriptor, (page - 1) * pageSize, pageSize)),
+      parseSealPage(read(descriptor, (pageNumber - 1) * pageSize, pageSize)),
       version.length === 4 ? version.readUInt32BE() : 0,
     ];
   });

@@ -24,8 +24,8 @@ interface LibsqlStatement {
 }
 
 /** Opens a database with libsql, and adapts it to the interface of better-sqlite3. */
-export function openLibsql(Installed: Libsql, file: string): Database {
-  const db = openConnection(Installed, file);
+export function openLibsql(DatabaseClass: Libsql, file: string): Database {
+  const db = openConnection(DatabaseClass, file);
   const identity = file === ":memory:" ? undefined : fileIdentity(file);
   const prepare = (sql: string): SqliteStatement => new LibsqlStatementAdapter(db.prepare(sql));
   const pragma: Database["pragma"] = (text, options) => {
@@ -55,8 +55,8 @@ export function openLibsql(Installed: Libsql, file: string): Database {
  * Opens a database read-only by attaching it to an in-memory database. libsql has no read-only option, and only DETACH
  * closes a file immediately.
  */
-export function openLibsqlReadOnly(Installed: Libsql, file: string): Database {
-  const db = openLibsql(Installed, ":memory:");
+export function openLibsqlReadOnly(DatabaseClass: Libsql, file: string): Database {
+  const db = openLibsql(DatabaseClass, ":memory:");
   try {
     db.pragma("locking_mode = EXCLUSIVE");
     db.prepare("ATTACH ? AS attached").run(`${pathToFileURL(file)}?mode=ro`);
@@ -73,9 +73,9 @@ export function openLibsqlReadOnly(Installed: Libsql, file: string): Database {
   };
 }
 
-function openConnection(Installed: Libsql, file: string): LibsqlDatabase {
+function openConnection(DatabaseClass: Libsql, file: string): LibsqlDatabase {
   try {
-    return new Installed(file, { timeout: 0 });
+    return new DatabaseClass(file, { timeout: 0 });
   } catch (error) {
     // libsql gives SQLite's code only in the message
     const errcode = /: (\d+)"\)$/.exec((error as Error).message)?.[1];

@@ -40,18 +40,21 @@ export function readLiveEntries(
   reader: RowReader,
   { seldomRead, readAtOnce = 20_000 }: LiveOptions,
 ): LiveState {
-  const keys = new LiveKeyReader(db, reader, seldomRead);
+  const keyReader = new LiveKeyReader(db, reader, seldomRead);
   let entries: LiveState["entries"];
-  if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined) entries = keys.read("", BEYOND_ALL_KEYS);
+  if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined)
+    entries = keyReader.read("", BEYOND_ALL_KEYS);
   else {
-    const before: LiveState["entries"] = keys.read("", seldomRead);
-    const { lazyRanges, last } = keys.count(seldomRead);
-    entries = before.concat(lazyRanges, keys.read(last, BEYOND_ALL_KEYS));
+    const leadingEntries: LiveState["entries"] = keyReader.read("", seldomRead);
+    const { lazyRanges, last } = keyReader.count(seldomRead);
+    entries = leadingEntries.concat(lazyRanges, keyReader.read(last, BEYOND_ALL_KEYS));
   }
-  const needed = entries.filter((entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead);
-  const areAllLoaded = needed.length <= readAtOnce && fetchAll(needed);
-  if (!areAllLoaded) keys.onDisk.push(...keys.frequentlyRead);
-  return { entries, onDisk: keys.onDisk };
+  const frequentEntries = entries.filter(
+    (entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead,
+  );
+  const areAllLoaded = frequentEntries.length <= readAtOnce && fetchAll(frequentEntries);
+  if (!areAllLoaded) keyReader.onDisk.push(...keyReader.frequentlyRead);
+  return { entries, onDisk: keyReader.onDisk };
 }
 
 /** Loads the entries' values into memory. Returns false if it stopped at the size limit. */
@@ -117,15 +120,17 @@ class LiveKeyReader {
 
   /** Counts the keys under a prefix. `last` is the greatest key, including deleted keys. */
   count(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
-    const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
+    const countStatement = this.db
+      .prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`)
+      .raw();
     const lazyRanges: LazyKeyRange[] = [];
     for (let after = prefix; ; ) {
-      const [quoted, live] = counting.get(after, prefixEnd(prefix)) as [string, number];
+      const [lastKeyJson, liveCount] = countStatement.get(after, prefixEnd(prefix)) as [string, number];
       // The key is selected as JSON, because some drivers truncate strings at a NUL byte.
-      const last = JSON.parse(quoted) as string | null;
+      const last = JSON.parse(lastKeyJson) as string | null;
       if (last === null) return { lazyRanges, last: after };
       const first = after;
-      if (live > 0) lazyRanges.push(new LazyKeyRange(live, last, () => this.read(first, last)));
+      if (liveCount > 0) lazyRanges.push(new LazyKeyRange(liveCount, last, () => this.read(first, last)));
       after = last;
     }
   }

@@ -51,14 +51,14 @@ export class SqliteLog implements RevisionLog {
   #appendedBytes = 0;
   #onDisk: readonly DiskEntries[] = [];
   /** Caches the count of keys after the last listed page, so that the next page need not recount them. */
-  #nextPage: { readonly page: string; readonly keys: number } | undefined;
-  readonly #live: LiveOptions;
+  #nextPage: { readonly cacheKey: string; readonly keyCount: number } | undefined;
+  readonly #liveOptions: LiveOptions;
   readonly #wal: Wal | undefined;
   readonly reserve: FileReserve | undefined;
   readonly monitor: FileMonitor | undefined;
 
   constructor({ db, wal, reserve, monitor, close }: OpenDatabase, live: LiveOptions = {}) {
-    this.#live = live;
+    this.#liveOptions = live;
     this.#db = db;
     this.#wal = wal;
     this.reserve = reserve;
@@ -94,7 +94,7 @@ export class SqliteLog implements RevisionLog {
   }
 
   load(): LogState {
-    const { entries, onDisk } = readLiveEntries(this.#db, this.#reader, this.#live);
+    const { entries, onDisk } = readLiveEntries(this.#db, this.#reader, this.#liveOptions);
     this.#onDisk = onDisk;
     return { revision: this.#latestRevision(), entries };
   }
@@ -146,14 +146,16 @@ export class SqliteLog implements RevisionLog {
         : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
-    const pageAt = (first: string): string => JSON.stringify([atRevision, prefix, first]);
+    const pageCacheKey = (first: string): string => JSON.stringify([atRevision, prefix, first]);
     const keysFromStart =
-      this.#nextPage?.page === pageAt(start) ? this.#nextPage.keys : (this.#countAt.get(...range) as number);
+      this.#nextPage?.cacheKey === pageCacheKey(start)
+        ? this.#nextPage.keyCount
+        : (this.#countAt.get(...range) as number);
     const remaining = keysFromStart - rows.length;
     if (rows.length > 0) {
       const [, lastKey] = rows[rows.length - 1];
       // Appending NUL gives the smallest key after the last one, at which the next page starts.
-      this.#nextPage = { page: pageAt(`${lastKey}\0`), keys: remaining };
+      this.#nextPage = { cacheKey: pageCacheKey(`${lastKey}\0`), keyCount: remaining };
     }
     return { entries, remaining };
   }
@@ -165,11 +167,11 @@ export class SqliteLog implements RevisionLog {
       const entry: KeyValue =
         current?.revision === revision ? current : { key, revision, created, bytes, memo: undefined };
       // A compaction keeps, for each key, the row that was live at the floor, so the replaced row still exists.
-      const before: KeyValue | undefined =
+      const previousEntry: KeyValue | undefined =
         previousBytes === null
           ? undefined
           : { key, revision: previous, created, bytes: previousBytes, memo: undefined };
-      return new ChangeEvent(deleted === 1 ? "delete" : "put", entry, before);
+      return new ChangeEvent(deleted === 1 ? "delete" : "put", entry, previousEntry);
     });
   }
 
@@ -236,8 +238,8 @@ export class SqliteLog implements RevisionLog {
   }
 
   /** Runs `work` in a transaction. `isSingleStatement` skips BEGIN and COMMIT, because one statement is already atomic. */
-  #transaction(work: () => void, single = false): void {
-    if (single) {
+  #transaction(work: () => void, isSingleStatement = false): void {
+    if (isSingleStatement) {
       work();
       return;
     }

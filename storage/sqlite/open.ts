@@ -74,24 +74,24 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   return retryWhileLocked(() => {
     // repeated on every attempt, because the previous lock holder may have removed the file
     prepareFile(file);
-    const id = fileIdentity(file);
-    const release = options.isClaimed ? undefined : acquireGuard(file);
+    const identity = fileIdentity(file);
+    const releaseGuard = options.isClaimed ? undefined : acquireGuard(file);
     try {
-      if (fileIdentity(file) !== id) throw lockedError(file);
+      if (fileIdentity(file) !== identity) throw lockedError(file);
       inspectFile(file, schema);
-      const database = retryWithReserve(file, () => openFile(file, id, schema, sqlite, options));
+      const database = retryWithReserve(file, () => openFile(file, identity, schema, sqlite, options));
       return {
         ...database,
         close() {
           try {
             database.close();
           } finally {
-            release?.();
+            releaseGuard?.();
           }
         },
       };
     } catch (error) {
-      release?.();
+      releaseGuard?.();
       throw error;
     }
   });
@@ -113,7 +113,7 @@ function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase 
 /** Opens and locks the database file. `identity` is the device and inode for which the guard lock (guard.ts) was taken. */
 function openFile(
   file: string,
-  id: string | undefined,
+  identity: string | undefined,
   schema: SqliteSchema,
   sqlite: SqliteDriver,
   { fsync = false, readAheadFrom, onNotice, onLost }: OpenOptions,
@@ -140,11 +140,11 @@ function openFile(
       db.pragma("synchronous = FULL");
       db.pragma("fullfsync = ON");
     }
-    if (fileIdentity(file) !== id) throw lockedError(file);
+    if (fileIdentity(file) !== identity) throw lockedError(file);
     const notices = checkCopiedFile(db, file, walStatus);
     vacuumIfMostlyFree(db);
     const stopReading = readAhead(file, readAheadFrom);
-    const release = markFileOpen(file);
+    const unmarkOpen = markFileOpen(file);
     const opened = db;
     const walFile = walPath(file);
     const monitor = new FileMonitor(file, walFile, onLost);
@@ -160,7 +160,7 @@ function openFile(
         monitor.stop();
         opened.close();
         stopReading();
-        release();
+        unmarkOpen();
       },
     };
   } catch (error) {
@@ -185,16 +185,16 @@ function initializeSchema(
   enableIncrementalVacuum(db);
   db.exec("BEGIN EXCLUSIVE");
   const empty = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() === 0;
-  const id = db.pragma("application_id", { simple: true });
+  const applicationId = db.pragma("application_id", { simple: true });
   const version = db.pragma("user_version", { simple: true }) as number;
-  if (empty && id === 0 && version === 0) {
+  if (empty && applicationId === 0 && version === 0) {
     schema.create(db);
     writeSeal(db, firstSeal());
     writeSchemaVersion(db, schema.version);
     db.exec("COMMIT");
     return;
   }
-  if (id !== APPLICATION_ID) throw foreignFileError(file);
+  if (applicationId !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, version, schema);
   db.exec("COMMIT");
   if (version < schema.version) migrate(db, version, schema);

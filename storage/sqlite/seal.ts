@@ -22,13 +22,13 @@ const formatSeal = ({ id, before, schema, isWhole, made }: Seal): string =>
   `mockube ${id} ${before} ${schema.toString(16).padStart(8, "0")} ${isWhole ? "whole" : "begun"} ${String(made).padStart(15, "0")}`;
 
 /** Matches the output of `formatSeal`. */
-const TEXT = /^mockube ([0-9a-f]{16}) ([0-9a-f]{16}) ([0-9a-f]{8}) (whole|begun) (\d{15})$/;
-const TEXT_BYTES = 72;
+const SEAL_PATTERN = /^mockube ([0-9a-f]{16}) ([0-9a-f]{16}) ([0-9a-f]{8}) (whole|begun) (\d{15})$/;
+const SEAL_BYTES = 72;
 /** The number of bytes before a row's text. They encode the row's length, its rowid and the type of its only column. */
 const ROW_HEAD_BYTES = 5;
 
 function parseSeal(text: string): Seal | undefined {
-  const match = TEXT.exec(text);
+  const match = SEAL_PATTERN.exec(text);
   return match
     ? {
         id: match[1],
@@ -41,7 +41,7 @@ function parseSeal(text: string): Seal | undefined {
 }
 
 /** The type of a page with rows. Source: sqlite.org/fileformat2.html, 1.6. */
-const LEAF = 0x0d;
+const TABLE_LEAF_PAGE = 0x0d;
 const MIN_PAGE_BYTES = 512;
 /** Offsets in a page. A "cell" is a row. */
 const CELL_COUNT_AT = 3;
@@ -49,9 +49,10 @@ const FIRST_CELL_POINTER_AT = 8;
 
 /** The seal on a page in SQLite's file format; undefined for all other pages. */
 export function parseSealPage(page: Buffer): Seal | undefined {
-  if (page.length < MIN_PAGE_BYTES || page[0] !== LEAF || page.readUInt16BE(CELL_COUNT_AT) !== 1) return undefined;
-  const text = page.readUInt16BE(FIRST_CELL_POINTER_AT) + ROW_HEAD_BYTES;
-  return parseSeal(page.toString("latin1", text, text + TEXT_BYTES));
+  if (page.length < MIN_PAGE_BYTES || page[0] !== TABLE_LEAF_PAGE || page.readUInt16BE(CELL_COUNT_AT) !== 1)
+    return undefined;
+  const textOffset = page.readUInt16BE(FIRST_CELL_POINTER_AT) + ROW_HEAD_BYTES;
+  return parseSeal(page.toString("latin1", textOffset, textOffset + SEAL_BYTES));
 }
 
 /**

@@ -10,8 +10,8 @@ const REWRITABLE_PAGES = 8192;
 /** The value of the auto_vacuum pragma that lets the file be shrunk step by step. */
 const INCREMENTAL = 2;
 
-const readPragma = (db: Database, what: "page_count" | "freelist_count" | "auto_vacuum"): number =>
-  db.pragma(what, { simple: true }) as number;
+const readPragma = (db: Database, name: "page_count" | "freelist_count" | "auto_vacuum"): number =>
+  db.pragma(name, { simple: true }) as number;
 
 /** Enables incremental vacuum. A file that already has tables needs a VACUUM for this to take effect. */
 export function enableIncrementalVacuum(db: Database): void {
@@ -26,9 +26,9 @@ export function incrementalVacuum(db: Database, wal?: Wal): boolean {
   wal?.beforeWrite();
   db.pragma(`incremental_vacuum(${STEP_PAGES})`);
   wal?.afterWrite(STEP_PAGES, 0);
-  const left = readPragma(db, "freelist_count");
-  if (left === free) return false;
-  if (left > KEPT_PAGES) return true;
+  const freeAfter = readPragma(db, "freelist_count");
+  if (freeAfter === free) return false;
+  if (freeAfter > KEPT_PAGES) return true;
   // The file only shrinks at a checkpoint.
   wal?.checkpointNow();
   return false;

@@ -17,13 +17,14 @@ export function fnv128a(text: string): string {
 export type SlicePort = discoveryV1.EndpointPort;
 
 // The functions below format Go structs as k8s.io/utils/dump ForHash does.
-const pointer = (type: string, value: string | number | null | undefined): string => `(*${type})${value ?? "<nil>"}`;
+const dumpPointer = (type: string, value: string | number | null | undefined): string =>
+  `(*${type})${value ?? "<nil>"}`;
 
 export const dumpSlicePort = (port: SlicePort): string =>
-  `(v1.EndpointPort){Name:${pointer("string", port.name)} Protocol:${pointer("v1.Protocol", port.protocol)} Port:${pointer("int32", port.port)} AppProtocol:${pointer("string", port.appProtocol)}}`;
+  `(v1.EndpointPort){Name:${dumpPointer("string", port.name)} Protocol:${dumpPointer("v1.Protocol", port.protocol)} Port:${dumpPointer("int32", port.port)} AppProtocol:${dumpPointer("string", port.appProtocol)}}`;
 
 const subsetPortFields = (port: EndpointPort): string =>
-  `{Name:(string)${port.name ?? ""} Port:(int32)${port.port} Protocol:(v1.Protocol)${port.protocol ?? ""} AppProtocol:${pointer("string", port.appProtocol)}}`;
+  `{Name:(string)${port.name ?? ""} Port:(int32)${port.port} Protocol:(v1.Protocol)${port.protocol ?? ""} AppProtocol:${dumpPointer("string", port.appProtocol)}}`;
 export const dumpSubsetPort = (port: EndpointPort): string => `(v1.EndpointPort)${subsetPortFields(port)}`;
 
 function addressFields(address: EndpointAddress): string {
@@ -31,17 +32,17 @@ function addressFields(address: EndpointAddress): string {
   const target = reference
     ? `{Kind:(string)${reference.kind ?? ""} Namespace:(string)${reference.namespace ?? ""} Name:(string)${reference.name ?? ""} UID:(types.UID)${reference.uid ?? ""} APIVersion:(string)${reference.apiVersion ?? ""} ResourceVersion:(string)${reference.resourceVersion ?? ""} FieldPath:(string)${reference.fieldPath ?? ""}}`
     : "<nil>";
-  return `{IP:(string)${address.ip} Hostname:(string)${address.hostname ?? ""} NodeName:${pointer("string", address.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
+  return `{IP:(string)${address.ip} Hostname:(string)${address.hostname ?? ""} NodeName:${dumpPointer("string", address.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
 }
 
-const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string => {
+const dumpList = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string => {
   const contents = items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`;
   return `([]${type})${contents}`;
 };
 
 /** Formats a subset for hashing. Empty lists print as nil, as in the structs that RepackSubsets sorts. */
 export const dumpSubset = (subset: EndpointSubset): string =>
-  `(v1.EndpointSubset){Addresses:${list("v1.EndpointAddress", subset.addresses, addressFields)} NotReadyAddresses:${list("v1.EndpointAddress", subset.notReadyAddresses, addressFields)} Ports:${list("v1.EndpointPort", subset.ports, subsetPortFields)}}`;
+  `(v1.EndpointSubset){Addresses:${dumpList("v1.EndpointAddress", subset.addresses, addressFields)} NotReadyAddresses:${dumpList("v1.EndpointAddress", subset.notReadyAddresses, addressFields)} Ports:${dumpList("v1.EndpointPort", subset.ports, subsetPortFields)}}`;
 
 /** Sorts by the hash of each item's dump. */
 export function sortByHash<T>(items: readonly T[], dump: (item: T) => string): T[] {

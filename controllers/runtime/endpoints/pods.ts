@@ -84,10 +84,10 @@ export function podEndpointsChanged(pod: Pod, old: Pod): boolean {
 }
 
 export function labelsChanged(a: ApiObject, b: ApiObject): boolean {
-  const x = a.metadata.labels ?? {};
-  const y = b.metadata.labels ?? {};
-  const keys = Object.keys(x);
-  return keys.length !== Object.keys(y).length || keys.some((k) => x[k] !== y[k]);
+  const labelsA = a.metadata.labels ?? {};
+  const labelsB = b.metadata.labels ?? {};
+  const keys = Object.keys(labelsA);
+  return keys.length !== Object.keys(labelsB).length || keys.some((k) => labelsA[k] !== labelsB[k]);
 }
 
 /** Returns a function that finds the services that select a pod. */
@@ -117,11 +117,11 @@ export class TriggerTimeTracker {
     const current = { service: created, pods: new Map<string, number>() };
     let earliest: number | undefined;
     for (const pod of pods) {
-      const readyAt = parseTime(readyCondition(pod)?.lastTransitionTime);
-      if (readyAt === undefined) continue;
-      current.pods.set(pod.metadata.name ?? "", readyAt);
-      if (readyAt > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
-        earliest = Math.min(earliest ?? readyAt, readyAt);
+      const readinessChangedAt = parseTime(readyCondition(pod)?.lastTransitionTime);
+      if (readinessChangedAt === undefined) continue;
+      current.pods.set(pod.metadata.name ?? "", readinessChangedAt);
+      if (readinessChangedAt > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
+        earliest = Math.min(earliest ?? readinessChangedAt, readinessChangedAt);
     }
     if (created > (last?.service ?? Number.NEGATIVE_INFINITY)) earliest = Math.min(earliest ?? created, created);
     this.seen.set(key, current);

@@ -18,16 +18,19 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   // First collect the addresses of each port. Equal addresses share one object, so that they can be map keys.
   const canonicalById = new Map<string, EndpointAddress>();
-  const ports = new Map<string, { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }>();
+  const addressesByPort = new Map<
+    string,
+    { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }
+  >();
   const addAddress = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
     const id = `${address.ip}|${address.targetRef?.uid ?? ""}`;
     const canonical = canonicalById.get(id) ?? address;
     canonicalById.set(id, canonical);
     const key = port ? dumpSubsetPort(port) : "";
-    let entry = ports.get(key);
+    let entry = addressesByPort.get(key);
     if (!entry) {
       entry = { port, addresses: new Map() };
-      ports.set(key, entry);
+      addressesByPort.set(key, entry);
     }
     if (entry.addresses.get(canonical) !== false) entry.addresses.set(canonical, ready);
   };
@@ -39,7 +42,7 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
   }
   // Then merge the ports that have the same addresses with the same readiness.
   const groups = new Map<string, SubsetGroup>();
-  for (const { port, addresses } of ports.values()) {
+  for (const { port, addresses } of addressesByPort.values()) {
     const key = [...addresses]
       .sort(([a], [b]) => byAddress(a, b))
       .map(([a, ready]) => `${JSON.stringify(a)}${ready}`)
@@ -48,13 +51,13 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     if (port) group.ports.push(port);
     groups.set(key, group);
   }
-  const packed = [...groups.values()].map(({ ports: list, addresses }): EndpointSubset => {
-    const ready = [...addresses].filter(([, r]) => r).map(([address]) => address);
-    const notReady = [...addresses].filter(([, r]) => !r).map(([address]) => address);
+  const packed = [...groups.values()].map(({ ports: groupPorts, addresses }): EndpointSubset => {
+    const ready = [...addresses].filter(([, isReady]) => isReady).map(([address]) => address);
+    const notReady = [...addresses].filter(([, isReady]) => !isReady).map(([address]) => address);
     return {
       ...(ready.length > 0 ? { addresses: ready.sort(byAddress) } : {}),
       ...(notReady.length > 0 ? { notReadyAddresses: notReady.sort(byAddress) } : {}),
-      ...(list.length > 0 ? { ports: sortByHash(list, dumpSubsetPort) } : {}),
+      ...(groupPorts.length > 0 ? { ports: sortByHash(groupPorts, dumpSubsetPort) } : {}),
     };
   });
   return sortByHash(packed, dumpSubset);

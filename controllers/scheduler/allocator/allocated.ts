@@ -54,28 +54,28 @@ export class SharedDevices {
 /** The devices of all allocated claims. Updated incrementally, so that scheduling a pod does not scan all claims. */
 export class AllocatedDevices {
   private readonly byClaim = new Map<string, AllocationResult>();
-  private readonly holders = new Map<string, number>();
+  private readonly holderCountByDevice = new Map<string, number>();
   private readonly shared = new SharedDevices();
 
   /** Sets or clears the allocation of the claim with this UID. */
   set(uid: string, allocation: AllocationResult | undefined): void {
     const old = this.byClaim.get(uid);
     if (old === allocation) return;
-    for (const result of old?.devices?.results ?? []) this.count(result, -1);
-    for (const result of allocation?.devices?.results ?? []) this.count(result, 1);
+    for (const result of old?.devices?.results ?? []) this.adjustUsage(result, -1);
+    for (const result of allocation?.devices?.results ?? []) this.adjustUsage(result, 1);
     if (allocation) this.byClaim.set(uid, allocation);
     else this.byClaim.delete(uid);
   }
 
   /** Whether a claim holds the device exclusively. */
   isTaken(id: string): boolean {
-    return this.holders.has(id);
+    return this.holderCountByDevice.has(id);
   }
   sharesOf(id: string): SharedDevice | undefined {
     return this.shared.get(id);
   }
 
-  private count(
+  private adjustUsage(
     { driver, pool, device, adminAccess, shareID, consumedCapacity = {} }: DeviceRequestAllocationResult,
     delta: 1 | -1,
   ): void {
@@ -87,8 +87,8 @@ export class AllocatedDevices {
       else this.shared.remove(id, consumedCapacity);
       return;
     }
-    const holders = (this.holders.get(id) ?? 0) + delta;
-    if (holders > 0) this.holders.set(id, holders);
-    else this.holders.delete(id);
+    const holders = (this.holderCountByDevice.get(id) ?? 0) + delta;
+    if (holders > 0) this.holderCountByDevice.set(id, holders);
+    else this.holderCountByDevice.delete(id);
   }
 }

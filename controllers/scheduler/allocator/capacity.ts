@@ -55,11 +55,11 @@ export function consumedCapacity(
   const requests = wanted?.requests ?? {};
   if (Object.keys(requests).some((name) => capacity[name] === undefined)) return undefined;
   const result: Record<string, string> = {};
-  for (const [name, size] of Object.entries(capacity)) {
-    const amount = consumedAmount(requests[name], size);
-    if (size.requestPolicy && violatesPolicy(amount, size.requestPolicy)) return undefined;
+  for (const [name, deviceCapacity] of Object.entries(capacity)) {
+    const amount = consumedAmount(requests[name], deviceCapacity);
+    if (deviceCapacity.requestPolicy && violatesPolicy(amount, deviceCapacity.requestPolicy)) return undefined;
     const total = shares.reduce((sum, share) => addQuantity(sum, share?.usedOf(name) ?? "0"), addQuantity(amount, "0"));
-    if (compareQuantity(total, size.value) > 0) return undefined;
+    if (compareQuantity(total, deviceCapacity.value) > 0) return undefined;
     result[name] = amount;
   }
   return result;

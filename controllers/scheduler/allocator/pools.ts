@@ -36,7 +36,7 @@ export interface DeviceCandidate {
 
 type NodeChoice = { readonly nodeName?: string; readonly allNodes?: boolean; readonly nodeSelector?: NodeSelector };
 
-function includes({ nodeName, allNodes, nodeSelector }: NodeChoice, node: SelectableNode): boolean {
+function selectsNode({ nodeName, allNodes, nodeSelector }: NodeChoice, node: SelectableNode): boolean {
   if (nodeName) return nodeName === node.name;
   return allNodes === true || (nodeSelector !== undefined && nodeSelectorMatches(nodeSelector, node));
 }
@@ -46,8 +46,8 @@ const hasSharedCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCoun
 function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
   if (hasSharedCounters(slice)) return true;
   return slice.spec.perDeviceNodeSelection
-    ? (slice.spec.devices ?? []).some((device) => includes(device, node))
-    : includes(slice.spec, node);
+    ? (slice.spec.devices ?? []).some((device) => selectsNode(device, node))
+    : selectsNode(slice.spec, node);
 }
 
 /** Whether a name occurs twice, or a device uses a counter that the pool does not have. */
@@ -89,7 +89,7 @@ function buildPool(
   if (state !== "usable") return devicePool;
   for (const slice of [...nodeSlices].sort(byName))
     for (const device of slice.spec.devices ?? [])
-      if (!slice.spec.perDeviceNodeSelection || includes(device, node))
+      if (!slice.spec.perDeviceNodeSelection || selectsNode(device, node))
         devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: devicePool });
   return devicePool;
 }
@@ -106,14 +106,16 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
     const key = `${driver}/${pool.name}`;
     const existing = slicesByPool.get(key);
     // Keep only the slices of each pool's newest generation.
-    const newer = existing ? pool.generation - existing[0].spec.pool.generation : 1;
-    if (newer > 0) slicesByPool.set(key, [slice]);
-    else if (newer === 0) existing?.push(slice);
+    const generationDifference = existing ? pool.generation - existing[0].spec.pool.generation : 1;
+    if (generationDifference > 0) slicesByPool.set(key, [slice]);
+    else if (generationDifference === 0) existing?.push(slice);
   }
   const pools = [...slicesByPool.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
-  const order = (a: DevicePool, b: DevicePool): number => {
+  const byDriverAndName = (a: DevicePool, b: DevicePool): number => {
     if (a.driver === b.driver) return a.name < b.name ? -1 : 1;
     return a.driver < b.driver ? -1 : 1;
   };
-  return pools.sort((a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || order(a, b));
+  return pools.sort(
+    (a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || byDriverAndName(a, b),
+  );
 }

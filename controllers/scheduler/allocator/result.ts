@@ -34,12 +34,13 @@ function buildDeviceResult(
 
 /** Collects the configuration of each class used, and the claim's configuration for the chosen requests. */
 function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
-  const options = requests.map(
+  const chosenOptions = requests.map(
     (alternatives) =>
       alternatives.find((option) => chosen.some((device) => device.option === option)) ?? alternatives[0],
   );
   const byClass = new Map<RequestOption["deviceClass"], string[]>();
-  for (const { deviceClass, name } of options) byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
+  for (const { deviceClass, name } of chosenOptions)
+    byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
   const result: DeviceAllocationConfiguration[] = [];
   for (const [{ spec }, names] of byClass)
     for (const { opaque } of spec.config ?? [])
@@ -54,13 +55,13 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
     const times =
       names.length === 0
         ? 1
-        : options.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
+        : chosenOptions.filter(({ name, parent }) => names.includes(parent) || names.includes(name)).length;
     for (let i = 0; i < times; i++) result.push(entry);
   }
   return result;
 }
 
-const isSame = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>
+const isSameRequirement = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>
   a.key === b.key &&
   a.operator === b.operator &&
   [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
@@ -70,7 +71,8 @@ function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeS
   const fields: NodeSelectorRequirement[] = [];
   const expressions: NodeSelectorRequirement[] = [];
   const addNew = (to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void => {
-    for (const requirement of from) if (!to.some((other) => isSame(requirement, other))) to.push(requirement);
+    for (const requirement of from)
+      if (!to.some((other) => isSameRequirement(requirement, other))) to.push(requirement);
   };
   for (const { candidate } of chosen) {
     const { device, slice } = candidate;

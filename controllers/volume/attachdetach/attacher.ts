@@ -91,12 +91,12 @@ export class ExternalAttacher {
         if (!hasFinalizer(updated, finalizer))
           throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
       }
-      const finalized = await this.modifyAttachment(attachment, (current) =>
+      const protectedAttachment = await this.modifyAttachment(attachment, (current) =>
         current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
           ? undefined
           : withFinalizer(current, finalizer),
       );
-      if (finalized.metadata.deletionTimestamp) return;
+      if (protectedAttachment.metadata.deletionTimestamp) return;
       const secret = volume.spec.csi?.controllerPublishSecretRef;
       await requireSecret(this.client, secret, `failed to load secret "${secret?.namespace}/${secret?.name}"`);
       const metadata = await driver.attach?.({ volume, node: nodeName, readOnly: false });
@@ -158,9 +158,9 @@ export class ExternalAttacher {
     if (!volume?.metadata.deletionTimestamp || this.informers.attachments.byIndex(BY_VOLUME, name).length > 0) return;
     for (const finalizer of volume.metadata.finalizers ?? []) {
       if (!finalizer.startsWith("external-attacher/")) continue;
-      const detached = (current: PersistentVolume): PersistentVolume | undefined =>
+      const removeFinalizer = (current: PersistentVolume): PersistentVolume | undefined =>
         hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined;
-      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, detached).catch(
+      await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, removeFinalizer).catch(
         ignoreErrors(isNotFound),
       );
     }

@@ -62,15 +62,18 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
 
     const controller = new AttachDetach(ctx, { pods, nodes, claims, volumes, drivers, attachments });
     const attacher = new ExternalAttacher(ctx, { volumes, attachments }, installedDrivers);
-    const queue = (name: string, reconcile: (key: string) => ReturnType<AttachDetach["syncVolume"]>): WorkQueue =>
+    const createQueue = (name: string, reconcile: (key: string) => ReturnType<AttachDetach["syncVolume"]>): WorkQueue =>
       createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
-    const volumeQueue = queue("attachdetach volumes", (key) => controller.syncVolume(key));
-    const nodeQueue = queue("attachdetach nodes", async (key) => void (await controller.syncNode(key)));
-    const attachQueue = queue(
+    const volumeQueue = createQueue("attachdetach volumes", (key) => controller.syncVolume(key));
+    const nodeQueue = createQueue("attachdetach nodes", async (key) => void (await controller.syncNode(key)));
+    const attachQueue = createQueue(
       "external-attacher attachments",
       async (key) => void (await attacher.syncAttachment(key)),
     );
-    const releaseQueue = queue("external-attacher volumes", async (key) => void (await attacher.syncVolume(key)));
+    const volumeFinalizerQueue = createQueue(
+      "external-attacher volumes",
+      async (key) => void (await attacher.syncVolume(key)),
+    );
 
     const enqueueForPod = (pod: Pod): void => {
       if (!pod.spec.nodeName) return;
@@ -87,7 +90,7 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
     const enqueueVolume = (volume: PersistentVolume): void => {
       if (!translateToCsi(volume)) return;
       volumeQueue.add(volume.metadata.name ?? "");
-      if (volume.metadata.deletionTimestamp) releaseQueue.add(volume.metadata.name ?? "");
+      if (volume.metadata.deletionTimestamp) volumeFinalizerQueue.add(volume.metadata.name ?? "");
     };
     const enqueueForClaim = (claim: PersistentVolumeClaim): void => {
       if (
@@ -106,8 +109,8 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
       for (const volume of volumes.list())
         if (translateToCsi(volume)?.driver === driver.metadata.name) enqueueVolume(volume);
     };
-    const taints = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
-    const inUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();
+    const joinedTaintKeys = (node: Node): string => (node.spec.taints ?? []).map((taint) => taint.key).join();
+    const joinedVolumesInUse = (node: Node): string => (node.status?.volumesInUse ?? []).join();
 
     const cleanups = [
       ctx.journal.source("external-attacher", ({ kind, name }) =>
@@ -133,7 +136,11 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
             const name = node.metadata.name ?? "";
             if (isControllerAttached(node) !== isControllerAttached(old))
               for (const pod of podsOn(name)) enqueueForPod(pod);
-            if (inUse(node) !== inUse(old) || isNodeReady(node) !== isNodeReady(old) || taints(node) !== taints(old))
+            if (
+              joinedVolumesInUse(node) !== joinedVolumesInUse(old) ||
+              isNodeReady(node) !== isNodeReady(old) ||
+              joinedTaintKeys(node) !== joinedTaintKeys(old)
+            )
               enqueueForNode(name);
           },
           delete: (node) => enqueueForNode(node.metadata.name ?? ""),
@@ -164,10 +171,10 @@ export const createAttachDetachController = (installedDrivers: Drivers): Control
         delete(attachment) {
           controller.forget(attachment);
           enqueueAttachment(attachment);
-          for (const volume of volumeKeys(attachment)) releaseQueue.add(volume);
+          for (const volume of volumeKeys(attachment)) volumeFinalizerQueue.add(volume);
         },
       }),
     ];
-    return stoppable(...cleanups, volumeQueue.stop, nodeQueue.stop, attachQueue.stop, releaseQueue.stop);
+    return stoppable(...cleanups, volumeQueue.stop, nodeQueue.stop, attachQueue.stop, volumeFinalizerQueue.stop);
   },
 });

@@ -72,17 +72,17 @@ export interface AttachPlan {
  * Builds the Multi-Attach error. Pods in other namespaces are counted but not named. Source: reportMultiAttachError.
  */
 function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[], features: Features): string {
-  const local = users
+  const sameNamespacePodNames = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
     .map((user) => user.metadata.name);
-  const foreignCount = users.length - local.length;
-  const elsewhere = `${foreignCount} pod(s) in different namespaces`;
+  const otherNamespaceCount = users.length - sameNamespacePodNames.length;
+  const elsewhere = `${otherNamespaceCount} pod(s) in different namespaces`;
   let message = features.WaitingForDetachEvent
     ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
     : "Volume is already exclusively attached to one node and can't be attached to another";
-  if (local.length)
-    message = `Volume is already used by pod(s) ${local.join(", ")}${foreignCount ? ` and ${elsewhere}` : ""}`;
-  else if (foreignCount) message = `Volume is already used by ${elsewhere}`;
+  if (sameNamespacePodNames.length)
+    message = `Volume is already used by pod(s) ${sameNamespacePodNames.join(", ")}${otherNamespaceCount ? ` and ${elsewhere}` : ""}`;
+  else if (otherNamespaceCount) message = `Volume is already used by ${elsewhere}`;
   const prefix = features.WaitingForDetachEvent ? "Waiting for detach" : "Multi-Attach error";
   return `${prefix} for volume "${volume.metadata.name}" ${message}`;
 }
@@ -123,10 +123,10 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     else if (wait !== undefined) retryAfterMs = Math.min(retryAfterMs ?? wait, wait);
   }
   const attachmentByNode = new Map(attachments.map((attachment) => [attachment.spec.nodeName, attachment]));
-  const missing = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
+  const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
   const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { again: retryAfterMs }) };
-  if (allowsMultiAttach(volume)) return { ...plan, attach: missing };
-  if (attachments.length === 0) return { ...plan, attach: missing.slice(0, 1) };
+  if (allowsMultiAttach(volume)) return { ...plan, attach: unattachedNodes };
+  if (attachments.length === 0) return { ...plan, attach: unattachedNodes.slice(0, 1) };
   // While the volume is being attached or detached, no other step starts, and no Event is written.
   if (
     attachments.some(
@@ -135,7 +135,7 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     )
   )
     return { ...plan, attach: [] };
-  const blocked = missing.map((node) => ({
+  const blocked = unattachedNodes.map((node) => ({
     node,
     messages: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
       const users = [...attachmentByNode.keys()].flatMap((other) => podsByNode.get(other) ?? []);

@@ -103,14 +103,17 @@ export class AttachDetach {
     const attachable = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver));
     const now = this.ctx.clock.now();
     const sameDiskVolumes = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
-    const managed = sameDiskVolumes
-      .flatMap((alias) => attachments.byIndex(BY_VOLUME, nameOf(alias)))
+    const managedAttachments = sameDiskVolumes
+      .flatMap((sameDiskVolume) => attachments.byIndex(BY_VOLUME, nameOf(sameDiskVolume)))
       .filter((attachment) => isManaged(attachment, csiVolume));
     const volumeByPod = new Map(
-      attachable && sameDiskVolumes.flatMap((alias) => this.findPodsUsing(alias).map((pod) => [pod, alias] as const)),
+      attachable &&
+        sameDiskVolumes.flatMap((sameDiskVolume) =>
+          this.findPodsUsing(sameDiskVolume).map((pod) => [pod, sameDiskVolume] as const),
+        ),
     );
     const pods = [...volumeByPod.keys()];
-    if (managed.length === 0 && pods.length === 0) {
+    if (managedAttachments.length === 0 && pods.length === 0) {
       this.multiAttachReported.delete(csiVolume.uniqueName);
       return undefined;
     }
@@ -119,9 +122,9 @@ export class AttachDetach {
     // Whether multi-attach is allowed depends on the access modes of the waiting pod's volume.
     const volumeToAttach =
       [...volumeByPod].find(
-        ([pod]) => !managed.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
+        ([pod]) => !managedAttachments.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
       )?.[1] ?? syncedVolume;
-    for (const attachment of managed) {
+    for (const attachment of managedAttachments) {
       if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName)) this.unneeded.delete(nameOf(attachment));
       else if (!this.unneeded.has(nameOf(attachment))) this.unneeded.set(nameOf(attachment), now);
     }
@@ -131,7 +134,7 @@ export class AttachDetach {
       volume: volumeToAttach,
       attachable: csiVolume,
       pods,
-      attachments: managed,
+      attachments: managedAttachments,
       node: (n) => nodes.get("", n),
       unneededSince,
       now,
@@ -149,10 +152,10 @@ export class AttachDetach {
         for (const [pod, text] of messages) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
       reportedNodes.add(node);
     }
-    for (const attachment of managed) reportedNodes.delete(attachment.spec.nodeName);
+    for (const attachment of managedAttachments) reportedNodes.delete(attachment.spec.nodeName);
     if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
     else this.multiAttachReported.delete(csiVolume.uniqueName);
-    const nextEventDelays = managed.map((attachment) =>
+    const nextEventDelays = managedAttachments.map((attachment) =>
       this.reportAttachFailures(attachment, volumeOn(attachment.spec.nodeName), csiVolume, pods),
     );
     const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
@@ -218,20 +221,20 @@ export class AttachDetach {
         );
     };
     const error = attachment.status?.attachError;
-    const failure = `${error?.time} ${error?.message}`;
-    if (error && this.reportedErrors.get(name) !== failure) {
-      this.reportedErrors.set(name, failure);
+    const errorFingerprint = `${error?.time} ${error?.message}`;
+    if (error && this.reportedErrors.get(name) !== errorFingerprint) {
+      this.reportedErrors.set(name, errorFingerprint);
       recordFailure(error.message ?? "");
     }
-    const since = parseTime(attachment.metadata.creationTimestamp) ?? this.ctx.clock.now();
+    const createdAt = parseTime(attachment.metadata.creationTimestamp) ?? this.ctx.clock.now();
     const now = this.ctx.clock.now();
     let attempt = this.timedOutAttempts.get(name) ?? 0;
-    if (now >= attemptDeadline(since, attempt)) {
+    if (now >= attemptDeadline(createdAt, attempt)) {
       recordFailure(`timed out waiting for external-attacher of ${driver} CSI driver to attach volume ${handle}`);
-      while (now >= attemptDeadline(since, attempt)) attempt++;
+      while (now >= attemptDeadline(createdAt, attempt)) attempt++;
       this.timedOutAttempts.set(name, attempt);
     }
-    return attemptDeadline(since, attempt) - now;
+    return attemptDeadline(createdAt, attempt) - now;
   }
 
   private async updateVolumesAttached(node: string, change: (attached: string[]) => string[]): Promise<void> {

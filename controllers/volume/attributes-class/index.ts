@@ -31,9 +31,9 @@ const volumeClasses = ({ spec }: PersistentVolume): string[] =>
 /** Computes a class's finalizers, or returns undefined if they need no change. */
 export function planFinalizers(attributesClass: AttributesClass, used: boolean): string[] | undefined {
   const { finalizers = [], deletionTimestamp } = attributesClass.metadata;
-  const has = finalizers.includes(FINALIZER);
-  if (deletionTimestamp) return has && !used ? finalizers.filter((name) => name !== FINALIZER) : undefined;
-  return has ? undefined : [...finalizers, FINALIZER];
+  const hasFinalizer = finalizers.includes(FINALIZER);
+  if (deletionTimestamp) return hasFinalizer && !used ? finalizers.filter((name) => name !== FINALIZER) : undefined;
+  return hasFinalizer ? undefined : [...finalizers, FINALIZER];
 }
 
 export const attributesClassProtectionController: Controller = {

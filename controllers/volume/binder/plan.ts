@@ -79,16 +79,16 @@ const waitingEvent = (pods: readonly string[]): BinderEvent => {
 };
 
 function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
-  const wanted = claim.spec.volumeName;
-  if (!wanted) {
-    const delay = delaysBinding(claim, input.storageClass);
-    const found = findBestMatch(claim, input.candidates(), delay);
+  const requestedVolumeName = claim.spec.volumeName;
+  if (!requestedVolumeName) {
+    const waitsForConsumer = delaysBinding(claim, input.storageClass);
+    const found = findBestMatch(claim, input.candidates(), waitsForConsumer);
     if (found) return { do: "bind", volume: found };
     if (!claimHasClass(claim)) {
-      const fallback = defaultClass(input.classes());
-      if (fallback) return { do: "assign-class", storageClass: fallback.metadata.name ?? "" };
+      const defaultStorageClass = defaultClass(input.classes());
+      if (defaultStorageClass) return { do: "assign-class", storageClass: defaultStorageClass.metadata.name ?? "" };
     }
-    if (delay && !hasAnnotation(claim, SELECTED_NODE))
+    if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE))
       return { do: "pending", note: waitingEvent(input.waitingPods()) };
     const className = claimClass(claim);
     if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
@@ -101,7 +101,7 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
       },
     };
   }
-  const volume = input.volume(wanted);
+  const volume = input.volume(requestedVolumeName);
   if (!volume) return { do: "pending" };
   if (!volume.spec.claimRef) {
     const mismatch = volumeMismatch(volume, claim);
@@ -129,7 +129,7 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
   return {
     do: "fail",
     note,
-    error: `invalid binding of claim "${key}" to volume "${wanted}": volume already claimed by "${namespace}/${name}"`,
+    error: `invalid binding of claim "${key}" to volume "${requestedVolumeName}": volume already claimed by "${namespace}/${name}"`,
   };
 }
 

@@ -53,7 +53,7 @@ interface BinderInformers {
 export const VOLUMES_BY_CLAIM = "volume.claimRef";
 
 export class Binder {
-  private readonly write: VolumeWriter;
+  private readonly writer: VolumeWriter;
   private readonly events: EventRecorder;
   private readonly claimNotes: DecisionNotes;
   private readonly volumeNotes: DecisionNotes;
@@ -69,7 +69,7 @@ export class Binder {
       "system:serviceaccount:kube-system:persistent-volume-binder",
       "kube-controller-manager",
     );
-    this.write = createWriter(this.client);
+    this.writer = createWriter(this.client);
     this.events = ctx.recorder("persistentvolume-controller");
     this.claimNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolumeClaim");
     this.volumeNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolume");
@@ -87,9 +87,9 @@ export class Binder {
     const { namespace, name } = splitKey(key);
     let claim = this.informers.claims.get(namespace, name);
     if (!claim) return this.forgetClaim(key);
-    const planned = claim;
+    const originalClaim = claim;
     if (migrationAnnotations(claim, "claim"))
-      claim = await this.write.claim(claim, (latest) => {
+      claim = await this.writer.claim(claim, (latest) => {
         const annotations = migrationAnnotations(latest, "claim");
         return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
@@ -104,18 +104,18 @@ export class Binder {
       case "bind":
         return this.bind(action.volume, claim);
       case "pending":
-        if (action.note) this.note(claim, action.note);
-        await this.write.claimStatus(claim, "Pending", undefined);
+        if (action.note) this.recordClaimEvent(claim, action.note);
+        await this.writer.claimStatus(claim, "Pending", undefined);
         return;
       case "lost": {
         // A claim that is Lost keeps its status.
         if (claim.status?.phase === "Lost") return;
-        const { claim: after, changed } = await this.write.claimStatus(claim, "Lost", undefined);
-        if (changed) this.note(after, action.note);
+        const { claim: updated, changed } = await this.writer.claimStatus(claim, "Lost", undefined);
+        if (changed) this.recordClaimEvent(updated, action.note);
         return;
       }
       case "assign-class":
-        await this.write.claim(claim, (latest) =>
+        await this.writer.claim(claim, (latest) =>
           latest.spec.storageClassName === undefined
             ? { ...latest, spec: { ...latest.spec, storageClassName: action.storageClass } }
             : undefined,
@@ -123,11 +123,11 @@ export class Binder {
         return;
       case "provision":
         return this.provision(claim, action.storageClass, action.className).catch((error: unknown) => {
-          this.claimNotes.record(key, [explainClaimFailure(planned, errorMessage(error))]);
+          this.claimNotes.record(key, [explainClaimFailure(originalClaim, errorMessage(error))]);
           throw error;
         });
       case "fail":
-        this.note(claim, action.note);
+        this.recordClaimEvent(claim, action.note);
         throw new Error(action.error);
     }
   }
@@ -136,7 +136,7 @@ export class Binder {
     let volume = this.informers.volumes.get("", name);
     if (!volume) return this.forgetVolume(name);
     if (migrationAnnotations(volume, "volume") || deletionFinalizers(volume))
-      volume = await this.write.volume(volume, (latest) => {
+      volume = await this.writer.volume(volume, (latest) => {
         const annotations = migrationAnnotations(latest, "volume");
         const finalizers = deletionFinalizers(latest);
         return annotations || finalizers
@@ -152,26 +152,26 @@ export class Binder {
     this.volumeNotes.record(name, statement && [statement]);
     switch (action.do) {
       case "phase":
-        await this.write.volumePhase(volume, action.phase);
+        await this.writer.volumePhase(volume, action.phase);
         return;
       case "sync-claim":
         this.enqueueClaim(keyOf(claim!));
         return;
       case "mismatch":
         this.recordVolumeEvent(volume, action.onVolume);
-        this.note(claim!, action.onClaim);
+        this.recordClaimEvent(claim!, action.onClaim);
         return;
       case "unbind":
-        await this.write.unbindVolume(volume);
+        await this.writer.unbindVolume(volume);
         return;
       case "reclaim":
         // Keep a Failed volume in that phase while the reclaim is retried.
         if (volume.status?.phase !== "Released" && volume.status?.phase !== "Failed")
-          volume = (await this.write.volumePhase(volume, "Released")).volume;
+          volume = (await this.writer.volumePhase(volume, "Released")).volume;
         return this.reclaim(volume).finally(() => {
           const latest = this.informers.volumes.get("", name);
-          const remaining = latest && explainVolume(latest, action);
-          this.volumeNotes.record(name, remaining && [remaining]);
+          const latestStatement = latest && explainVolume(latest, action);
+          this.volumeNotes.record(name, latestStatement && [latestStatement]);
         });
     }
   }
@@ -180,11 +180,11 @@ export class Binder {
    * Binds a volume and a claim by writing the spec and then the status of each. After an error, the next sync completes
    * the binding. Source: pv_controller.go bind.
    */
-  private async bind(planned: PersistentVolume, plannedClaim: PersistentVolumeClaim): Promise<void> {
-    const bound = await this.write.bindVolume(planned, plannedClaim);
-    const { volume } = await this.write.volumePhase(bound, "Bound");
-    const claim = await this.write.bindClaim(plannedClaim, volume);
-    await this.write.claimStatus(claim, "Bound", volume);
+  private async bind(plannedVolume: PersistentVolume, plannedClaim: PersistentVolumeClaim): Promise<void> {
+    const bound = await this.writer.bindVolume(plannedVolume, plannedClaim);
+    const { volume } = await this.writer.volumePhase(bound, "Bound");
+    const claim = await this.writer.bindClaim(plannedClaim, volume);
+    await this.writer.claimStatus(claim, "Bound", volume);
   }
 
   private planInput(claim: PersistentVolumeClaim): ClaimPlanInput {
@@ -208,7 +208,7 @@ export class Binder {
     return ref?.namespace && ref.name ? this.informers.claims.get(ref.namespace, ref.name) : undefined;
   }
 
-  private note(
+  private recordClaimEvent(
     claim: PersistentVolumeClaim,
     note: { type: "Normal" | "Warning"; reason: string; message: string },
   ): void {
@@ -221,7 +221,7 @@ export class Binder {
     this.events.event(asVolume(volume), note.type, note.reason, note.message);
   }
   private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
-    this.note(claim, { type: "Warning", reason: "ProvisioningFailed", message });
+    this.recordClaimEvent(claim, { type: "Warning", reason: "ProvisioningFailed", message });
   }
 
   /** Provisions a hostPath volume directly. For an external provisioner, only annotates the claim with its name. */
@@ -243,7 +243,7 @@ export class Binder {
     const name = driver ?? provisioner;
     this.claimNotes.record(keyOf(claim), [explainProvisionerWait(claim, name)]);
     const annotated = await this.setProvisioner(claim, name);
-    this.note(annotated, {
+    this.recordClaimEvent(annotated, {
       type: "Normal",
       reason: "ExternalProvisioning",
       message: `Waiting for a volume to be created either by the external provisioner '${name}' or manually by the system administrator. If volume creation is delayed, please verify that the provisioner is running and correctly registered.`,
@@ -252,7 +252,7 @@ export class Binder {
 
   private setProvisioner(claim: PersistentVolumeClaim, provisioner: string): Promise<PersistentVolumeClaim> {
     if (annotation(claim, STORAGE_PROVISIONER) === provisioner) return Promise.resolve(claim);
-    return this.write.claim(claim, (latest) => {
+    return this.writer.claim(claim, (latest) => {
       const annotations: Record<string, string> = {
         ...latest.metadata.annotations,
         [BETA_STORAGE_PROVISIONER]: provisioner,
@@ -293,7 +293,7 @@ export class Binder {
     if (claim.spec.volumeMode === "Block") {
       // Clear the selected node, so that the scheduler chooses again.
       if (node !== undefined)
-        await this.write.claim(claim, (latest) => {
+        await this.writer.claim(claim, (latest) => {
           const { [SELECTED_NODE]: _, ...annotations } = latest.metadata.annotations ?? {};
           return { ...latest, metadata: { ...latest.metadata, annotations } };
         });
@@ -316,7 +316,7 @@ export class Binder {
       await this.directories.remove(name);
       throw error;
     }
-    this.note(claim, {
+    this.recordClaimEvent(claim, {
       type: "Normal",
       reason: "ProvisioningSucceeded",
       message: `Successfully provisioned volume ${name} using ${HOST_PATH}`,
@@ -331,7 +331,7 @@ export class Binder {
       case "Recycle":
         return this.recycle(volume);
       case "Delete":
-        return this.remove(volume);
+        return this.deleteVolume(volume);
       default:
         await this.markFailed(
           volume,
@@ -343,12 +343,12 @@ export class Binder {
 
   /** Marks the volume as Failed, and writes one Event. */
   private async markFailed(volume: PersistentVolume, reason: string, text: string): Promise<void> {
-    const { volume: after, changed } = await this.write.volumePhase(volume, "Failed", text);
-    if (changed) this.recordVolumeEvent(after, { type: "Warning", reason, message: text });
+    const { volume: updated, changed } = await this.writer.volumePhase(volume, "Failed", text);
+    if (changed) this.recordVolumeEvent(updated, { type: "Warning", reason, message: text });
   }
 
   /** Applies the Delete reclaim policy. Volumes of external provisioners and CSI drivers are left to them. */
-  private async remove(volume: PersistentVolume): Promise<void> {
+  private async deleteVolume(volume: PersistentVolume): Promise<void> {
     const name = volume.metadata.name ?? "";
     const provisioner = annotation(volume, PROVISIONED_BY);
     if (provisioner && provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/")) return;
@@ -377,7 +377,7 @@ export class Binder {
     }
     try {
       if (hasFinalizer(latest, IN_TREE_FINALIZER))
-        await this.write.volume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
+        await this.writer.volume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
       await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: latest.metadata.uid } });
     } catch (error) {
       if (!isNotFound(error)) throw error;
@@ -411,6 +411,6 @@ export class Binder {
       );
     if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(latest);
     this.recordVolumeEvent(latest, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
-    await this.write.unbindVolume(latest);
+    await this.writer.unbindVolume(latest);
   }
 }

@@ -14,13 +14,13 @@ const INTEGER_PARAMETERS = ["iops", "iopsPerGB", "throughput", "volumeInitializa
 /** Throws for the first parameter of a StorageClass that CreateVolume does not accept. */
 export function checkEbsParameters(parameters: Parameters): void {
   for (const [key, value] of Object.entries(parameters)) {
-    const integer = INTEGER_PARAMETERS.find((name) => name.toLowerCase() === key.toLowerCase());
-    if (integer && !/^[+-]?\d+$/.test(value))
+    const integerParameter = INTEGER_PARAMETERS.find((name) => name.toLowerCase() === key.toLowerCase());
+    if (integerParameter && !/^[+-]?\d+$/.test(value))
       throw new DriverError(
         "InvalidArgument",
-        `Could not parse invalid ${integer}: strconv.ParseInt: parsing ${quote(value)}: invalid syntax`,
+        `Could not parse invalid ${integerParameter}: strconv.ParseInt: parsing ${quote(value)}: invalid syntax`,
       );
-    if (!integer && !TEXT_PARAMETERS.has(key.toLowerCase()) && !key.startsWith("tagSpecification"))
+    if (!integerParameter && !TEXT_PARAMETERS.has(key.toLowerCase()) && !key.startsWith("tagSpecification"))
       throw new DriverError("InvalidArgument", `Invalid parameter key ${key} for CreateVolume`);
   }
 }
@@ -57,10 +57,10 @@ export function checkEbsModify(handle: string, parameters: Parameters): void {
 
 /** EC2's error for a volume that is too large for its type; undefined if it fits. */
 function sizeError(operation: string, bytes: number, parameters: Parameters): string | undefined {
-  const size = Math.ceil(bytes / 2 ** 30);
-  const max = MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB;
-  if (size <= max) return undefined;
-  return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${size}GiB is too large; maximum is ${max}GiB.`;
+  const sizeGiB = Math.ceil(bytes / 2 ** 30);
+  const maxGiB = MAX_GIB.get(typeOf(parameters)) ?? DEFAULT_MAX_GIB;
+  if (sizeGiB <= maxGiB) return undefined;
+  return `operation error EC2: ${operation}, api error InvalidParameterValue: Volume of ${sizeGiB}GiB is too large; maximum is ${maxGiB}GiB.`;
 }
 
 export function checkEbsCreate(name: string, bytes: number, parameters: Parameters): void {

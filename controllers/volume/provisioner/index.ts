@@ -43,24 +43,25 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
     const nodes = ctx.informers.informer<Node>(NODES);
     claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
     const provisioner = new ExternalProvisioner(ctx, { claims, volumes, classes, attributesClasses, nodes }, drivers);
-    const provision = createWorkQueue(ctx, {
+    const provisionQueue = createWorkQueue(ctx, {
       name: "node-provisioner claims",
       workers: WORKERS,
       reconcile: (key) => provisioner.syncClaim(key),
     });
-    const remove = createWorkQueue(ctx, {
+    const deletionQueue = createWorkQueue(ctx, {
       name: "node-provisioner volumes",
       workers: WORKERS,
       reconcile: (name) => provisioner.syncVolume(name),
     });
 
     const onClaim = (claim: PersistentVolumeClaim): void => {
-      if (!claim.spec.volumeName && nodes.get("", annotation(claim, SELECTED_NODE) ?? "")) provision.add(keyOf(claim));
+      if (!claim.spec.volumeName && nodes.get("", annotation(claim, SELECTED_NODE) ?? ""))
+        provisionQueue.add(keyOf(claim));
     };
     const onVolume = (volume: PersistentVolume): void => {
       if (volume.status?.phase !== "Released" || !driverForVolume(drivers, volume)) return;
       if (nodes.list().some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {})))
-        remove.add(volume.metadata.name ?? "");
+        deletionQueue.add(volume.metadata.name ?? "");
     };
     let resyncTimer: Timer;
     const resync = (): void => {
@@ -82,8 +83,8 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
         },
       }),
       () => ctx.clock.clearTimeout(resyncTimer),
-      provision.stop,
-      remove.stop,
+      provisionQueue.stop,
+      deletionQueue.stop,
     );
   },
 });

@@ -24,9 +24,14 @@ const SECRET_USES = {
 } as const;
 type SecretUse = keyof typeof SECRET_USES;
 /** The Secret uses that also have deprecated parameter names, such as `csiNodeStageSecretName`. */
-const DEPRECATED: readonly SecretUse[] = ["Provisioner", "ControllerPublish", "NodeStage", "NodePublish"];
+const USES_WITH_DEPRECATED_NAMES: readonly SecretUse[] = [
+  "Provisioner",
+  "ControllerPublish",
+  "NodeStage",
+  "NodePublish",
+];
 
-const KNOWN: ReadonlySet<string> = new Set([
+const KNOWN_PARAMETERS: ReadonlySet<string> = new Set([
   FS_TYPE,
   ...Object.values(SECRET_USES).flatMap((use) => [`${PREFIX}${use}secret-name`, `${PREFIX}${use}secret-namespace`]),
 ]);
@@ -56,12 +61,12 @@ function findTemplates(purpose: SecretUse, parameters: Parameters): SecretName |
   const [names, namespaces] = ["Name", "Namespace"].map((part) =>
     [
       `${PREFIX}${SECRET_USES[purpose]}secret-${part.toLowerCase()}`,
-      ...(DEPRECATED.includes(purpose) ? [`csi${purpose}Secret${part}`] : []),
+      ...(USES_WITH_DEPRECATED_NAMES.includes(purpose) ? [`csi${purpose}Secret${part}`] : []),
     ].flatMap((key) => parameters[key] ?? []),
   );
-  const invalid = (why: string): Error =>
+  const invalid = (reason: string): Error =>
     new Error(
-      `failed to get ${purpose === "Default" ? "default " : ""}name and namespace template from params: ${why}`,
+      `failed to get ${purpose === "Default" ? "default " : ""}name and namespace template from params: ${reason}`,
     );
   if (names.length > 1 || namespaces.length > 1)
     throw invalid(`${purpose} secrets specified in parameters with both "csi" and "${PREFIX}" keys`);
@@ -104,11 +109,11 @@ function findSecret(
   const templates = findTemplates(purpose, parameters) ?? findTemplates("Default", parameters);
   if (!templates) return undefined;
   // The author of a claim must not be able to choose the Secret's namespace.
-  const trusted = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
-  const allTokens = new Map(trusted).set("pvc.name", name);
+  const trustedTokens = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
+  const allTokens = new Map(trustedTokens).set("pvc.name", name);
   for (const [key, value] of Object.entries(annotations)) allTokens.set(`pvc.annotations['${key}']`, value);
   return {
-    namespace: resolveTemplate(templates.namespace, trusted, "namespace"),
+    namespace: resolveTemplate(templates.namespace, trustedTokens, "namespace"),
     name: resolveTemplate(templates.name, allTokens, "secret"),
   };
 }
@@ -132,10 +137,10 @@ export function readSidecarParameters(
     nodeExpandSecretRef: secret("NodeExpand"),
   };
   const modifySecret = secret("ControllerModify");
-  const unknown = entries.find(([key]) => key.startsWith(PREFIX) && !KNOWN.has(key));
-  if (unknown)
+  const unknownEntry = entries.find(([key]) => key.startsWith(PREFIX) && !KNOWN_PARAMETERS.has(key));
+  if (unknownEntry)
     throw new Error(
-      `failed to strip CSI Parameters of prefixed keys: found unknown parameter key "${unknown[0]}" with reserved namespace ${PREFIX}`,
+      `failed to strip CSI Parameters of prefixed keys: found unknown parameter key "${unknownEntry[0]}" with reserved namespace ${PREFIX}`,
     );
   return {
     forDriver: Object.fromEntries(entries.filter(([key]) => !key.startsWith(PREFIX))),

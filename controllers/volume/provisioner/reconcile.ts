@@ -138,7 +138,7 @@ function provisionedVolume(
 
 export class ExternalProvisioner {
   private readonly client: Client;
-  private readonly write: VolumeWriter;
+  private readonly writer: VolumeWriter;
   private readonly notes: DecisionNotes;
   private readonly recorders = new Map<string, EventRecorder>();
 
@@ -148,7 +148,7 @@ export class ExternalProvisioner {
     private readonly drivers: Drivers,
   ) {
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-provisioner", "csi-provisioner");
-    this.write = createWriter(this.client);
+    this.writer = createWriter(this.client);
     this.notes = ctx.journal.notes("external-provisioner", "PersistentVolumeClaim");
     informers.volumes.addIndex(VOLUMES_BY_DISK, diskKeys);
   }
@@ -180,23 +180,24 @@ export class ExternalProvisioner {
     // Source: canProvision. Only CSI drivers support block volumes, and the claim is not retried.
     if (claim.spec.volumeMode === "Block" && !driver.finalizer)
       return this.reportFailure(claim, driver, `${driver.name} does not support block volume provisioning`);
-    const selected = annotation(claim, SELECTED_NODE);
-    if (selected && !this.informers.nodes.get("", selected)) return this.reschedule(claim, driver, selected);
+    const selectedNode = annotation(claim, SELECTED_NODE);
+    if (selectedNode && !this.informers.nodes.get("", selectedNode))
+      return this.reschedule(claim, driver, selectedNode);
     recorder.event(
       asClaim(claim),
       "Normal",
       "Provisioning",
       `External provisioner is provisioning volume for claim "${key}"`,
     );
-    const from = dataSourceOf(claim);
-    if (from && hasPopulator(claim)) {
+    const dataSource = dataSourceOf(claim);
+    if (dataSource && hasPopulator(claim)) {
       recorder.event(
         asClaim(claim),
         "Normal",
         "Provisioning",
         "Assuming an external populator will provision the volume",
       );
-      this.notes.record(key, [explainPopulatorWait(claim, from)]);
+      this.notes.record(key, [explainPopulatorWait(claim, dataSource)]);
       return;
     }
     try {
@@ -222,9 +223,9 @@ export class ExternalProvisioner {
     if (await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound)))
       throw new Error(`node "${node}" is not known to this provisioner`);
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
-    await this.write.claim(claim, (current) => {
-      const { [SELECTED_NODE]: selected, ...annotations } = current.metadata.annotations ?? {};
-      return selected === node ? { ...current, metadata: { ...current.metadata, annotations } } : undefined;
+    await this.writer.claim(claim, (current) => {
+      const { [SELECTED_NODE]: selectedNode, ...annotations } = current.metadata.annotations ?? {};
+      return selectedNode === node ? { ...current, metadata: { ...current.metadata, annotations } } : undefined;
     });
   }
 
@@ -238,8 +239,8 @@ export class ExternalProvisioner {
     const unsupported = unsupportedClaim(claim, driver);
     if (unsupported !== undefined) throw new Error(unsupported);
     const { nodes } = this.informers;
-    const selected = annotation(claim, SELECTED_NODE);
-    const chosen = selected ? nodes.get("", selected) : chooseNode(claim, storageClass, nodes.list());
+    const selectedNode = annotation(claim, SELECTED_NODE);
+    const chosenNode = selectedNode ? nodes.get("", selectedNode) : chooseNode(claim, storageClass, nodes.list());
     const source = await this.resolveDataSource(claim, storageClass);
     const sidecar = driver.finalizer ? readSidecarParameters(storageClass.parameters ?? {}, name, claim) : undefined;
     if (sidecar?.provisionerSecret) await requireSecret(this.client, sidecar.provisionerSecret);
@@ -247,7 +248,7 @@ export class ExternalProvisioner {
       claim,
       storageClass,
       name,
-      node: moveToSource(chosen, source, storageClass, () => nodes.list()),
+      node: moveToSource(chosenNode, source, storageClass, () => nodes.list()),
       source,
       parameters: sidecar?.forDriver ?? storageClass.parameters,
       fsType: sidecar?.fsType,
@@ -262,27 +263,27 @@ export class ExternalProvisioner {
     claim: PersistentVolumeClaim,
     storageClass: StorageClass,
   ): Promise<ContentSource | undefined> {
-    const wanted = dataSourceOf(claim);
-    if (!wanted) return undefined;
+    const dataSource = dataSourceOf(claim);
+    if (!dataSource) return undefined;
     const { claims, volumes } = this.informers;
     const sourceClaim =
-      wanted.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", wanted.name);
+      dataSource.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", dataSource.name);
     let source: ContentSource;
     try {
       source =
-        wanted.kind === "VolumeSnapshot"
-          ? await this.resolveSnapshotSource(claim, storageClass, wanted.name)
+        dataSource.kind === "VolumeSnapshot"
+          ? await this.resolveSnapshotSource(claim, storageClass, dataSource.name)
           : claimSource(claim, storageClass, {
               claim: sourceClaim,
               volume: sourceClaim?.spec.volumeName ? volumes.get("", sourceClaim.spec.volumeName) : undefined,
             });
     } catch (error) {
       throw new Error(
-        `error getting handle for DataSource Type ${wanted.kind} by Name ${wanted.name}: ${errorMessage(error)}`,
+        `error getting handle for DataSource Type ${dataSource.kind} by Name ${dataSource.name}: ${errorMessage(error)}`,
       );
     }
     if (sourceClaim)
-      await this.write.claim(sourceClaim, (current) =>
+      await this.writer.claim(sourceClaim, (current) =>
         hasFinalizer(current, CLONING_PROTECTION) ? undefined : withFinalizer(current, CLONING_PROTECTION),
       );
     return source;
@@ -300,9 +301,10 @@ export class ExternalProvisioner {
       const request = text === NOT_SERVED_MESSAGE ? ` (get ${SNAPSHOTS.resource}.${SNAPSHOTS.group} ${name})` : "";
       throw new Error(`error getting snapshot ${name} from api server: ${text}${request}`);
     });
-    const bound = snapshot.status?.boundVolumeSnapshotContentName;
+    const contentName = snapshot.status?.boundVolumeSnapshotContentName;
     const contents = this.client.resource<VolumeSnapshotContent>(SNAPSHOT_CONTENTS);
-    const content = bound === undefined ? undefined : await contents.get("", bound).catch(ignoreErrors(isNotFound));
+    const content =
+      contentName === undefined ? undefined : await contents.get("", contentName).catch(ignoreErrors(isNotFound));
     return snapshotSource(claim, storageClass, snapshot, content);
   }
 
@@ -312,9 +314,12 @@ export class ExternalProvisioner {
    */
   private async releaseCloneSource(claim: PersistentVolumeClaim): Promise<void> {
     if (!hasFinalizer(claim, CLONING_PROTECTION)) return;
-    const [copy] = this.informers.claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", keyOf(claim)));
-    if (copy) throw new Error(`PVC '${copy.metadata.name}' is in 'Pending' state, cloning in progress`);
-    await this.write
+    const [pendingClone] = this.informers.claims.byIndex(
+      CLAIMS_BY_SOURCE,
+      sourceKey("PersistentVolumeClaim", keyOf(claim)),
+    );
+    if (pendingClone) throw new Error(`PVC '${pendingClone.metadata.name}' is in 'Pending' state, cloning in progress`);
+    await this.writer
       .claim(claim, (current) =>
         hasFinalizer(current, CLONING_PROTECTION) ? withoutFinalizer(current, CLONING_PROTECTION) : undefined,
       )
@@ -356,7 +361,7 @@ export class ExternalProvisioner {
     try {
       await driver.delete(current);
       await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: current.metadata.uid } });
-      if (hasFinalizer(current, EXTERNAL_FINALIZER)) await this.write.volume(current, removeExternalFinalizer);
+      if (hasFinalizer(current, EXTERNAL_FINALIZER)) await this.writer.volume(current, removeExternalFinalizer);
     } catch (error) {
       if (isNotFound(error)) return;
       this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", errorMessage(error));
@@ -369,9 +374,9 @@ export class ExternalProvisioner {
     if (!driver.finalizer) return;
     const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);
     const needsProtection = volume.spec.persistentVolumeReclaimPolicy === "Delete";
-    if (isProtected && !needsProtection) await this.write.volume(volume, removeExternalFinalizer);
+    if (isProtected && !needsProtection) await this.writer.volume(volume, removeExternalFinalizer);
     else if (!isProtected && needsProtection && !volume.metadata.deletionTimestamp && volume.status?.phase === "Bound")
-      await this.write.volume(volume, (current) =>
+      await this.writer.volume(volume, (current) =>
         hasFinalizer(current, EXTERNAL_FINALIZER) ? undefined : withFinalizer(current, EXTERNAL_FINALIZER),
       );
   }

@@ -67,27 +67,29 @@ const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Fi
 export function claimSource(
   claim: PersistentVolumeClaim,
   { provisioner }: StorageClass,
-  copied: CloneSource,
+  cloneSource: CloneSource,
 ): ContentSource {
-  const { claim: from, volume } = copied;
+  const { claim: sourceClaim, volume } = cloneSource;
   const name = dataSourceOf(claim)?.name;
-  if (!from)
+  if (!sourceClaim)
     throw new Error(
       `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,
     );
-  if (from.status?.phase !== "Bound")
-    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${goStatus(from)}`);
-  if (from.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
-  if (from.spec.storageClassName === undefined)
+  if (sourceClaim.status?.phase !== "Bound")
+    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${goStatus(sourceClaim)}`);
+  if (sourceClaim.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
+  if (sourceClaim.spec.storageClassName === undefined)
     throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
-  const wanted = bytesOf(claim);
-  const minimum = bytesOf(from);
-  if (wanted < minimum)
+  const requestedBytes = bytesOf(claim);
+  const sourceBytes = bytesOf(sourceClaim);
+  if (requestedBytes < sourceBytes)
     throw new Error(
-      `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${minimum}`,
+      `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${requestedBytes} but source is ${sourceBytes}`,
     );
   const isUsable =
-    volume?.spec.csi?.driver === provisioner && volume.status?.phase === "Bound" && isVolumeBoundToClaim(volume, from);
+    volume?.spec.csi?.driver === provisioner &&
+    volume.status?.phase === "Bound" &&
+    isVolumeBoundToClaim(volume, sourceClaim);
   if (!volume || !isUsable) throw new Error("claim in dataSource not bound or invalid");
   if (modeOf(volume.spec) !== modeOf(claim.spec))
     throw new Error(
@@ -109,26 +111,28 @@ export function snapshotSource(
 ): ContentSource {
   const { name } = snapshot.metadata;
   if (snapshot.metadata.deletionTimestamp) throw new Error(`snapshot ${name} is being deleted`);
-  const bound = snapshot.status?.boundVolumeSnapshotContentName;
-  if (bound === undefined) throw new Error(`snapshot ${name} not bound`);
-  if (!content) throw new Error(`error getting snapshotcontent ${bound} for snapshot ${name}`);
+  const contentName = snapshot.status?.boundVolumeSnapshotContentName;
+  if (contentName === undefined) throw new Error(`snapshot ${name} not bound`);
+  if (!content) throw new Error(`error getting snapshotcontent ${contentName} for snapshot ${name}`);
   if (!isContentOf(content, snapshot))
-    throw new Error(`snapshotcontent ${bound} for snapshot ${name} is bound to a different snapshot`);
+    throw new Error(`snapshotcontent ${contentName} for snapshot ${name} is bound to a different snapshot`);
   if (content.spec.driver !== provisioner)
     throw new Error(
-      `snapshotcontent ${bound} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`,
+      `snapshotcontent ${contentName} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`,
     );
   if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
-  const wanted = bytesOf(claim);
-  const minimum = Math.ceil(amount(snapshot.status.restoreSize));
-  if (wanted < minimum)
-    throw new Error(`requested volume size ${wanted} is less than the size ${minimum} for the source snapshot ${name}`);
-  const refused = modeChangeError(claim, content);
-  if (refused !== undefined)
+  const requestedBytes = bytesOf(claim);
+  const sourceBytes = Math.ceil(amount(snapshot.status.restoreSize));
+  if (requestedBytes < sourceBytes)
     throw new Error(
-      `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${refused}`,
+      `requested volume size ${requestedBytes} is less than the size ${sourceBytes} for the source snapshot ${name}`,
+    );
+  const modeError = modeChangeError(claim, content);
+  if (modeError !== undefined)
+    throw new Error(
+      `requested volume ${keyOf(claim)} modifies the mode of the source volume but does not have permission to do so. ${modeError}`,
     );
   return { snapshot: handle };
 }

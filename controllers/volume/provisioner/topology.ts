@@ -19,13 +19,14 @@ const matches = ({ metadata: { labels = {} } }: Node, term: TopologyTerm): boole
 
 /** The class's allowedTopologies, or the zones in the parameters of an in-tree plugin. Empty if any place will do. */
 function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: StorageClass): TopologyTerm[] {
-  const zones = migratedDriver(provisioner) && Object.entries(parameters).find(([key]) => /^zones?$/i.test(key));
-  if (!zones) return allowedTopologies.map((term) => (term.matchLabelExpressions ?? []) as TopologyTerm);
+  const zonesParameter =
+    migratedDriver(provisioner) && Object.entries(parameters).find(([key]) => /^zones?$/i.test(key));
+  if (!zonesParameter) return allowedTopologies.map((term) => (term.matchLabelExpressions ?? []) as TopologyTerm);
   if (allowedTopologies.length > 0)
     throw new Error(
       "failed to translate storage class: cannot simultaneously set allowed topologies and zone/zones parameters",
     );
-  return [[{ key: ZONE, values: zones[1].split(",").map((zone) => zone.trim()) }]];
+  return [[{ key: ZONE, values: zonesParameter[1].split(",").map((zone) => zone.trim()) }]];
 }
 
 /**
@@ -42,10 +43,10 @@ export function chooseNode(
   const terms = allowedTerms(storageClass);
   if (terms.length === 0) return nodes[hash % nodes.length];
   // The hash modulo the number of terms picks a term. The quotient then picks one value for each of its labels.
-  const round = Math.floor(hash / terms.length);
+  const quotient = Math.floor(hash / terms.length);
   const topology = terms[hash % terms.length].map(({ key, values }) => ({
     key,
-    values: [values[round % values.length]],
+    values: [values[quotient % values.length]],
   }));
   const matching = nodes.filter((node) => matches(node, topology));
   const labels = Object.fromEntries(topology.map(({ key, values }) => [standardKey(key), values[0]]));

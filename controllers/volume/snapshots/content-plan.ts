@@ -46,20 +46,20 @@ export function planContentStep(
   }
   if (status?.readyToUse) return { do: "nothing" };
   const { volumeSnapshotClassName: className } = spec;
-  const unknown =
+  const missingClassError =
     className !== undefined && !snapshotClass
       ? `volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found`
       : undefined;
   if (snapshotHandle !== undefined) {
-    if (unknown === undefined) return { do: "find", snapshotHandle };
+    if (missingClassError === undefined) return { do: "find", snapshotHandle };
     return {
       do: "fail",
-      error: `failed to get snapshot class ${className} for snapshot content ${metadata.name}: ${unknown}`,
+      error: `failed to get snapshot class ${className} for snapshot content ${metadata.name}: ${missingClassError}`,
     };
   }
   if (volumeHandle === undefined) return { do: "nothing" };
   if (snapshotClass) return planCreateSnapshot(volumeHandle, snapshotClass.parameters ?? {});
-  const message = unknown ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
+  const message = missingClassError ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
   return {
     do: "fail",
     error: `failed to get input parameters to create snapshot for content ${metadata.name}: ${JSON.stringify(message)}`,
@@ -74,9 +74,9 @@ const SIDECAR_PARAMETER =
 /** Source: createSnapshotWrapper, pkg/utils RemovePrefixedParameters. */
 function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<string, string>>): ContentAction {
   const prefixed = Object.keys(parameters).filter((name) => name.startsWith(CSI_PREFIX));
-  const unknown = prefixed.find((name) => !SIDECAR_PARAMETER.test(name));
-  if (unknown !== undefined) {
-    const message = `found unknown parameter key "${unknown}" with reserved namespace ${CSI_PREFIX}`;
+  const unknownParameter = prefixed.find((name) => !SIDECAR_PARAMETER.test(name));
+  if (unknownParameter !== undefined) {
+    const message = `found unknown parameter key "${unknownParameter}" with reserved namespace ${CSI_PREFIX}`;
     return { do: "fail", error: `failed to remove CSI Parameters of prefixed keys: ${message}` };
   }
   return {

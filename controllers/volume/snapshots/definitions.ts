@@ -9,14 +9,14 @@ import { SNAPSHOT_GROUP } from "./api.js";
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-const rule = (message: string, text: string): object => ({ message, rule: text });
-const text = (description: string, ...rules: readonly object[]): JsonSchema => ({
+const rule = (message: string, expression: string): object => ({ message, rule: expression });
+const stringSchema = (description: string, ...rules: readonly object[]): JsonSchema => ({
   type: "string",
   description,
   ...(rules.length > 0 && { "x-kubernetes-validations": rules }),
 });
-const immutable = (name: string, description: string): JsonSchema =>
-  text(description, rule(`${name} is immutable`, "self == oldSelf"));
+const immutableString = (name: string, description: string): JsonSchema =>
+  stringSchema(description, rule(`${name} is immutable`, "self == oldSelf"));
 const requiredOnceSet = (name: string): object =>
   rule(`${name} is required once set`, `!has(oldSelf.${name}) || has(self.${name})`);
 const oneOf = (a: string, b: string): object =>
@@ -24,7 +24,7 @@ const oneOf = (a: string, b: string): object =>
     `exactly one of ${a} and ${b} must be set`,
     `(has(self.${a}) && !has(self.${b})) || (!has(self.${a}) && has(self.${b}))`,
   );
-const object = (
+const objectSchema = (
   description: string,
   properties: Readonly<Record<string, JsonSchema>>,
   extraSchema: JsonSchema = {},
@@ -35,8 +35,8 @@ const object = (
   ...extraSchema,
 });
 
-const ERROR = object("The last error; absent after a success.", {
-  message: text("What went wrong."),
+const ERROR = objectSchema("The last error; absent after a success.", {
+  message: stringSchema("What went wrong."),
   time: { type: "string", format: "date-time", description: "When it went wrong." },
 });
 const POLICY = {
@@ -45,23 +45,23 @@ const POLICY = {
   description: "Whether the snapshot on the storage system is deleted with its VolumeSnapshot.",
 };
 const READY = { type: "boolean", description: "Whether a volume can be restored from the snapshot." };
-const DRIVER = text("The CSI driver that takes and deletes the snapshots.");
+const DRIVER = stringSchema("The CSI driver that takes and deletes the snapshots.");
 /** Matches a quantity: a signed decimal number with an optional binary suffix, decimal suffix or exponent. */
 const QUANTITY =
   "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 
 const SNAPSHOT = {
-  spec: object(
+  spec: objectSchema(
     "What the user asks for.",
     {
-      source: object(
+      source: objectSchema(
         "Where the snapshot comes from.",
         {
-          persistentVolumeClaimName: immutable(
+          persistentVolumeClaimName: immutableString(
             "persistentVolumeClaimName",
             "The claim to take a snapshot of, in the same namespace.",
           ),
-          volumeSnapshotContentName: immutable(
+          volumeSnapshotContentName: immutableString(
             "volumeSnapshotContentName",
             "The VolumeSnapshotContent of a snapshot that exists already.",
           ),
@@ -74,15 +74,15 @@ const SNAPSHOT = {
           ],
         },
       ),
-      volumeSnapshotClassName: text(
+      volumeSnapshotClassName: stringSchema(
         "The VolumeSnapshotClass; absent for the default one of the driver.",
         rule("volumeSnapshotClassName must not be the empty string when set", "size(self) > 0"),
       ),
     },
     { required: ["source"] },
   ),
-  status: object("What the snapshot controller has found.", {
-    boundVolumeSnapshotContentName: text("The VolumeSnapshotContent of this snapshot."),
+  status: objectSchema("What the snapshot controller has found.", {
+    boundVolumeSnapshotContentName: stringSchema("The VolumeSnapshotContent of this snapshot."),
     creationTime: { type: "string", format: "date-time", description: "When the storage system took the snapshot." },
     error: ERROR,
     readyToUse: READY,
@@ -92,21 +92,21 @@ const SNAPSHOT = {
       "x-kubernetes-int-or-string": true,
       description: "The smallest volume that can be restored from it.",
     },
-    volumeGroupSnapshotName: text("The group snapshot that it belongs to."),
+    volumeGroupSnapshotName: stringSchema("The group snapshot that it belongs to."),
   }),
 };
 
 const CONTENT = {
-  spec: object(
+  spec: objectSchema(
     "The snapshot on the storage system.",
     {
       deletionPolicy: POLICY,
       driver: DRIVER,
-      source: object(
+      source: objectSchema(
         "A volume to take a snapshot of, or a snapshot that exists already.",
         {
-          snapshotHandle: immutable("snapshotHandle", "The driver's name for an existing snapshot."),
-          volumeHandle: immutable("volumeHandle", "The driver's name for the volume."),
+          snapshotHandle: immutableString("snapshotHandle", "The driver's name for an existing snapshot."),
+          volumeHandle: immutableString("volumeHandle", "The driver's name for the volume."),
         },
         {
           "x-kubernetes-validations": [
@@ -116,9 +116,12 @@ const CONTENT = {
           ],
         },
       ),
-      sourceVolumeMode: immutable("sourceVolumeMode", "The volumeMode of the volume that the snapshot was taken of."),
-      volumeSnapshotClassName: text("The VolumeSnapshotClass that it was made with."),
-      volumeSnapshotRef: object(
+      sourceVolumeMode: immutableString(
+        "sourceVolumeMode",
+        "The volumeMode of the volume that the snapshot was taken of.",
+      ),
+      volumeSnapshotClassName: stringSchema("The VolumeSnapshotClass that it was made with."),
+      volumeSnapshotRef: objectSchema(
         "The VolumeSnapshot that it is bound to.",
         Object.fromEntries(
           ["apiVersion", "fieldPath", "kind", "name", "namespace", "resourceVersion", "uid"].map((name) => [
@@ -142,7 +145,7 @@ const CONTENT = {
       "x-kubernetes-validations": [requiredOnceSet("sourceVolumeMode")],
     },
   ),
-  status: object("What the driver has reported.", {
+  status: objectSchema("What the driver has reported.", {
     creationTime: {
       type: "integer",
       format: "int64",
@@ -151,8 +154,8 @@ const CONTENT = {
     error: ERROR,
     readyToUse: READY,
     restoreSize: { type: "integer", format: "int64", minimum: 0, description: "Its size in bytes." },
-    snapshotHandle: text("The driver's name for the snapshot."),
-    volumeGroupSnapshotHandle: text("The driver's name for the group snapshot that it belongs to."),
+    snapshotHandle: stringSchema("The driver's name for the snapshot."),
+    volumeGroupSnapshotHandle: stringSchema("The driver's name for the group snapshot that it belongs to."),
   }),
 };
 
@@ -243,12 +246,12 @@ function buildDefinition({
 }: SnapshotKind): SpecAndStatus {
   const singular = kind.toLowerCase();
   const plural = singular.endsWith("s") ? `${singular}es` : `${singular}s`;
-  const typed = { apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" } };
+  const standardProperties = { apiVersion: { type: "string" }, kind: { type: "string" }, metadata: { type: "object" } };
   const version = {
     name: "v1",
     served: true,
     storage: true,
-    schema: { openAPIV3Schema: object(description, { ...typed, ...properties }, { required }) },
+    schema: { openAPIV3Schema: objectSchema(description, { ...standardProperties, ...properties }, { required }) },
     subresources: properties.status ? { status: {} } : {},
     additionalPrinterColumns: [...columns, ["Age", "date", ".metadata.creationTimestamp"]].map(
       ([name, type, jsonPath]) => ({ name, type, jsonPath }),

@@ -65,12 +65,12 @@ function start(
   };
   const binder = new SnapshotBinder(ctx, informers, notes);
   const snapshotter = new Snapshotter(ctx, informers, drivers);
-  const snapshots = createWorkQueue(ctx, {
+  const snapshotQueue = createWorkQueue(ctx, {
     name: "snapshot-controller",
     workers: 8,
     reconcile: (key) => binder.sync(key),
   });
-  const contents = createWorkQueue(ctx, {
+  const contentQueue = createWorkQueue(ctx, {
     name: "csi-snapshotter",
     workers: 8,
     reconcile: (key) => snapshotter.sync(key),
@@ -81,12 +81,12 @@ function start(
     return claim === undefined ? [] : [`${metadata.namespace}/${claim}`];
   });
   const onContent = ({ metadata, spec }: VolumeSnapshotContent): void => {
-    contents.add(metadata.name ?? "");
+    contentQueue.add(metadata.name ?? "");
     const ref = spec?.volumeSnapshotRef;
-    if (ref) snapshots.add(`${ref.namespace}/${ref.name}`);
+    if (ref) snapshotQueue.add(`${ref.namespace}/${ref.name}`);
   };
   const onSnapshot = (snapshot: VolumeSnapshot, old?: VolumeSnapshot): void => {
-    snapshots.add(keyOf(snapshot));
+    snapshotQueue.add(keyOf(snapshot));
     if (!snapshot.status?.readyToUse || old?.status?.readyToUse) return;
     for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
       provision(keyOf(claim));
@@ -94,9 +94,9 @@ function start(
   /** Called when a claim is bound or deleted. Snapshots may be waiting for either. */
   const onClaim = (claim: PersistentVolumeClaim): void => {
     for (const snapshot of informers.snapshots.byIndex(SNAPSHOTS_BY_CLAIM, keyOf(claim)))
-      if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));
+      if (!snapshot.status?.readyToUse) snapshotQueue.add(keyOf(snapshot));
     const source = dataSourceOf(claim);
-    if (source?.kind === "VolumeSnapshot") snapshots.add(`${claim.metadata.namespace}/${source.name}`);
+    if (source?.kind === "VolumeSnapshot") snapshotQueue.add(`${claim.metadata.namespace}/${source.name}`);
   };
   return stoppable(
     claims.handle({
@@ -106,19 +106,19 @@ function start(
     informers.snapshots.handle({
       add: (snapshot) => onSnapshot(snapshot),
       update: onSnapshot,
-      delete: (snapshot) => snapshots.add(keyOf(snapshot)),
+      delete: (snapshot) => snapshotQueue.add(keyOf(snapshot)),
     }),
     informers.contents.handle({ add: onContent, update: onContent, delete: onContent }),
     // snapshots and contents may name a class before it exists
     informers.classes.handle({
       add() {
         for (const snapshot of informers.snapshots.list())
-          if (!snapshot.status?.readyToUse) snapshots.add(keyOf(snapshot));
+          if (!snapshot.status?.readyToUse) snapshotQueue.add(keyOf(snapshot));
         for (const { metadata, status } of informers.contents.list())
-          if (!status?.readyToUse) contents.add(metadata.name ?? "");
+          if (!status?.readyToUse) contentQueue.add(metadata.name ?? "");
       },
     }),
-    snapshots.stop,
-    contents.stop,
+    snapshotQueue.stop,
+    contentQueue.stop,
   );
 }

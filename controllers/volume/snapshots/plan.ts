@@ -74,21 +74,22 @@ export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput)
   if (metadata.deletionTimestamp) return planDeletion(snapshot, input);
   const classAction = planClass(snapshot, input);
   if (classAction) return classAction;
-  const found =
+  const content =
     spec.source.volumeSnapshotContentName === undefined
       ? findDynamicContent(snapshot, input)
       : findPreprovisionedContent(snapshot, input);
   // The lookup returns a failure action if the content does not match the snapshot.
-  if (found && "do" in found) return found;
-  const missing = [
+  if (content && "do" in content) return content;
+  const missingFinalizers = [
     AS_SOURCE_PROTECTION,
-    ...(found?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName
+    ...(content?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName
       ? [BOUND_PROTECTION]
       : []),
   ].filter((finalizer) => !hasFinalizer(snapshot, finalizer));
-  if (missing.length > 0) return { do: "set-finalizers", finalizers: [...(metadata.finalizers ?? []), ...missing] };
+  if (missingFinalizers.length > 0)
+    return { do: "set-finalizers", finalizers: [...(metadata.finalizers ?? []), ...missingFinalizers] };
   if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, input);
-  if (found) return planBinding(snapshot, found);
+  if (content) return planBinding(snapshot, content);
   if (spec.source.volumeSnapshotContentName !== undefined)
     return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   return planContent(snapshot, claim, input);
@@ -112,8 +113,8 @@ function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
     );
   }
   if (source.volumeSnapshotContentName !== undefined) return undefined;
-  const failed = (why: string): SnapshotAction =>
-    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${why}`, true);
+  const failed = (cause: string): SnapshotAction =>
+    fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, true);
   const volume = findSourceVolume(snapshot, input);
   if (typeof volume === "string") return failed(volume);
   const driver = volume.spec.csi?.driver;
@@ -189,10 +190,10 @@ function planContent(
   claim: PersistentVolumeClaim | undefined,
   input: SnapshotPlanInput,
 ): SnapshotAction {
-  const failed = (why: string): SnapshotAction =>
-    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
-  const updateFailed = (name: string | undefined, why: string): SnapshotAction =>
-    failed(`snapshot controller failed to update ${name} on API server: ${why}`);
+  const failed = (cause: string): SnapshotAction =>
+    fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${cause}`);
+  const updateFailed = (name: string | undefined, cause: string): SnapshotAction =>
+    failed(`snapshot controller failed to update ${name} on API server: ${cause}`);
   const { name, namespace, uid, resourceVersion } = snapshot.metadata;
   if (!claim) return updateFailed(name, "cannot get claim from snapshot");
   if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
@@ -205,8 +206,8 @@ function planContent(
   const { csi, volumeMode: sourceVolumeMode } = volume.spec;
   if (!csi) return failed(`cannot find CSI PersistentVolumeSource for volume ${volume.metadata.name}`);
   const { volumeSnapshotClassName } = snapshot.spec;
-  const found = input.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
-  if (!found) return { do: "nothing" };
+  const snapshotClass = input.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
+  if (!snapshotClass) return { do: "nothing" };
   const spec = {
     volumeSnapshotRef: {
       kind: "VolumeSnapshot",
@@ -218,8 +219,8 @@ function planContent(
     },
     source: { volumeHandle: csi.volumeHandle },
     volumeSnapshotClassName,
-    deletionPolicy: found.deletionPolicy,
-    driver: found.driver,
+    deletionPolicy: snapshotClass.deletionPolicy,
+    driver: snapshotClass.driver,
     ...(sourceVolumeMode && { sourceVolumeMode }),
   };
   return { do: "create-content", content: { metadata: { name: contentNameOf(snapshot) }, spec } };
@@ -235,27 +236,27 @@ function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): 
 
 /** Source: updateSnapshotStatus. */
 function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
-  const before = snapshot.status ?? {};
+  const oldStatus = snapshot.status ?? {};
   const { creationTime, restoreSize, readyToUse = false, error } = content.status ?? {};
-  const { error: _, ...kept } = before;
+  const { error: _, ...kept } = oldStatus;
   const status: SnapshotStatus = {
     ...kept,
-    boundVolumeSnapshotContentName: before.boundVolumeSnapshotContentName ?? content.metadata.name,
+    boundVolumeSnapshotContentName: oldStatus.boundVolumeSnapshotContentName ?? content.metadata.name,
     readyToUse,
-    ...(creationTime !== undefined && !before.creationTime && { creationTime: formatNanoseconds(creationTime) }),
-    ...(restoreSize !== undefined && !before.restoreSize && { restoreSize: quantityOf(Number(restoreSize)) }),
+    ...(creationTime !== undefined && !oldStatus.creationTime && { creationTime: formatNanoseconds(creationTime) }),
+    ...(restoreSize !== undefined && !oldStatus.restoreSize && { restoreSize: quantityOf(Number(restoreSize)) }),
     ...(error && { error }),
   };
-  const isSame = (Object.keys({ ...before, ...status }) as (keyof SnapshotStatus)[]).every(
-    (key) => JSON.stringify(before[key]) === JSON.stringify(status[key]),
+  const isSame = (Object.keys({ ...oldStatus, ...status }) as (keyof SnapshotStatus)[]).every(
+    (key) => JSON.stringify(oldStatus[key]) === JSON.stringify(status[key]),
   );
   if (isSame) return { do: "nothing" };
   const normalEvent = (reason: string, message: string): SnapshotEvent => ({ type: "Normal", reason, message });
   const events = [
-    ...(status.creationTime && !before.creationTime
+    ...(status.creationTime && !oldStatus.creationTime
       ? [normalEvent("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`)]
       : []),
-    ...(readyToUse && !before.readyToUse
+    ...(readyToUse && !oldStatus.readyToUse
       ? [normalEvent("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)]
       : []),
   ];

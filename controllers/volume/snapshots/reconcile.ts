@@ -59,15 +59,19 @@ export class SnapshotBinder {
     const { namespace, name } = splitKey(key);
     const snapshot = this.informers.snapshots.get(namespace, name);
     const action = snapshot && planSnapshot(snapshot, this.planInput(snapshot));
-    const because = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
+    const failureMessage = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
     const statement =
-      because === undefined
+      failureMessage === undefined
         ? undefined
-        : { about: { kind: "VolumeSnapshot", namespace, name }, state: say`is not done`, because: verbatim(because) };
+        : {
+            about: { kind: "VolumeSnapshot", namespace, name },
+            state: say`is not done`,
+            because: verbatim(failureMessage),
+          };
     this.notes.record(key, statement && [statement]);
     if (!snapshot || !action || action.do === "nothing") return undefined;
     await this.applyAction(snapshot, action).catch(ignoreErrors(isNotFound));
-    if (because !== undefined) throw new Error(because);
+    if (failureMessage !== undefined) throw new Error(failureMessage);
     // A change to a claim's finalizers does not enqueue the snapshot, so requeue it here.
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
   }
@@ -117,7 +121,7 @@ export class SnapshotBinder {
         }));
       case "protect-claim":
       case "release-claim":
-        return this.protect(action.claim, action.do === "protect-claim");
+        return this.setClaimProtection(action.claim, action.do === "protect-claim");
       case "create-content":
         await this.contents.create("", action.content).catch(ignoreErrors(isAlreadyExists));
         return this.recordEvent(snapshot, {
@@ -156,7 +160,7 @@ export class SnapshotBinder {
     this.recordEvent(snapshot, event);
   }
 
-  private protect(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
+  private setClaimProtection(claim: PersistentVolumeClaim, isProtected: boolean): Promise<unknown> {
     const change = isProtected ? withFinalizer : withoutFinalizer;
     return modifyIfSameUid(this.client.resource<PersistentVolumeClaim>(CLAIMS), claim, (current) =>
       hasFinalizer(current, CLAIM_AS_SOURCE_PROTECTION) === isProtected

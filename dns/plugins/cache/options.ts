@@ -45,16 +45,16 @@ export interface CacheOptions {
  * (plugin/pkg/cache).
  */
 const SHARDS = 256;
-const roundCapacity = (asked: number): number => SHARDS * Math.max(4, Math.floor(asked / SHARDS));
-const CAPACITY = roundCapacity(10_000);
+const roundCapacity = (requested: number): number => SHARDS * Math.max(4, Math.floor(requested / SHARDS));
+const DEFAULT_CAPACITY = roundCapacity(10_000);
 const MAX_TTL = 3600;
 const MIN_TTL = 5;
 const HOUR_MS = 3_600_000;
 const MAX_FAILURE_MS = 5 * 60_000;
 
 const DEFAULTS: Omit<CacheOptions, "zones"> = {
-  success: { capacity: CAPACITY, maxTtl: MAX_TTL, minTtl: MIN_TTL, except: [] },
-  denial: { capacity: CAPACITY, maxTtl: MAX_TTL / 2, minTtl: MIN_TTL, except: [] },
+  success: { capacity: DEFAULT_CAPACITY, maxTtl: MAX_TTL, minTtl: MIN_TTL, except: [] },
+  denial: { capacity: DEFAULT_CAPACITY, maxTtl: MAX_TTL / 2, minTtl: MIN_TTL, except: [] },
   failureTtl: MIN_TTL,
   prefetch: { amount: 0, within: 60_000, percentage: 10 },
   stale: { upTo: 0, verify: false },
@@ -67,10 +67,10 @@ function parseTtl(text: string, line: number): number {
   return ttl;
 }
 
-function parseLimits(property: CorefileDirective, before: CacheLimits): CacheLimits {
+function parseLimits(property: CorefileDirective, current: CacheLimits): CacheLimits {
   const { line } = property;
   const [capacity, max, min] = requiredArgs(property);
-  const limits = { ...before, capacity: roundCapacity(parseIntArg(capacity, line)) };
+  const limits = { ...current, capacity: roundCapacity(parseIntArg(capacity, line)) };
   if (max === undefined) return limits;
   const maxTtl = parseTtl(max, line);
   if (min === undefined) return { ...limits, maxTtl };
@@ -109,12 +109,12 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     const [duration, mode = "immediate", ...extraArgs] = expectArgs(property, 0, 5);
     const upTo = duration === undefined ? HOUR_MS : parseDurationArg(duration, line);
     if (upTo < 0) throw new CorefileError(line, "invalid negative duration for serve_stale");
-    const refresh = mode.toLowerCase();
-    if (refresh !== "immediate" && refresh !== "verify")
-      throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refresh}`);
+    const refreshMode = mode.toLowerCase();
+    if (refreshMode !== "immediate" && refreshMode !== "verify")
+      throw new CorefileError(line, `invalid value for serve_stale refresh mode: ${refreshMode}`);
     if (extraArgs.length > 0)
       throw new CorefileError(line, "serve_stale is supported with a duration and a mode, and no more");
-    return { stale: { upTo, verify: refresh === "verify" } };
+    return { stale: { upTo, verify: refreshMode === "verify" } };
   },
   serve_stale_policy({ line }) {
     throw new CorefileError(line, "serve_stale_policy is not supported");
@@ -128,11 +128,11 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     return { failureTtl: ms / 1000 };
   },
   keepttl: (property) => ({ keepTtl: parseFlag(property) }),
-  disable(property, before) {
+  disable(property, current) {
     const [cacheType, ...zones] = requiredArgs(property);
     if (cacheType !== "success" && cacheType !== "denial")
       throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
-    return { [cacheType]: { ...before[cacheType], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
+    return { [cacheType]: { ...current[cacheType], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
   },
 };
 

@@ -65,8 +65,8 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   /** Whether an item is unexpired, or expired recently enough to be served stale. */
   const isUsable = (item: DnsCacheItem | undefined, time: number): item is DnsCacheItem => {
     if (!item) return false;
-    const left = remainingTtl(item, time);
-    return left > 0 || (stale.upTo > 0 && -left < stale.upTo / 1000);
+    const secondsLeft = remainingTtl(item, time);
+    return secondsLeft > 0 || (stale.upTo > 0 && -secondsLeft < stale.upTo / 1000);
   };
   const lookup = (key: string, time: number): DnsCacheItem | undefined => {
     const positiveItem = positive.get(key);
@@ -93,7 +93,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     key: string,
     name: string,
     { kind, answer, ttl }: CacheableAnswer,
-    refreshed: boolean,
+    isRefresh: boolean,
   ): DnsCacheItem | undefined => {
     const type = isDenial(kind) ? "denial" : "success";
     const limits = type === "denial" ? denial : success;
@@ -109,7 +109,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const targetCache = type === "denial" ? negative : positive;
     const hasEvicted = targetCache.put(key, item);
     if (hasEvicted) counters.evictions(type);
-    if (type === "success" && refreshed) negative.delete(key);
+    if (type === "success" && isRefresh) negative.delete(key);
     counters.entries(positive.size, negative.size);
     return item;
   };
@@ -134,7 +134,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     request: DnsRequest,
     answer: DnsAnswer,
     dnssecOk: boolean,
-    refreshed: boolean,
+    isRefresh: boolean,
   ): DnsAnswer => {
     if (isBareError(answer)) {
       // if a plugin failed, the failure is cached, but not its message
@@ -143,7 +143,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
           key,
           request.name,
           { kind: "failure", answer: emptyAnswer(answer.rcode), ttl: options.failureTtl },
-          refreshed,
+          isRefresh,
         );
       }
       return preventCaching(answer);
@@ -152,7 +152,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
     const ttl = computeTtl(answer, kind);
     const capped = withAnswerTtl(answer, Math.floor(ttl));
     const shouldStore = ttl > 0 && isCacheable(answer, kind, request.name, request.question);
-    const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, refreshed) : undefined;
+    const item = shouldStore ? store(key, request.name, { kind, answer: capped, ttl }, isRefresh) : undefined;
     return item ? { ...capped, aging: createAging(item, key) } : capped;
   };
   /** Clears the AD (authenticated data) bit, unless the client asked for it or for DNSSEC. */
@@ -184,8 +184,8 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
   };
 
   const answerFromCache = (item: DnsCacheItem, request: DnsRequest, dnssecOk: boolean, time: number): DnsAnswer => {
-    const left = options.keepTtl ? item.ttl : Math.max(remainingTtl(item, time), 0);
-    return forClient({ ...withAnswerTtl(item.answer, left), by: "cache" }, request, dnssecOk);
+    const secondsLeft = options.keepTtl ? item.ttl : Math.max(remainingTtl(item, time), 0);
+    return forClient({ ...withAnswerTtl(item.answer, secondsLeft), by: "cache" }, request, dnssecOk);
   };
   return {
     name: "cache",
@@ -204,12 +204,13 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
         return mapAnswer(next(upstreamRequest), (answer) =>
           forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk),
         );
-      const left = remainingTtl(item, time);
-      if (left <= 0) {
+      const secondsLeft = remainingTtl(item, time);
+      if (secondsLeft <= 0) {
         if (stale.verify) {
           return mapAnswer(next(upstreamRequest), (answer) => {
-            const good = !answer.tc && (answer.rcode === RCODE.NOERROR || answer.rcode === RCODE.NXDOMAIN);
-            if (good) return forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk);
+            const isUsableAnswer = !answer.tc && (answer.rcode === RCODE.NOERROR || answer.rcode === RCODE.NXDOMAIN);
+            if (isUsableAnswer)
+              return forClient(cacheResponse(key, request, answer, dnssecOk, false), request, dnssecOk);
             counters.stale();
             return answerFromCache(item, request, dnssecOk, time);
           });
@@ -218,11 +219,11 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
         counters.stale();
       } else if (prefetch.amount > 0) {
         recordHit(item, prefetch.within, time);
-        if (item.hits >= prefetch.amount && left <= Math.ceil((prefetch.percentage / 100) * item.ttl))
+        if (item.hits >= prefetch.amount && secondsLeft <= Math.ceil((prefetch.percentage / 100) * item.ttl))
           refresh(item, key, upstreamRequest, dnssecOk, next);
       }
       const answer = answerFromCache(item, request, dnssecOk, time);
-      return left > 0 ? { ...answer, aging: createAging(item, key) } : answer;
+      return secondsLeft > 0 ? { ...answer, aging: createAging(item, key) } : answer;
     },
   };
 }

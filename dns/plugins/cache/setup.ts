@@ -7,7 +7,12 @@ import { type CacheCounters, cache } from "./serve.js";
 /** Counters with CoreDNS's names. Source: plugin/cache/metrics.go. */
 function createCounters({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
-  const typed = (type: string): Readonly<Record<string, string>> => ({ server, type, zones: labels.zones, view: "" });
+  const labelsWithType = (type: string): Readonly<Record<string, string>> => ({
+    server,
+    type,
+    zones: labels.zones,
+    view: "",
+  });
   /** Looks a series up on first use only, because the lookup takes longer than answering a query. */
   const lazily = (create: () => Counter): (() => Counter) => {
     let series: Counter | undefined;
@@ -27,10 +32,10 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
     success: create("success"),
     denial: create("denial"),
   });
-  const hits = perCacheType((type) => counter("hits", "The count of cache hits.", typed(type)));
-  const evictions = perCacheType((type) => counter("evictions", "The count of cache evictions.", typed(type)));
+  const hits = perCacheType((type) => counter("hits", "The count of cache hits.", labelsWithType(type)));
+  const evictions = perCacheType((type) => counter("evictions", "The count of cache evictions.", labelsWithType(type)));
   const entries = perCacheType((type) =>
-    lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", typed(type))),
+    lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", labelsWithType(type))),
   );
   return {
     requests: counter("requests", "The count of cache requests."),

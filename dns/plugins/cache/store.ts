@@ -14,8 +14,8 @@ export interface DnsCacheItem {
 }
 
 /** The remaining TTL of an item in seconds; negative if it has expired. */
-export const remainingTtl = ({ ttl, storedAt: stored }: DnsCacheItem, now: number): number =>
-  ttl - Math.floor((now - stored) / 1000);
+export const remainingTtl = ({ ttl, storedAt }: DnsCacheItem, now: number): number =>
+  ttl - Math.floor((now - storedAt) / 1000);
 
 /**
  * Counts a query, and starts again at one if the last was more than `windowMs` ms ago. Source: CoreDNS plugin/cache/freq.

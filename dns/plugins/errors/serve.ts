@@ -21,21 +21,21 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
   const counts = consolidations.map(() => 0);
   const pendingFlushes = new Map<number, () => void>();
 
-  const flush = (i: number): void => {
-    const count = counts[i];
-    counts[i] = 0;
-    pendingFlushes.delete(i);
-    const { level, patternText: written, period, showFirst } = consolidations[i];
+  const flush = (ruleIndex: number): void => {
+    const count = counts[ruleIndex];
+    counts[ruleIndex] = 0;
+    pendingFlushes.delete(ruleIndex);
+    const { level, patternText, period, showFirst } = consolidations[ruleIndex];
     if (count > 1 || !showFirst)
-      print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
+      print(level, `plugin/errors: ${count} errors like '${patternText}' occurred in last ${period.text}`);
   };
   /** Counts an error for a `consolidate` rule. Returns true if its log line is suppressed. */
-  const countAndSuppress = (i: number): boolean => {
-    counts[i]++;
-    if (counts[i] > 1) return true;
-    const { period, showFirst } = consolidations[i];
-    const end = schedule(() => flush(i), period.ms);
-    pendingFlushes.set(i, end);
+  const countAndSuppress = (ruleIndex: number): boolean => {
+    counts[ruleIndex]++;
+    if (counts[ruleIndex] > 1) return true;
+    const { period, showFirst } = consolidations[ruleIndex];
+    const flushNow = schedule(() => flush(ruleIndex), period.ms);
+    pendingFlushes.set(ruleIndex, flushNow);
     return !showFirst;
   };
 
@@ -45,10 +45,10 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
       mapAnswer(next(request), (answer) => {
         const { error, rcode } = answer;
         if (error === undefined) return answer;
-        const i = consolidations.findIndex(({ pattern }) => pattern.test(error));
-        if (i < 0 || !countAndSuppress(i)) {
+        const ruleIndex = consolidations.findIndex(({ pattern }) => pattern.test(error));
+        if (ruleIndex < 0 || !countAndSuppress(ruleIndex)) {
           print(
-            i < 0 ? "error" : consolidations[i].level,
+            ruleIndex < 0 ? "error" : consolidations[ruleIndex].level,
             `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`,
           );
         }
@@ -56,7 +56,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
         return preventCaching(answer);
       }),
     async stop() {
-      for (const end of pendingFlushes.values()) end();
+      for (const flushNow of pendingFlushes.values()) flushNow();
     },
   };
 }

@@ -5,15 +5,15 @@ import type { PluginSetup } from "../../plugin.js";
 import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from "./serve.js";
 
 const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfies DnsLogLevel[];
-const MAX_REGEXP = 10_000;
+const MAX_PATTERN_LENGTH = 10_000;
 
 /** Parses `consolidate DURATION REGEXP [LEVEL] [show_first]`. */
 function parseConsolidation(property: CorefileDirective): Consolidation {
   const { line } = property;
   const [duration, patternText, ...options] = expectArgs(property, 2, 4);
   const ms = parseDurationArg(duration, line);
-  if (patternText.length > MAX_REGEXP)
-    throw new CorefileError(line, `regex pattern too long: ${patternText.length} > ${MAX_REGEXP}`);
+  if (patternText.length > MAX_PATTERN_LENGTH)
+    throw new CorefileError(line, `regex pattern too long: ${patternText.length} > ${MAX_PATTERN_LENGTH}`);
   let level: DnsLogLevel | undefined;
   let showFirst = false;
   for (const option of options) {
@@ -49,12 +49,12 @@ export const setup: PluginSetup = (directive, { print }, directives) => {
   requireOnce(directives);
   const [file = "stdout"] = expectArgs(directive, 0, 1);
   if (file !== "stdout") throw new CorefileError(directive.line, `invalid log file: ${file}`);
-  const consolidations = blockProperties(directive).flatMap((line) => {
-    if (line.name === "stacktrace") return [];
-    if (line.name === "consolidate") return [parseConsolidation(line)];
+  const consolidations = blockProperties(directive).flatMap((property) => {
+    if (property.name === "stacktrace") return [];
+    if (property.name === "consolidate") return [parseConsolidation(property)];
     throw new CorefileError(
-      line.line,
-      `Syntax error: Unexpected token '${line.name}', expecting 'Unknown field ${line.name}'`,
+      property.line,
+      `Syntax error: Unexpected token '${property.name}', expecting 'Unknown field ${property.name}'`,
     );
   });
   return errors(consolidations, print, scheduleFlush);

@@ -64,7 +64,7 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
       close: () => socket.destroy(),
     };
     const timer = setTimeout(() => socket.destroy(new Error("i/o timeout")), timeout);
-    let failed: Error | undefined;
+    let failure: Error | undefined;
     let opened = false;
     socket.on("connect", () => {
       clearTimeout(timer);
@@ -72,12 +72,12 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
       resolve(channel);
     });
     socket.on("error", (error) => {
-      failed = networkError(opened ? "read tcp" : "dial tcp", endpoint, error);
+      failure = networkError(opened ? "read tcp" : "dial tcp", endpoint, error);
     });
     socket.on("close", () => {
       clearTimeout(timer);
-      if (opened) channel.onEnd(failed);
-      else reject(failed ?? new Error(`dial tcp ${formatHostPort(endpoint)}: closed`));
+      if (opened) channel.onEnd(failure);
+      else reject(failure ?? new Error(`dial tcp ${formatHostPort(endpoint)}: closed`));
     });
     const onData = readFrames((message) => channel.onMessage(message));
     socket.on("data", onData);

@@ -1,4 +1,4 @@
-import { FLAG, TYPE } from "../../wire/records.js";
+import { CLASS_IN, FLAG, TYPE } from "../../wire/records.js";
 import { encode } from "../../wire/write.js";
 import type { ForwardOptions } from "./options.js";
 import type { Upstream } from "./upstream.js";
@@ -12,8 +12,6 @@ export interface UpstreamHealth {
   stop(): void;
 }
 
-const CLASS_IN = 1;
-
 /**
  * Creates the health checker of an upstream server. Any response counts as healthy. Source: CoreDNS plugin/pkg/up and
  * plugin/pkg/proxy/health.go.
@@ -22,7 +20,7 @@ export function createHealth(
   upstream: Upstream,
   { health, forceTcp }: ForwardOptions,
   random: () => number,
-  failed: () => void,
+  onFailure: () => void,
 ): UpstreamHealth {
   let fails = 0;
   let checking = false;
@@ -44,7 +42,7 @@ export function createHealth(
       checking = false;
     } catch {
       fails++;
-      failed();
+      onFailure();
       if (stopped) return;
       timer = setTimeout(() => void probe(), health.interval);
       timer.unref();

@@ -118,8 +118,8 @@ const parseRcodes = (property: CorefileDirective): number[] =>
 
 function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"] {
   const { line } = property;
-  const [every, ...options] = requiredArgs(property);
-  const interval = parseDurationArg(every, line);
+  const [intervalText, ...options] = requiredArgs(property);
+  const interval = parseDurationArg(intervalText, line);
   // The message shows the interval in nanoseconds.
   if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
   let health = { ...DEFAULTS.health, interval };
@@ -209,10 +209,10 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
 
 function parseUpstreams(args: readonly string[], folder: string): UpstreamAddress[] {
   const upstreams = args.flatMap((arg) => parseUpstream(arg, folder));
-  const seen = new Map(upstreams.map((endpoint) => [formatHostPort(endpoint), endpoint]));
-  if (seen.size === 0) throw new Error("no valid upstream addresses found");
-  if (seen.size > MAX_UPSTREAMS) throw new Error(`more than ${MAX_UPSTREAMS} TOs configured: ${seen.size}`);
-  return [...seen.values()];
+  const byAddress = new Map(upstreams.map((endpoint) => [formatHostPort(endpoint), endpoint]));
+  if (byAddress.size === 0) throw new Error("no valid upstream addresses found");
+  if (byAddress.size > MAX_UPSTREAMS) throw new Error(`more than ${MAX_UPSTREAMS} TOs configured: ${byAddress.size}`);
+  return [...byAddress.values()];
 }
 
 /**

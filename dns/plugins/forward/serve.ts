@@ -44,12 +44,12 @@ function shuffle(servers: readonly ForwardServer[], random: () => number): Forwa
 
 /** The order in which servers are asked. Source: CoreDNS plugin/forward/policy.go. */
 export function createServerOrder(
-  name: ForwardOptions["policy"],
+  policy: ForwardOptions["policy"],
   servers: readonly ForwardServer[],
   random: () => number,
 ): () => readonly ForwardServer[] {
-  if (name === "sequential" || servers.length === 1) return () => servers;
-  if (name === "random") return () => shuffle(servers, random);
+  if (policy === "sequential" || servers.length === 1) return () => servers;
+  if (policy === "random") return () => shuffle(servers, random);
   let turn = 0;
   return () => {
     turn = (turn + 1) % servers.length;
@@ -87,14 +87,14 @@ const isTruncated = ({ header, short }: DnsReply): boolean => short === true || 
  * client retries over TCP.
  */
 function toAnswer({ header, answers, authorities, additionals, edns, short = false }: DnsReply): DnsAnswer {
-  const has = (bit: number): boolean => (header.flags & bit) !== 0;
+  const hasFlag = (bit: number): boolean => (header.flags & bit) !== 0;
   const { options } = edns ?? {};
   return {
     rcode: rcodeOf({ header, edns }),
-    aa: has(FLAG.aa),
-    ra: has(FLAG.ra),
-    ad: has(FLAG.ad),
-    tc: has(FLAG.tc) || short,
+    aa: hasFlag(FLAG.aa),
+    ra: hasFlag(FLAG.ra),
+    ad: hasFlag(FLAG.ad),
+    tc: hasFlag(FLAG.tc) || short,
     answers,
     authorities,
     additionals,
@@ -126,10 +126,10 @@ function createForwarder(
     const preferredProtocol = options.preferUdp ? "udp" : clientProtocol;
     const protocol = options.forceTcp ? "tcp" : preferredProtocol;
     const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
-      const from = now();
+      const startedAt = now();
       const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
       if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
-      server.observe(rcodeOf(reply), (now() - from) / 1000);
+      server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
       return reply;
     };
     const reply = await queryOver(protocol);
@@ -143,18 +143,18 @@ function createForwarder(
     const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
     let error = "no healthy proxies";
     let index = 0;
-    let down = 0;
+    let downInThisRound = 0;
     let attempts = 0;
     let failovers = 0;
     while (now() < deadline && (maxAttempts === 0 || attempts < maxAttempts)) {
       if (index >= order.length) {
         index = 0;
-        down = 0;
+        downInThisRound = 0;
       }
       let server = order[index++];
       if (isDown(server)) {
-        down++;
-        if (down < upstreams.length) continue;
+        downInThisRound++;
+        if (downInThisRound < upstreams.length) continue;
         servers.countAllDown();
         if (options.failfast) break;
         // If all servers seem down, the health checks are probably wrong, so try a random server.

@@ -6,7 +6,7 @@ import { type ForwardOptions, forwardOptions } from "./options.js";
 import { type ForwardContext, forward } from "./serve.js";
 import { createUpstream, type UpstreamCounters } from "./upstream.js";
 
-const CACHE = "Counter of connection cache";
+const CONNECTION_CACHE_HELP = "Counter of connection cache";
 
 /** Counters with CoreDNS's names. Source: plugin/pkg/proxy/metrics.go, plugin/forward/metrics.go. */
 function createCounters(
@@ -23,15 +23,23 @@ function createCounters(
         })
         .observe(seconds),
     hit: (proto) =>
-      void metrics.counter("coredns_proxy_conn_cache_hits_total", `${CACHE} hits per upstream and protocol.`, {
-        ...labels,
-        proto,
-      }).value++,
+      void metrics.counter(
+        "coredns_proxy_conn_cache_hits_total",
+        `${CONNECTION_CACHE_HELP} hits per upstream and protocol.`,
+        {
+          ...labels,
+          proto,
+        },
+      ).value++,
     miss: (proto) =>
-      void metrics.counter("coredns_proxy_conn_cache_misses_total", `${CACHE} misses per upstream and protocol.`, {
-        ...labels,
-        proto,
-      }).value++,
+      void metrics.counter(
+        "coredns_proxy_conn_cache_misses_total",
+        `${CONNECTION_CACHE_HELP} misses per upstream and protocol.`,
+        {
+          ...labels,
+          proto,
+        },
+      ).value++,
     failed: () =>
       void metrics.counter(
         "coredns_proxy_healthcheck_failures_total",
@@ -43,7 +51,7 @@ function createCounters(
 
 function createForwardContext(options: ForwardOptions, context: SetupContext): ForwardContext {
   const { metrics, random } = context;
-  const broken = metrics.counter(
+  const allDown = metrics.counter(
     "coredns_forward_healthcheck_broken_total",
     "Counter of the number of complete failures of the healthchecks.",
     {},
@@ -61,7 +69,7 @@ function createForwardContext(options: ForwardOptions, context: SetupContext): F
     }),
     random,
     now: () => performance.now(),
-    countAllDown: () => void broken.value++,
+    countAllDown: () => void allDown.value++,
     countRejected: () => void rejected.value++,
   };
 }

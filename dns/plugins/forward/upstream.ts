@@ -29,7 +29,7 @@ export interface UpstreamCounters {
 
 interface IdleConnection {
   readonly channel: Channel;
-  readonly opened: number;
+  readonly openedAt: number;
   readonly timer: NodeJS.Timeout;
 }
 
@@ -84,7 +84,7 @@ export function createUpstream(
   const idle: Record<UpstreamProtocol, IdleConnection[]> = { udp: [], tcp: [] };
   let stopped = false;
 
-  const release = (protocol: UpstreamProtocol, channel: Channel, opened: number): void => {
+  const release = (protocol: UpstreamProtocol, channel: Channel, openedAt: number): void => {
     const pooled = idle[protocol];
     if (stopped || (options.maxIdle > 0 && pooled.length >= options.maxIdle)) {
       channel.close();
@@ -98,7 +98,7 @@ export function createUpstream(
     };
     const timer = setTimeout(evict, options.expire);
     timer.unref();
-    const connection: IdleConnection = { channel, opened, timer };
+    const connection: IdleConnection = { channel, openedAt, timer };
     channel.onEnd = evict;
     pooled.push(connection);
   };
@@ -108,7 +108,7 @@ export function createUpstream(
       if (!connection) return undefined;
       clearTimeout(connection.timer);
       connection.channel.onEnd = () => {};
-      if (options.maxAge === 0 || performance.now() - connection.opened <= options.maxAge) return connection;
+      if (options.maxAge === 0 || performance.now() - connection.openedAt <= options.maxAge) return connection;
       connection.channel.close();
     }
   };
@@ -124,7 +124,7 @@ export function createUpstream(
           pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_MS)));
         try {
           const reply = await sendAndReceive(channel, message, `read ${protocol} ${address}`, options);
-          release(protocol, channel, pooled?.opened ?? performance.now());
+          release(protocol, channel, pooled?.openedAt ?? performance.now());
           return reply;
         } catch (error) {
           // the other side may close unused channels at any time, so this is not a failure of the server

@@ -4,7 +4,7 @@ import { blockProperties, expectArgs } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
-const ADDRESS = ":8080";
+const DEFAULT_ADDRESS = ":8080";
 
 /** Checks the duration of `lameduck`, which has no effect here. */
 function checkLameduck(property: CorefileDirective): void {
@@ -22,11 +22,11 @@ function checkLameduck(property: CorefileDirective): void {
 
 /** Sets up `health [ADDRESS] { lameduck DURATION }`, which serves /health. Source: CoreDNS plugin/health. */
 export const setup: PluginSetup = (_directive, { cluster }, directives) => {
-  let address = webAddress(ADDRESS, directives[0].line);
+  let address = webAddress(DEFAULT_ADDRESS, directives[0].line);
   for (const directive of directives) {
     const [text] = expectArgs(directive, 0, 1);
     if (text !== undefined) address = webAddress(text, directive.line);
-    for (const line of blockProperties(directive)) checkLameduck(line);
+    for (const property of blockProperties(directive)) checkLameduck(property);
   }
   return pagePlugin("health", cluster, address, { path: "/health", respond: () => ({ text: "OK" }) });
 };

@@ -85,19 +85,22 @@ export const isReverse = (zone: string): boolean => /(^|\.)(in-addr|ip6)\.arpa$/
 
 /** Finds the longest zone that contains the question. Source: CoreDNS plugin.Zones.Matches. */
 function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery | undefined {
-  const low = lower(labels);
-  let size = -1;
+  const lowerLabels = lower(labels);
+  let zoneLabelCount = -1;
   for (const zone of options.zones) {
     const tail = labelsOf(zone);
-    if (tail.length > size && endsWith(low, tail)) size = tail.length;
+    if (tail.length > zoneLabelCount && endsWith(lowerLabels, tail)) zoneLabelCount = tail.length;
   }
-  if (size < 0) return undefined;
-  const cut = labels.length - size;
+  if (zoneLabelCount < 0) return undefined;
+  const zoneStart = labels.length - zoneLabelCount;
   return {
     name: joinLabels(labels),
-    base: low.slice(0, cut),
-    zone: joinLabels(labels.slice(cut)),
-    reverse: low.length > 2 && /^(?:in-addr|ip6)\.arpa$/.test(low.slice(-2).join(".")) ? low : undefined,
+    base: lowerLabels.slice(0, zoneStart),
+    zone: joinLabels(labels.slice(zoneStart)),
+    reverse:
+      lowerLabels.length > 2 && /^(?:in-addr|ip6)\.arpa$/.test(lowerLabels.slice(-2).join("."))
+        ? lowerLabels
+        : undefined,
   };
 }
 
@@ -149,8 +152,8 @@ function findPodTargets(query: ZoneQuery, zone: ZoneView, options: AnswerOptions
   const [pod, namespace] = query.base.length === 2 ? ["", query.base[0]] : query.base.slice(-3, -1);
   if (pod === "") return [];
   // Dashes stand for the dots of an IPv4 address, or the colons of an IPv6 address.
-  const dotted = pod.split("-").length === 4 && !pod.includes("--");
-  const address = parseAddress(pod.replaceAll("-", dotted ? "." : ":"));
+  const isIPv4 = pod.split("-").length === 4 && !pod.includes("--");
+  const address = parseAddress(pod.replaceAll("-", isIPv4 ? "." : ":"));
   if (!address) return undefined;
   if (options.pods === "verified" && !zone.hasPod(namespace, address.text)) return undefined;
   return [{ address, host: `${pod}.${namespace}.pod.${query.zone}`, port: 0 }];
@@ -218,13 +221,13 @@ function addressRecords(
     if (endsWith(lower(labels), lower(query.name.split("."))) || chain.length > MAX_CHAIN || chain.includes(alias))
       continue;
     const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
-    const next = matchZone(labels, options);
-    if (!next || next.zone.toLowerCase() !== query.zone.toLowerCase()) {
+    const aliasQuery = matchZone(labels, options);
+    if (!aliasQuery || aliasQuery.zone.toLowerCase() !== query.zone.toLowerCase()) {
       // targets outside the zone are not resolved here
       records.push(record);
       continue;
     }
-    const aliasRecords = addressRecords(next, family, zone, options, [...chain, alias]);
+    const aliasRecords = addressRecords(aliasQuery, family, zone, options, [...chain, alias]);
     if (aliasRecords?.length) records.push(record, ...aliasRecords);
   }
   return records;
