@@ -42,8 +42,8 @@ function chain(plugins: readonly DnsPlugin[]): DnsHandler {
 export class Blocks {
   readonly #routes = new Map<string, DnsRoute>();
   /**
-   * Whether classes other than IN are accepted, which is the case if any block has `forward`. Source: CoreDNS
-   * core/dnsserver EnableChaos.
+   * Whether query classes other than IN (Internet) are accepted. True if any block has the `forward` plugin. Source:
+   * CoreDNS core/dnsserver EnableChaos.
    */
   readonly anyClass: boolean;
   readonly #noRoute: DnsRoute = { zone: "dropped", handle: () => refused, reportedPlugin: "" };
@@ -60,6 +60,7 @@ export class Blocks {
   /** Selects the server block for a query. `name` must be lower case, without the trailing dot. */
   route(name: string, type: number): DnsRoute {
     let dsRoute: DnsRoute | undefined;
+    // Try each suffix of the name, longest first. A DS query continues past a match, to find a parent zone.
     for (let rest = name; ; ) {
       const match = this.#routes.get(rest);
       if (match && type !== TYPE.DS) return match;

@@ -25,7 +25,7 @@ export type DnsExchange = (
 interface ExchangeOptions {
   /** The current server, which a reload replaces. */
   readonly blocks: () => Blocks;
-  /** Changes whenever a `fixed` answer could have changed. */
+  /** Returns a counter that changes whenever the cluster's DNS data does, which invalidates cached answers. */
   readonly generation: () => number;
   readonly metrics: Metrics;
   /** The value of the metrics' label `server`: `dns://:53`. */
@@ -35,12 +35,17 @@ interface ExchangeOptions {
 
 interface CachedAnswer extends ReusableAnswer {
   readonly series: ExchangeSeries;
+  /** Set if the answer's TTL counts down while it is cached. */
   readonly aging: Aging | undefined;
 }
 
 /** The response cache is cleared when it reaches either limit. */
 const MAX_CACHED_ANSWERS = 10_000;
-const MAX_CACHED_BYTES = 8 << 20;
+const MAX_CACHED_BYTES = 8 * 1024 * 1024;
+/** The size of the ID at the start of a DNS message. */
+const ID_BYTES = 2;
+/** The header offset of the number of additional records. */
+const ADDITIONAL_COUNT_OFFSET = 10;
 
 /**
  * Creates the message handler. Encoded responses are cached by the query's bytes without its ID, so a repeated query is
@@ -84,8 +89,9 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
 
   return (bytes, transport, peer) => {
     const started = performance.now();
-    const key = bytes.toString("latin1", 2) + transport;
+    const key = bytes.toString("latin1", ID_BYTES) + transport;
     const cached = validCache().get(key);
+    // Undefined if the answer has expired, or does not age.
     const ttl = cached?.aging?.remainingTtl();
     if (cached && (ttl !== undefined || !cached.aging)) {
       const reply = reuseAnswer(cached, bytes, random, ttl);
@@ -112,7 +118,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
         if (prepared) {
           const before = cache.get(key);
           cache.set(key, { ...prepared, series, aging: answer.aging });
-          cachedBytes += reply.length - (before ? before.bytes.length : -key.length);
+          cachedBytes += before ? reply.length - before.bytes.length : reply.length + key.length;
         }
       }
       return reply;
@@ -146,7 +152,7 @@ function toDnsRequest(
  * An OPT record without options ends in a zero length.
  */
 function isCacheableQuery(query: Buffer): boolean {
-  const additionals = query.readUInt16BE(10);
+  const additionals = query.readUInt16BE(ADDITIONAL_COUNT_OFFSET);
   return additionals === 0 || (additionals === 1 && query.readUInt16BE(query.length - 2) === 0);
 }
 

@@ -18,6 +18,7 @@ function isRejected(bytes: Buffer): boolean {
   const incoming = parseQuery(bytes, "tcp");
   if (!incoming) return true;
   if (!("reply" in incoming) || !incoming.reply) return false;
+  // The response code is the low four bits of the header's fourth byte.
   const rcode = incoming.reply[3] & 15;
   return rcode === RCODE.FORMERR || rcode === RCODE.NOTIMP;
 }

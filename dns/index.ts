@@ -94,6 +94,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     cleanups.push(() => feed.stop());
     if (options.readsAfter) void options.readsAfter.then(feed.begin);
     else feed.begin();
+    /** Returns the zone, first loading the cluster's Services if that was deferred. */
     const syncedZone = (): ClusterZone => {
       feed.begin();
       return zone;
@@ -115,6 +116,7 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     const registry = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
     const server = new CorefileServer({ ...common, pods: options.pods }, false, registry);
     cleanups.push(() => server.stop());
+    // Each additional responder runs the same Corefile with another `pods` mode of the `kubernetes` plugin.
     const extraServers = new Map(
       (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
         pods,
@@ -211,8 +213,8 @@ async function readCorefile(file: string): Promise<string> {
 }
 
 /**
- * Uses a Corefile from a file, and checks the file regularly if it has `reload`, in real time. Returns a function that
- * stops this.
+ * Applies the Corefile at `file`. If it has the `reload` plugin, polls the file for changes on real timers. Returns a
+ * function that stops polling.
  */
 async function useFile(
   file: string,

@@ -62,7 +62,7 @@ export interface SetupContext {
   readonly server: string;
   /** Resolves another name, such as a CNAME target, through all server blocks. */
   readonly resolve: DnsHandler;
-  /** Starts to follow pods, which only `pods verified` needs. */
+  /** Starts watching pods. Only the `pods verified` mode needs them. */
   readonly followPods: () => void;
   /** Overrides the `pods` mode of the `kubernetes` plugin. */
   readonly pods: PodsMode | undefined;

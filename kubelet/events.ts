@@ -32,7 +32,7 @@ const warning = (container: ContainerRuntime, reason: string, message: string): 
   fieldPath: fieldPath(container),
 });
 
-/** Formats a duration as Go's %v does, in milliseconds. */
+/** Formats a number of milliseconds like a Go duration, such as `250ms` or `1.5s`. */
 const goDuration = (ms: number): string => (ms < 1000 ? `${ms}ms` : `${Number((ms / 1000).toFixed(3))}s`);
 
 /** An image that a container runs, or mounts as a volume. */

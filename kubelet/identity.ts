@@ -49,7 +49,7 @@ export const execID = (container: string, command: readonly string[], now: numbe
 /** The ID of a pod's sandbox: 64 hex digits. */
 export const sandboxID = (podUID: string): string => sha256(`sandbox/${podUID}`);
 
-/** The path of the sandbox's network namespace on the node. */
+/** The path of the sandbox's network namespace on the node. It ends in a hash that is formatted as a version 4 UUID. */
 export const networkPath = (podUID: string): string =>
   `/var/run/netns/cni-${sha256(`netns/${podUID}`).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-8$4-$5")}`;
 

@@ -38,7 +38,7 @@ export interface ImageRequest {
   readonly now: number;
 }
 
-/** Why a container waits for its image, and until when. */
+/** A failed pull: the reason to report, and the retry state. */
 interface ImagePullFailure {
   /** The reason in the container's waiting state. */
   readonly reason: string;
@@ -82,6 +82,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
         return { events: pulledEvents(container, needed, isPresent || areAllPresent) };
       }
       const { message, reason } = outcome;
+      // A `reason` such as InvalidImageName means that no pull was attempted, so there is no backoff.
       if (reason)
         return {
           events: unusableImageEvents(container, needed, reason, message),

@@ -31,7 +31,10 @@ export interface KubeletOptions extends SimulationOptions {
    * milliseconds, `kubectl delete` can miss the deletion and wait forever.
    */
   readonly shortestStopMs?: number;
-  /** Runs programs in containers. Without it the end of a container is predicted from its command. */
+  /**
+   * The runtime for programs in containers. Without it, nothing is run, and a container's exit is predicted from its
+   * command.
+   */
   readonly inside?: NodePodsOptions["inside"];
   /** The address at which a remote API server reaches a node's kubelet. Default: the node's own address. */
   readonly reach?: (node: string) => KubeletEndpoint;
@@ -39,8 +42,9 @@ export interface KubeletOptions extends SimulationOptions {
   readonly terminations?: NodePodsOptions["terminations"];
 }
 
-/** The kubelets, and access to the containers that they run. Before the start there are no containers. */
+/** The controller that runs all kubelets. Until it starts, `inside` finds no containers. */
 export interface Kubelet extends Controller {
+  /** Access to the running containers. */
   readonly inside: ContainerAccess;
 }
 

@@ -1,6 +1,7 @@
 /**
- * Creates the parts of the kubelet for the pods of all nodes, and passes them the changes in the API. Source:
- * pkg/kubelet/kubelet.go.
+ * Wires up the kubelet's managers (images, volumes, container runtimes, statuses and pod workers), and forwards API
+ * changes to them. One set of managers serves all nodes. The option `inside` holds the container runtime and its
+ * folders; without it, no programs run in containers. Source: pkg/kubelet/kubelet.go.
  */
 
 import { CLAIMS, keyOf, NODES, type Node, type PersistentVolumeClaim, PODS, type Pod } from "../client/api.js";
@@ -72,12 +73,17 @@ function createCaches({ informers }: ControllerContext) {
 }
 type KubeletCaches = ReturnType<typeof createCaches>;
 
+/**
+ * Creates the managers. They depend on each other in cycles, so some callbacks refer to managers that are declared
+ * further down.
+ */
 function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: KubeletCaches, options: NodePodsOptions) {
   const { network, pace, shortestStopMs, onEviction, inside } = options;
   const now = (): number => ctx.clock.now();
   const history = pace === "real" ? new ConfigHistory(now) : undefined;
   const clients = createNodeClients(ctx);
   const behaviourOn = (node: string): Behaviour => options.behaviourOn(nodes.get("", node));
+  /** Queues a sync of the pod with this `namespace/name` key. */
   const wake = (key: string): void => workers.update(key);
   const recordEvents = (pod: Pod, events: readonly PodEvent[]): void => {
     if (events.length === 0) return;
@@ -180,19 +186,17 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     devices: {
       faultOf: (pod) => validateResourceClaims(pod, (name) => deviceClaims.get(pod.metadata.namespace ?? "", name)),
     },
-    ...{
-      pace,
-      shortestStopMs,
-      behaviourOn,
-      recordEvents,
-      onEviction,
-      images,
-      volumes,
-      runtimes,
-      statuses,
-      allocations,
-      resizing,
-    },
+    pace,
+    shortestStopMs,
+    behaviourOn,
+    recordEvents,
+    onEviction,
+    images,
+    volumes,
+    runtimes,
+    statuses,
+    allocations,
+    resizing,
   });
   return { certificates, clients, history, images, runtimes, volumes, allocations, resizing, workers, retryResizes };
 }
@@ -226,7 +230,8 @@ function watchPods(
       if (pod.metadata.uid !== old.metadata.uid) forget(old);
       if (isPodTerminal(pod) && !isPodTerminal(old)) allocations.release(pod);
       if (needsSync(pod, old)) workers.update(keyOf(pod));
-      // After an outage, the node controller's update can arrive when the node is already back.
+      // Rewrite the status if the readiness gates changed, or the node controller marked the pod unready. With a remote
+      // API server, that update can arrive after the node has recovered.
       if (readinessGatesChanged(pod, old) || (isRemote && isMarkedUnready(pod, old))) {
         const runtime = runtimes.find(pod.metadata.uid ?? "");
         if (runtime) runtime.dirty = true;

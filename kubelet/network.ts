@@ -62,6 +62,7 @@ export function createNetwork(services?: string): AddressAllocator {
   const freeSubnets = new FreeNumbers();
   const byPod = new Map<string, string>();
   const taken = new Map<string, string>();
+  /** The host number at which the next search of each subnet begins. */
   const cursor = new Map<string, number>();
 
   const addSubnet = (node: string, subnet: string): string => {
@@ -78,8 +79,8 @@ export function createNetwork(services?: string): AddressAllocator {
   const getOrAddSubnet = (node: string, index: number): string | undefined =>
     subnets.get(node)?.[index] ?? nextSubnet(node);
   /**
-   * Reserves a subnet and returns whether the node may use it. An external controller manager may assign pod CIDRs
-   * outside mockube's ranges.
+   * Reserves a subnet and returns whether the node may use it. A subnet outside mockube's ranges, as an external
+   * controller manager may assign, is accepted unless it is in 10.0.0.0/8.
    */
   const claim = (prefix: string): boolean => {
     const number = ranges.numberOf(prefix);
@@ -151,7 +152,7 @@ export function createNetwork(services?: string): AddressAllocator {
       const number = nodeNumber(nodeIPs.get(node) ?? "");
       if (number !== undefined) freeNodes.release(number);
       nodeIPs.delete(node);
-      // Keep each subnet reserved while a pod still has an address in it.
+      // Free the node's subnets. Addresses that pods still hold in them stay reserved individually.
       for (const prefix of subnets.get(node) ?? []) {
         const number = ranges.numberOf(prefix);
         if (number !== undefined) freeSubnets.release(number);

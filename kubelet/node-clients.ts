@@ -9,7 +9,7 @@ export function ignoreGone(error: unknown): undefined {
   if (!isNotFound(error) && !isConflict(error)) throw error;
 }
 
-/** How the kubelet of one node talks to the API server. */
+/** API clients and an Event recorder with the identity of one node's kubelet. */
 interface NodeClient {
   readonly client: Client;
   readonly pods: ResourceClient<Pod>;

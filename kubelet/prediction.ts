@@ -1,4 +1,7 @@
-/** Predicts how long a container runs and how it ends, from its command and its image. */
+/**
+ * Predicts how long a container runs and how it ends, from its command and its image. `isBatch` marks a pod that is
+ * expected to run to completion, such as a Job's.
+ */
 import { isQuiet, isShell, readCommand } from "./command.js";
 import type { ImageProfile } from "./images/index.js";
 import { hasDefaultConfig } from "./ports.js";
@@ -76,6 +79,10 @@ export const startErrorMessage = (program: string, code?: string): string =>
 export const execErrorMessage = (id: string, program: string, code?: string): string =>
   `failed to exec in container: failed to start exec "${id}": OCI runtime exec failed: exec failed: unable to start container process: ${describeExecFailure(program, code)}`;
 
+/**
+ * Whether the container may set one of the space-separated `names`, or its `_FILE` variant. Any `envFrom` counts as a
+ * match.
+ */
 const hasAnyEnvVar = ({ env, envFrom }: ContainerSpec, names: string): boolean =>
   (envFrom?.length ?? 0) > 0 ||
   names.split(" ").some((name) => env?.some((variable) => variable.name === name || variable.name === `${name}_FILE`));
@@ -98,6 +105,10 @@ function predictEntrypoint(
   return { run: FOREVER, stopCode: profile.stopCode ?? 0 };
 }
 
+/**
+ * Predicts a container from its command line. If the command uses unknown programs, it ends in a batch pod and keeps
+ * running in others.
+ */
 function predictCommand(words: readonly string[], isBatch: boolean): ContainerPrediction {
   if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(words[0] ?? "") };
   const { exitCode, seconds, unknown, isServer } = readCommand(words);

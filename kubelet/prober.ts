@@ -1,6 +1,7 @@
 /**
  * Runs probes against simulated programs, and applies probe failures requested by annotations. All other probes pass
- * without running.
+ * without running. A "round" is one periodic run of a probe: round n is due n periods after the initial delay. Round -1
+ * is an extra early attempt, which speeds up starts at paces other than `real`.
  */
 import { milliseconds } from "../api/machinery/int64.js";
 import type { ProbeFailureWindow } from "./behaviour.js";
@@ -25,7 +26,7 @@ type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" 
 const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
 const TYPES = Object.keys(PROBES) as ProbeType[];
 
-/** When an annotation or the image makes the probe fail, in seconds after the container's start. */
+/** The time span in which an annotation or the image makes the probe fail, in seconds after the container's start. */
 function failureWindowOf(
   { pod, behaviour }: ProbedPod,
   container: ContainerRuntime,
@@ -51,7 +52,9 @@ export const isProbed = (view: ProbedPod, container: ContainerRuntime, type: Pro
  * over. Source: prober/worker.go doProbe.
  */
 const isDue = (container: ContainerRuntime, type: ProbeType): boolean =>
-  container.state.kind === "running" && container.postStart === undefined && (type === "startup") !== container.started;
+  container.state.kind === "running" &&
+  container.postStart === undefined &&
+  (type === "startup" ? !container.started : container.started);
 
 /** The output of a failing probe. Sources: pkg/probe/http, tcp, grpc. Commands have no simulated output. */
 function formatFailureOutput(
@@ -171,14 +174,17 @@ export const hasLongInitialDelay = ({ initialDelaySeconds = 0 }: Probe): boolean
 /** How soon after the start the first probe runs at faster paces. A failure of this early probe does not count. */
 const EARLY = { brisk: 250, real: 0 };
 
-/** The next round of a probe that the container's program answers. */
+/**
+ * Schedules a probe against the container's program, in two steps: the first sends the probe, and the second applies
+ * its result.
+ */
 function realRound(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
   const schedule = probeSchedule(container, type);
   const { probe, start, firstRoundAt: first, period } = schedule;
   container.probes ??= {};
   const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !hasLongInitialDelay(probe);
-  // a container that was not probed since its start is probed at once
+  // Start with the early attempt, or else with the latest round that is already due.
   container.probes[type] ??= {
     round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)),
     successes: 0,
@@ -186,6 +192,7 @@ function realRound(view: ProbedPod, container: ContainerRuntime, type: ProbeType
   };
   const probeState = container.probes[type];
   const { answer, round } = probeState;
+  // "open" means that the probe was sent and its result is pending.
   if (answer === "open") return undefined;
   if (!answer) {
     return {
@@ -236,14 +243,16 @@ function applyResult(
     const events = result === "warned" ? [createProbeWarningEvent(container, PROBE_NAME[type], output)] : [];
     probeState.failures = 0;
     const changesState = type === "startup" || (type === "readiness" && !container.ready);
-    if (++probeState.successes < (probe.successThreshold ?? 1) || !changesState) return { events, silent: true };
+    probeState.successes++;
+    if (probeState.successes < (probe.successThreshold ?? 1) || !changesState) return { events, silent: true };
     if (type === "startup") container.started = true;
     else container.ready = true;
     return { events };
   }
   probeState.successes = 0;
   const events: PodEvent[] = [unhealthyEvent(container, `${PROBE_NAME[type]} probe failed`, output)];
-  if (++probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
+  probeState.failures++;
+  if (probeState.failures < (probe.failureThreshold ?? 3)) return { events, silent: true };
   if (type === "readiness") {
     if (!container.ready) return { events, silent: true };
     container.ready = false;

@@ -48,6 +48,7 @@ export function decideBatch(writes: readonly PendingWrite[], live: StoreView, re
 
 /** The committed state with the changes of the current batch. */
 class BatchState {
+  /** The latest entry of each changed key, or undefined if the key was deleted. */
   readonly #entries = new Map<string, KeyValue | undefined>();
   /** The changed keys by resource, possibly with duplicates. This index keeps listing an unchanged resource cheap. */
   readonly #keys = new Map<string, string[]>();
@@ -75,6 +76,7 @@ class BatchState {
 
 const NONE: ReadonlySet<string> = new Set();
 
+/** The view of the store that one `decide` callback gets. It records the callback's reads and collects its changes. */
 class WriteDraft implements Draft {
   readonly read = { keys: [] as string[], prefixes: [] as string[] };
   /** The changes of this write so far, which are only used if it succeeds. */

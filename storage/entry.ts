@@ -2,25 +2,25 @@ import { isAscii } from "node:buffer";
 import type { EntryBytes } from "./large/pack.js";
 import type { EncodedValue, KeyValue } from "./store.js";
 
-/**
- * The maximum size of an entry that is shrunk. Larger entries share less structure, and re-encoding them would delay
- * requests.
- */
+/** `shrink` skips larger entries, because they share less structure and re-encoding them would delay requests. */
 const MAX_SHRINK_BYTES = 64 * 1024;
 
-/**
- * A live entry or a tombstone. Its value is held as a string, compressed with other entries, left on disk, or
+/** A live entry, or the tombstone of a deleted one. Its value is held as a string, compressed with other entries, left on disk, or
  * serialized from the parsed object on demand. Strings are preferred to buffers because V8 compacts its heap, while
  * freed buffers fragment native memory.
  */
 export class StoredEntry implements KeyValue {
+  /** The cached parsed object, which is opaque to the store. */
   memo: unknown;
   readonly seldomRead: boolean;
   /** `#size` and `#created` are 0 until they are read from the pack. */
   #size = 0;
   #created: number;
+  /** The value itself, or the pack that holds it together with other entries. Undefined after `shrink`. */
   #bytes: Buffer | string | EntryBytes | undefined;
+  /** The entry's position in its pack. */
   #index = 0;
+  /** Functions that serialize `memo` and deduplicate its subtrees. */
   readonly #memoFormat: EncodedValue["form"];
 
   constructor(

@@ -48,8 +48,8 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
 /** The default size of the recent history, which far exceeds the changes between a list and the following watch. */
 const RECENT: RingLimits = { events: 2048, bytes: 2 * 1024 * 1024 };
 /**
- * The size of the recent history for in-memory stores. It can be small, because their log already has all events and
- * the ring only adds cached encodings.
+ * The size of the recent history for in-memory stores. Their log already holds all events, so this history only serves
+ * to cache encodings.
  */
 const RECENT_IN_MEMORY: RingLimits = { events: 128, bytes: 1024 * 1024 };
 

@@ -26,9 +26,9 @@ export class KeyIndex {
    * write.
    */
   #owner: object = {};
-  /** The slots from before the last fork. */
+  /** The read-only slots that this index shares with its forks. */
   #shared = NO_SLOTS;
-  /** The slots written since the last fork. They shadow shared slots with the same key. */
+  /** This index's own slots, which shadow shared ones. A slot without an entry marks a shared key as deleted. */
   #overlay = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
   /** The number of keys per resource prefix, which speeds up the many requests for resources without objects. */
@@ -54,8 +54,8 @@ export class KeyIndex {
     for (let i = 0, next = 0; i < entries.length; i = next) {
       // Count each resource's keys in one run, since sorting makes them adjacent.
       const resource = resourcePrefix(entries[i].key);
-      for (next = i + 1; resource !== undefined && next < entries.length && entries[next].key.startsWith(resource); )
-        next++;
+      next = i + 1;
+      while (resource !== undefined && next < entries.length && entries[next].key.startsWith(resource)) next++;
       this.#adjustCount(entries[i].key, next - i);
     }
     this.#leaves.append(entries);
@@ -149,7 +149,7 @@ export class KeyIndex {
     return slot;
   }
 
-  /** Replaces the shared map by a copy that includes the later changes. */
+  /** Copies the shared slots into the overlay, and stops using the shared map. */
   #mergeOverlay(): void {
     if (this.#shared === NO_SLOTS) return;
     const slots = new Map(this.#shared);

@@ -14,6 +14,7 @@ export function compareKeys(a: string, b: string): number {
 // sorts them after. Names of RBAC objects may contain both.
 export function utf8SortRank(unit: number): number {
   if (unit < 0xd800) return unit;
+  // Move the surrogates (D800–DFFF) to the top, and shift E000–FFFF down into the gap.
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800;
 }
 
@@ -28,6 +29,7 @@ export function prefixEnd(prefix: string): string | undefined {
   const points = Array.from(prefix, (character) => character.codePointAt(0)!);
   while (points.length > 0) {
     const last = points.pop()!;
+    // Increment the last code point that is below Unicode's maximum, skipping the surrogates D800–DFFF.
     if (last < 0x10ffff) return String.fromCodePoint(...points, last === 0xd7ff ? 0xe000 : last + 1);
   }
   return undefined;

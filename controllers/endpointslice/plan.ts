@@ -1,3 +1,7 @@
+/**
+ * Plans the EndpointSlices of a Service. For each IP family, the pods are grouped by their resolved ports, because all
+ * endpoints of a slice share one port list. Each group is then distributed over existing and new slices.
+ */
 import type { Node, Pod, Service } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
@@ -29,7 +33,7 @@ interface SlicePlanInput {
   /** The Service's slices that this controller manages, excluding terminating ones. */
   readonly existing: readonly EndpointSlice[];
   readonly maxEndpoints?: number;
-  /** Each zone's share for topology hints; undefined if the nodes do not allow hints. */
+  /** Returns each zone's fraction of the cluster's CPUs, for topology hints, or undefined if it cannot be computed. */
   shares?(): ZoneShares | undefined;
   /** The Service's current topology hints. */
   readonly hints?: HintState;
@@ -63,7 +67,9 @@ export function podEndpoint(pod: Pod, node: Node | undefined, service: Service, 
   };
 }
 
-/** Source: getEndpointPorts. */
+/**
+ * Resolves the Service's target ports for one pod, omitting named ports that the pod lacks. Source: getEndpointPorts.
+ */
 export function podPorts(service: Service, pod: Pod): SlicePort[] {
   const ports: SlicePort[] = [];
   for (const servicePort of service.spec?.ports ?? []) {
@@ -79,7 +85,7 @@ export function podPorts(service: Service, pod: Pod): SlicePort[] {
   return sortPorts(ports);
 }
 
-/** Source: getAddressTypesForService. */
+/** The IP families for which the Service needs slices. Source: getAddressTypesForService. */
 function addressTypes(service: Service): AddressType[] {
   const families = (service.spec?.ipFamilies ?? []).filter((f): f is AddressType => f === "IPv4" || f === "IPv6");
   if (families.length > 0) return families;
@@ -111,6 +117,7 @@ export function planSlices(input: SlicePlanInput): SlicePlan {
   return { ...allChanges, errors, hints, events };
 }
 
+/** Plans the slices of one IP family. Appends to `errors` and updates `hints` in place. */
 function planAddressType(
   input: SlicePlanInput,
   type: AddressType,
@@ -153,6 +160,7 @@ function planAddressType(
   // A service always has a slice, even if it is empty.
   if (existing.length === changes.delete.length && changes.create.length === 0) {
     const placeholder = newSlice(service, [], type, CONTROLLER_NAME);
+    // Keep an existing placeholder instead of deleting and recreating it.
     if (changes.delete.length === 1 && isPlaceholder(changes.delete[0], placeholder)) changes.delete.length = 0;
     else changes.create.push(placeholder);
   }
@@ -169,6 +177,7 @@ function placeGroup(
   group: { ports: SlicePort[]; endpoints: Map<string, Endpoint> },
   changes: SliceChanges,
 ): void {
+  // First keep the wanted endpoints in the slices that already hold them.
   const left = new Map(group.endpoints);
   const updated: EndpointSlice[] = [];
   let unchanged: EndpointSlice[] = [];
@@ -197,8 +206,9 @@ function placeGroup(
       ? slice
       : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, capacity)] };
   };
-  // First fill the slices that need an update anyway, starting with the fullest.
+  // Put the remaining endpoints into the slices that need an update anyway, starting with the fullest.
   changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fillSlice));
+  // Put the rest into an unchanged slice if they all fit in it, and into new slices otherwise.
   while (waiting.length > 0) {
     const target = waiting.length < max ? bestFit(unchanged, waiting.length, max) : undefined;
     if (target) {
@@ -214,11 +224,15 @@ function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: nu
   let minRoom = max;
   for (const slice of slices) {
     const spareCapacity = max - (newEndpoints + endpointsOf(slice).length);
-    if (spareCapacity >= 0 && spareCapacity < minRoom) [best, minRoom] = [slice, spareCapacity];
+    if (spareCapacity >= 0 && spareCapacity < minRoom) {
+      best = slice;
+      minRoom = spareCapacity;
+    }
   }
   return best;
 }
 
+/** Whether `slice` has no endpoints, no ports, and the same labels as `placeholder`. */
 function isPlaceholder(slice: EndpointSlice, placeholder: EndpointSlice): boolean {
   const a = slice.metadata.labels ?? {};
   const b = placeholder.metadata.labels ?? {};

@@ -21,11 +21,13 @@ const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 export const serviceOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
   `${namespace}/${labels?.[SERVICE_NAME] ?? ""}`;
 
+/** Copies a list, or returns null if it is empty. */
 export const orNull = <T>(list: readonly T[]): T[] | null => (list.length > 0 ? [...list] : null);
 export const endpointsOf = (slice: EndpointSlice): readonly Endpoint[] => slice.endpoints ?? [];
 
 /** Sorts ports as upstream does for the key of a port map. Source: NewPortMapKey. */
 export const sortPorts = (ports: readonly SlicePort[]): SlicePort[] => sortByHash(ports, dumpSlicePort);
+/** A map key for a list of ports, independent of their order. */
 export const portsKey = (ports: readonly SlicePort[] | null | undefined): string =>
   sortPorts(ports ?? [])
     .map(dumpSlicePort)
@@ -48,7 +50,7 @@ function sameTarget(a: Endpoint["targetRef"], b: Endpoint["targetRef"]): boolean
   return TARGET_FIELDS.every((field) => (a[field] ?? "") === (b[field] ?? ""));
 }
 
-/** Source: EndpointsEqualBeyondHash. */
+/** Compares the fields that `endpointKey` does not cover, except hints. Source: EndpointsEqualBeyondHash. */
 export const sameEndpoint = (a: Endpoint, b: Endpoint): boolean =>
   a.nodeName === b.nodeName &&
   a.zone === b.zone &&

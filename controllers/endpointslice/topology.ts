@@ -1,6 +1,7 @@
 /**
  * Distributes a Service's endpoints among zones in proportion to their CPUs, for `service.kubernetes.io/topology-mode:
- * Auto`. Source: k8s.io/endpointslice topologycache.
+ * Auto`. A hint names the zone whose clients should use an endpoint. Each endpoint starts with its own zone, and zones
+ * with a surplus then give endpoints to zones with a deficit. Source: k8s.io/endpointslice topologycache.
  */
 
 import { ZONE } from "../../api/kinds/core/node/labels.js";
@@ -21,7 +22,7 @@ export interface HintEvent {
   readonly message: string;
 }
 
-/** The maximum expected overload of a zone's endpoints. */
+/** An endpoint may receive at most 20% more traffic than it would with an even distribution. */
 const OVERLOAD = 0.2;
 export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
 const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
@@ -29,13 +30,15 @@ const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kuber
 const add = (counts: PerZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
+/** The fewest endpoints that can take the traffic of `desired` endpoints without exceeding `MAX_OVERLOAD`. */
 const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
 
 /** The cached topology hints of a Service. */
 export class HintState {
-  /** Holds whether an Event has announced the hints, and the number of endpoints allocated to each zone. */
   constructor(
+    /** Whether an Event has reported that hints are enabled. */
     public isAnnounced = false,
+    /** The number of endpoints allocated to each zone, by IP family. */
     private readonly zones = new Map<AddressType, ReadonlyMap<string, number>>(),
   ) {}
 
@@ -57,11 +60,12 @@ export class HintState {
     return !this.isAnnounced && this.zones.size === 0;
   }
 
-  /** Whether a zone has too few endpoints by now. Source: serviceOverloaded. */
+  /** Whether a zone has too few endpoints for its current share of the CPUs. Source: serviceOverloaded. */
   isOverloaded(shares: ZoneShares | undefined): boolean {
     return [...this.zones.values()].some((perZone) => {
       if (perZone.size === 0 || !shares) return perZone.size > 0;
       const total = [...perZone.values()].reduce((a, b) => a + b);
+      // The -1 makes a zone without an allocation count as overloaded.
       return [...shares].some(([zone, share]) => (perZone.get(zone) ?? -1) < minEndpointsFor(total * share));
     });
   }
@@ -86,11 +90,16 @@ export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
 }
 
 interface ZoneAllocation {
+  /** The zone's ideal number of endpoints, which can be fractional. */
   readonly desired: number;
+  /** The most endpoints that the zone can have while all other zones keep their minimum. */
   readonly maximum: number;
 }
 
-/** Source: getAllocations. */
+/**
+ * Divides `count` endpoints among the zones, or returns a message that says why that is impossible. Source:
+ * getAllocations.
+ */
 function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<string, ZoneAllocation> | string {
   if (!shares) return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";
   const numbers = `(${count} endpoints, ${shares.size} zones)`;
@@ -110,7 +119,10 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
 const readyEndpoints = (slice: EndpointSlice): readonly Endpoint[] =>
   endpointsOf(slice).filter(({ conditions }) => conditions?.ready);
 
-/** Counts a slice's hints by zone. Returns undefined if they are no longer valid. Source: getHintsByZone. */
+/**
+ * Counts a slice's hints by zone. Returns undefined if a ready endpoint has no hint, or a hinted zone is unknown or
+ * would exceed its maximum. Source: getHintsByZone.
+ */
 function countValidHints(
   slice: EndpointSlice,
   allocatedByZone: ReadonlyMap<string, number>,
@@ -138,6 +150,7 @@ function planTransfers(
   const toReceive: PerZone = new Map();
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
+  /** Finds the zone with the largest surplus (`sign` 1) or deficit (`sign` -1). */
   const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
     zones.reduce(
       (best, zone) => {
@@ -149,6 +162,7 @@ function planTransfers(
   for (;;) {
     const from = largest(givers, 1);
     const to = largest(receivers, -1);
+    // A transfer requires both zones to be off by at least half an endpoint, and one of them by a whole endpoint.
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
     add(toGive, from.zone, 1);
     add(toReceive, to.zone, 1);
@@ -158,7 +172,7 @@ function planTransfers(
 }
 
 interface TopologyHints {
-  /** The slices to write: all of `written` in order, followed by the `unchanged` slices whose hints are outdated. */
+  /** The slices to write: those that already needed a write, in order, followed by the unchanged slices whose hints are outdated. */
   readonly slices: EndpointSlice[];
   readonly perZone: ReadonlyMap<string, number>;
 }
@@ -186,6 +200,10 @@ export function hintsByTopology(
     add(perZone, endpoint.zone, 1);
   }
   const { toGive, toReceive } = planTransfers(allocations, perZone);
+  /**
+   * Gives a ready endpoint a hint for its own zone, or for a receiving zone while its own has endpoints left to give.
+   * Updates the counts.
+   */
   const hint = (endpoint: Endpoint): Endpoint => {
     const from = endpoint.zone;
     if (!endpoint.conditions?.ready || !from) return endpoint;

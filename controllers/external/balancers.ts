@@ -25,7 +25,7 @@ const BY_ADDRESS = "external/address";
 const [RETRY_MS, MAX_RETRY_MS] = [5_000, 300_000];
 
 /**
- * Gives Services of type LoadBalancer the addresses that the environment's cloud would give them. Source:
+ * Simulates a cloud provider by assigning addresses to Services of type LoadBalancer. Source:
  * cloud-provider controllers/service.
  */
 export const createBalancerController = (environment: ClusterEnvironment): Controller => ({
@@ -38,7 +38,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const recorder = ctx.recorder("service-controller");
     const notes = ctx.journal.notes("service-controller", "Service");
     const backoff = exponentialBackoff(RETRY_MS, MAX_RETRY_MS);
-    /** The nodes behind each load balancer. */
+    /** The comma-separated names of each load balancer's backend nodes, by Service key. */
     const hosts = new Map<string, string>();
     const backendNodeNames = (): string =>
       nodes
@@ -77,7 +77,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         await modifyIfSameUid(
           client,
           service,
-          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress: ingress } } }),
+          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress } } }),
           "status",
         );
     };
@@ -120,7 +120,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         return undefined;
       },
     });
-    /** Source: nodeSyncService. */
+    /** Records an Event for each load balancer whose backend nodes have changed. Source: nodeSyncService. */
     const onNodeChange = (): void => {
       if (hosts.size === 0) return;
       const current = backendNodeNames();

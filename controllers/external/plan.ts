@@ -9,6 +9,9 @@ import type { ClusterEnvironment } from "../runtime/environment.js";
 export const CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 const AWS = "service.beta.kubernetes.io/aws-load-balancer-";
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+/** The strings that Go parses as the boolean false. */
+const FALSE_VALUES = ["0", "f", "F", "false", "FALSE", "False"];
+/** Matches an AWS region such as `us-east-1`. */
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
 /**
@@ -49,7 +52,7 @@ export const needsLoadBalancerUpdate = (current: Service, old: Service): boolean
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
 export const isBackendNode = ({ metadata, spec }: Node): boolean =>
   !metadata.deletionTimestamp &&
-  ["0", "f", "F", "false", "FALSE", "False", undefined].includes(metadata.labels?.[EXCLUDED]) &&
+  [...FALSE_VALUES, undefined].includes(metadata.labels?.[EXCLUDED]) &&
   !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
 
 /** Derives the host name from the Service's UID. Source: cloud.go DefaultLoadBalancerName. */
@@ -57,6 +60,7 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, regi
   const id = uid.replaceAll("-", "");
   const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
   const awsRegion = region && REGION.test(region) ? region : "us-east-1";
+  // The suffix is 16 hex digits for a network load balancer (NLB), and 10 decimal digits otherwise.
   if (annotations[`${AWS}type`] === "nlb")
     return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${awsRegion}.amazonaws.com`;
   return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${awsRegion}.elb.amazonaws.com`;

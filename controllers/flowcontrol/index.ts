@@ -29,6 +29,7 @@ export const flowControlController: Controller = {
     const consumer = ctx.client.as("system:apiserver", CONSUMER).resource(SCHEMAS);
     const producer = ctx.client.as("system:apiserver", PRODUCER);
 
+    /** Updates a FlowSchema's Dangling condition, which is true if its priority level does not exist. */
     async function syncDangling(name: string): Promise<void> {
       const schema = schemas.get("", name);
       if (!schema) return;
@@ -37,6 +38,7 @@ export const flowControlController: Controller = {
         levels.get("", schema.spec?.priorityLevelConfiguration?.name ?? "") !== undefined,
         ctx.clock.now(),
       );
+      // `danglingCondition` returns the existing object if nothing changed, so reference equality is enough.
       if (schema.status?.conditions?.includes(condition)) return;
       const patch = {
         apiVersion: `${GROUP}/v1`,

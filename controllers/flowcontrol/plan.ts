@@ -39,8 +39,9 @@ export function planUpkeep(
       continue;
     }
     const autoUpdate = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
+    // Without the annotation, a suggested object is updated only if its spec was never edited (generation 1).
     const keep = Object.hasOwn(mandatory, name) || (autoUpdate ?? current.metadata.generation === 1);
-    // keep the exempt level's settings, which an administrator may change
+    // Preserve the exempt level's settings, which an administrator may change.
     const wanted =
       name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
     const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);

@@ -21,7 +21,10 @@ const BUILT_IN_DEPENDENTS: Readonly<Record<string, readonly string[]>> = {
 export const isRoutineDependent = (kind: string, ref: OwnerReference): boolean =>
   BUILT_IN_DEPENDENTS[`${ref.apiVersion}/${ref.kind}`]?.includes(kind) === true;
 
-/** Says why a reference did not keep a dependent in `namespace` alive. `candidates` are the objects of the owner's kind. */
+/**
+ * Explains why the owner that `ref` names counts as missing for a dependent in `namespace`. `candidates` are all
+ * objects of the owner's kind.
+ */
 export function explainLostOwner(
   ref: OwnerReference,
   namespace: string,

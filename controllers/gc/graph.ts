@@ -40,7 +40,7 @@ export class Graph {
     }
   }
 
-  /** Every object that names an owner. */
+  /** Lists the keys of all objects that have an owner reference. */
   all(): GraphKey[] {
     const keys = new Map<string, GraphKey>();
     for (const dependents of this.dependents.values())

@@ -1,3 +1,8 @@
+/**
+ * The garbage collector. It watches the served resources and keeps a graph from owners to their dependents. An object
+ * is queued when its owners change or disappear, or when it is being deleted with the orphan or foreground finalizer.
+ * `decide` in plan.ts chooses an action, and this file performs it.
+ */
 import { groupOf } from "../../api/kinds/kind.js";
 import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 import type { Informer, ResourceRef } from "../../client/client.js";
@@ -41,6 +46,7 @@ export function createGarbageCollector(resources: ServedResources): Controller {
   return { name: "garbage-collector", readsAll: true, start: (ctx) => new GarbageCollector(ctx, resources) };
 }
 
+/** The collector's watch on one resource. */
 interface ResourceMonitor extends WatchedResource {
   readonly informer: Informer;
   stop: () => void;
@@ -94,7 +100,10 @@ class GarbageCollector implements RunningController {
     this.queue.stop();
   }
 
-  /** Starts to watch new resources, and returns them. */
+  /**
+   * Stops the monitors of resources that are no longer served, and starts monitors for new resources. Returns the new
+   * monitors.
+   */
   private syncMonitors(): ResourceMonitor[] {
     const wanted = this.resources.list().filter((resource) => !isIgnored(resource));
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
@@ -112,8 +121,8 @@ class GarbageCollector implements RunningController {
           update: (object, old) => this.onUpdate(id, object, old),
           delete: (object) => this.onDelete(id, object),
         },
-        // Objects whose JSON contains neither string need no collection. Omitting the opening quote makes the search
-        // faster.
+        // A text filter: objects whose JSON contains neither key need no collection.
+        // The keys lack their opening quote, which makes the search faster.
         ['ownerReferences"', 'deletionTimestamp"'],
       );
       monitor.stop = () => {
@@ -150,6 +159,7 @@ class GarbageCollector implements RunningController {
     this.queue.add(formatGraphKey(graphKey));
   }
 
+  /** Looks up the owner of a dependent in `namespace`. `graphKey` is set only if the owner exists. */
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
     const monitor = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!monitor) return { owner: { is: "unknown" } };
@@ -160,7 +170,7 @@ class GarbageCollector implements RunningController {
     const object = monitor.informer.get(ownerNamespace, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
     return {
-      owner: { is: "there", object: object },
+      owner: { is: "there", object },
       graphKey: { resource: groupResourceKey(monitor.resource), namespace: ownerNamespace, name: ref.name },
     };
   }
@@ -206,6 +216,7 @@ class GarbageCollector implements RunningController {
     this.enqueueOwners(object);
   }
 
+  /** Queues the object's owners that are in foreground deletion, since they may be waiting for it. */
   private enqueueOwners(object: ApiObject): void {
     for (const ref of object.metadata.ownerReferences ?? []) {
       const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
@@ -241,6 +252,7 @@ class GarbageCollector implements RunningController {
     await this.applyDecision(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
   }
 
+  /** Records in the journal why an object was collected, unless it is a routine dependent such as a Job's pod. */
   private recordDeletion({ resource, namespace, name }: GraphKey, { metadata }: ApiObject): void {
     const kind = this.monitors.get(resource)?.resource.kind ?? resource;
     const ref = metadata.ownerReferences?.find((owner) => !isRoutineDependent(kind, owner));
@@ -278,7 +290,7 @@ class GarbageCollector implements RunningController {
     return this.client.resource((this.monitors.get(graphKey.resource) as ResourceMonitor).resource);
   }
 
-  /** Changes metadata of the object, if it still has this UID. */
+  /** Applies `change` to the stored object. If `uid` is given, an object with another UID is left alone. */
   private async modifyObject(
     graphKey: GraphKey,
     uid: string | undefined,
@@ -291,8 +303,9 @@ class GarbageCollector implements RunningController {
       .catch(ignoreErrors(isNotFound));
   }
 
-  private dropReferences(graphKey: GraphKey, uids: readonly string[], uid?: string): Promise<void> {
-    return this.modifyObject(graphKey, uid, (object) => {
+  /** Removes the references to the owners in `ownerUids`. `expectedUid` is the UID of the dependent itself. */
+  private dropReferences(graphKey: GraphKey, uids: readonly string[], expectedUid?: string): Promise<void> {
+    return this.modifyObject(graphKey, expectedUid, (object) => {
       const kept = (object.metadata.ownerReferences ?? []).filter((owner) => !uids.includes(owner.uid));
       if (kept.length === (object.metadata.ownerReferences ?? []).length) return undefined;
       const { ownerReferences: _, ...metadata } = object.metadata;
@@ -309,6 +322,7 @@ class GarbageCollector implements RunningController {
     });
   }
 
+  /** Sets `blockOwnerDeletion` to false in the object's owner references. */
   private unblock(graphKey: GraphKey): Promise<void> {
     return this.modifyObject(graphKey, undefined, (object) => {
       const refs = object.metadata.ownerReferences ?? [];

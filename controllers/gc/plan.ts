@@ -3,14 +3,15 @@ import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 export const ORPHAN = "orphan";
 export const FOREGROUND = "foregroundDeletion";
 
-/** What an owner reference points at. */
+/** The result of looking up an owner. "unknown" means that no lookup is possible, for example because the kind is not served in that version; the dependent is then kept. */
 export type OwnerState =
-  /** The kind is not served in this version, so the collector does nothing. */
-  { readonly is: "unknown" } | { readonly is: "absent" } | { readonly is: "there"; readonly object: ApiObject };
+  | { is: "unknown" }
+  | { readonly is: "absent" }
+  | { readonly is: "there"; readonly object: ApiObject };
 
 type Propagation = "Background" | "Foreground" | "Orphan";
 
-/** What the collector does about one object. */
+/** The collector's action for one object. */
 export type GarbageDecision =
   | { readonly do: "nothing" }
   /** Remove the object from its dependents' owner references, then remove its orphan finalizer. */
@@ -20,7 +21,8 @@ export type GarbageDecision =
   | { readonly do: "drop finalizer" }
   /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
-  | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
+  /** Delete the object. If `unblock` is true, first clear `blockOwnerDeletion` in its owner references. */
+  | { do: "delete"; policy: Propagation; readonly unblock: boolean };
 
 const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
   object.metadata.finalizers?.includes(finalizer) ?? false;
@@ -57,18 +59,19 @@ export function decide(
   // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
   if (waiting.length > 0 && dependents.length > 0)
     return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
-  return {
-    do: "delete",
-    policy: hasFinalizer(object, ORPHAN) ? "Orphan" : hasFinalizer(object, FOREGROUND) ? "Foreground" : "Background",
-    unblock: false,
-  };
+  return { do: "delete", policy: policyFromFinalizers(object), unblock: false };
+}
+
+function policyFromFinalizers(object: ApiObject): Propagation {
+  if (hasFinalizer(object, ORPHAN)) return "Orphan";
+  return hasFinalizer(object, FOREGROUND) ? "Foreground" : "Background";
 }
 
 /** The message of the OwnerRefInvalidNamespace Event. Source: graph.go objectReference.String. */
 export const invalidNamespaceMessage = (ref: OwnerReference, namespace: string): string =>
   `ownerRef [${ref.apiVersion}/${ref.kind}, namespace: ${namespace}, name: ${ref.name}, uid: ${ref.uid}] does not exist in namespace "${namespace}"`;
 
-/** Whether two lists of references mean the same to the collector. */
+/** Whether two lists of owner references are equal, ignoring the `controller` field. */
 export function sameReferences(a: readonly OwnerReference[] = [], b: readonly OwnerReference[] = []): boolean {
   return (
     a === b ||

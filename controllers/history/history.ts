@@ -72,7 +72,10 @@ export class RevisionHistory {
     addControllerIndex(informer);
   }
 
-  /** The parent's own revisions and the orphans that match, unsorted. */
+  /**
+   * Lists the revisions that match `selector` and are either owned by `parent` or have no controller. The result is
+   * unsorted.
+   */
   list(parent: ApiObject, selector: Selector): ControllerRevision[] {
     const { namespace = "", uid = "" } = parent.metadata;
     return [...ownedBy(this.informer, uid), ...orphans(this.informer, namespace)].filter(

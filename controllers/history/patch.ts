@@ -1,5 +1,5 @@
 /**
- * What a ControllerRevision stores: a patch that restores a whole template. Source: getPatch in
+ * Encodes and decodes the data of a ControllerRevision: a patch that replaces a whole pod template. Source: getPatch in
  * pkg/controller/statefulset and pkg/controller/daemon.
  */
 import { RawText } from "../../api/machinery/exact.js";
@@ -18,7 +18,7 @@ function normalizeAsGoMap(value: unknown): unknown {
   );
 }
 
-/** The data of a template's revision. */
+/** Builds the patch that a revision stores for a pod template. */
 export const templatePatch = (template: PodTemplateSpec): object =>
   normalizeAsGoMap({ spec: { template: { ...template, $patch: "replace" } } }) as object;
 

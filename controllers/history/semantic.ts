@@ -55,7 +55,10 @@ function semanticText(template: unknown): string | undefined {
   }
 }
 
-/** The template that each revision is known to match. Informers return frozen objects. */
+/**
+ * Caches the last template that each revision matched. Reference equality is enough, because informers return frozen
+ * objects.
+ */
 const matches = new WeakMap<ControllerRevision, PodTemplateSpec>();
 
 /** Whether restoring the revision would give this template. */

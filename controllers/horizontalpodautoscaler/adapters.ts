@@ -23,7 +23,7 @@ const EXTERNAL = "external.metrics.k8s.io";
 /** Versions that the client of custom metrics supports, the latest first. */
 const CUSTOM_VERSIONS = ["v1beta2", "v1beta1"];
 const EXTERNAL_VERSION = "v1beta1";
-/** The default window of a metric. Source: metricServerDefaultMetricWindow. */
+/** The default period over which a metric was measured. Source: metricServerDefaultMetricWindow. */
 const WINDOW_SECONDS = 60;
 
 /** Resolves to the JSON response, or rejects with client-go's message. */
@@ -121,7 +121,10 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
     const metricLabel = isNamespace ? `metrics.${CUSTOM} ${metric.name}` : `${resource}.${CUSTOM} ${name}`;
     const text = await fetchAggregatedApi({
-      ...{ group: CUSTOM, version, about: metricLabel, path: `namespaces/${namespace}/${subpath}` },
+      group: CUSTOM,
+      version,
+      about: metricLabel,
+      path: `namespaces/${namespace}/${subpath}`,
       query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
     });
     const readings = parseMetricList(text, true);

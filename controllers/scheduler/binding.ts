@@ -39,7 +39,7 @@ interface BindingWaiter {
 export class BindingCycle {
   private readonly volumeWriter: VolumeWriter;
   readonly reservations: DeviceReservations;
-  /** The pods that wait for a change of a claim, by its key. */
+  /** The pending waits to recheck when a claim changes, by claim key. */
   private readonly waiters = new Map<string, Set<BindingWaiter>>();
   private readonly timers = new Set<Timer>();
   /** Functions that cancel the wait of a pod, by its UID. */
@@ -62,12 +62,18 @@ export class BindingCycle {
     this.cancels.clear();
   }
 
-  /** Call this when a PersistentVolumeClaim or ResourceClaim changes, or a volume or pod that refers to it. */
+  /**
+   * Rechecks the waits on a PersistentVolumeClaim or ResourceClaim. Call it when the claim, or a volume or pod that
+   * refers to the claim, changes.
+   */
   onClaimChange(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
   }
 
-  /** Cancels the binding of a pod that waits for its volumes, with this error. Returns whether it waited. */
+  /**
+   * Fails a pod's pending wait for volumes or devices with the message `cause`. Returns false if the pod was not
+   * waiting.
+   */
   cancel(pod: Pod, cause: string): boolean {
     const cancel = this.cancels.get(pod.metadata.uid ?? "");
     cancel?.(new Error(cause));
@@ -219,6 +225,10 @@ export class BindingCycle {
     return areAllBound;
   }
 
+  /**
+   * Resolves once `condition` is true, rechecking it whenever a claim in `claimKeys` changes. Rejects if `condition`
+   * throws, or on timeout or cancellation.
+   */
   private waitUntil(
     uid: string,
     keys: readonly string[],
@@ -240,6 +250,7 @@ export class BindingCycle {
           set?.delete(waiter);
           if (set?.size === 0) this.waiters.delete(key);
         }
+        // Balances the `activity.end()` below.
         activity.begin();
         finish();
       };
@@ -260,7 +271,7 @@ export class BindingCycle {
       this.cancels.set(uid, (error) => settle(() => reject(error)));
       timer = clock.setTimeout(() => settle(() => reject(new Error(limit.message))), limit.ms);
       this.timers.add(timer);
-      // Waiting does not count as activity, or `settle()` would hang on a missing provisioner.
+      // Waiting does not count as activity, or `cluster.settle()` would hang on a missing provisioner.
       activity.end();
       waiter.check();
     });

@@ -1,4 +1,7 @@
-/** Whether a driver has room for a new volume. Pure. Source: plugins/volumebinding/binder.go hasEnoughCapacity. */
+/**
+ * Checks whether a CSI driver has enough capacity for a new volume. Source: plugins/volumebinding/binder.go
+ * hasEnoughCapacity.
+ */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
 import type { CSIDriver } from "../../client/api.js";
@@ -15,8 +18,8 @@ export interface CapacityListers {
 }
 
 /**
- * The largest volume that a capacity object allows, in bytes; undefined if it has no limit. The maximum volume size is
- * more precise than the capacity.
+ * The largest volume that a capacity object allows, in bytes, or undefined if it reports no size. `maximumVolumeSize`
+ * takes precedence over `capacity`.
  */
 export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
   const limit = capacity.maximumVolumeSize ?? capacity.capacity;

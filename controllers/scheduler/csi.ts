@@ -1,7 +1,4 @@
-/**
- * What the scheduler knows of CSI drivers: their objects, their reported capacity, the nodes they run on, and attached
- * volumes.
- */
+/** Gives the scheduler access to CSIDrivers, CSIStorageCapacities, CSINodes and VolumeAttachments. */
 
 import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
@@ -31,8 +28,8 @@ export function csiListers(informers: Informers): CapacityListers & VolumeLimitL
 }
 
 /**
- * Watches what CSI drivers report. As upstream, changes of CSIDriver objects do not wake pods with claims
- * (isSchedulableAfterCSIDriverChange).
+ * Watches CSIStorageCapacities, CSINodes and VolumeAttachments. As upstream, changes of CSIDriver objects do not
+ * requeue pods with claims (isSchedulableAfterCSIDriverChange).
  */
 export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
   informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", changed), CHANGES_ONLY),

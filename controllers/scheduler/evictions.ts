@@ -10,7 +10,7 @@ import type { PodInfo } from "./node-info.js";
 import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {
-  /** The pods that are waiting for their victims' deletion, and whether a retry was requested meanwhile. */
+  /** Maps the key of each pod whose victims are being deleted to whether the pod must be retried afterwards. */
   private readonly running = new Map<string, boolean>();
 
   constructor(

@@ -1,4 +1,7 @@
-/** Why a pod has no node, for `mockube why`. */
+/**
+ * Explains for `mockube why` why a pod is not scheduled. In each statement, `because` is the cause, `rule` is the
+ * responsible plugin or field, and `unblocks` is the change that would end the wait.
+ */
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { formatNameList, podRef } from "../runtime/explanations.js";
@@ -54,7 +57,7 @@ export function explainUnschedulable(
     about: podRef(pod),
     state: STATE,
     because: verbatim(because),
-    // users know the plugin "Claims" as VolumeBinding
+    // "Claims" is an internal name for a part of the VolumeBinding plugin.
     ...(plugins.size > 0
       ? { rule: [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin)).join(", ") }
       : {}),

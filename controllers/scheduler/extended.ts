@@ -1,5 +1,5 @@
 /**
- * Extended resources backed by DRA: if a pod requests `example.com/gpu` and a DeviceClass provides it, the scheduler
+ * Extended resources backed by Dynamic Resource Allocation (DRA): if a pod requests `example.com/gpu` and a DeviceClass provides it, the scheduler
  * creates a ResourceClaim for the pod. Pure. Source: dynamicresources/extendeddynamicresources.go.
  */
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
@@ -61,6 +61,7 @@ export const comesFromDevices = (
   { allocatable }: NodeInfo,
 ): boolean => state?.resources.has(resource) === true && !allocatable.scalars.get(resource);
 
+/** A container and its position in the pod, with init containers first. */
 interface IndexedContainer {
   readonly container: Container;
   readonly index: number;
@@ -86,7 +87,7 @@ function requestFor(
 
 interface ExtendedRequests {
   readonly requests: readonly DeviceRequest[];
-  /** Which request is for which container. */
+  /** Assigns the requests to the containers that use them. */
   readonly mappings: readonly ContainerExtendedResourceRequest[];
 }
 
@@ -111,27 +112,28 @@ function requestsFor(
   const longRunning = requesting
     .filter((entry) => !isRegularInitContainer(entry))
     .map((entry) => ({
-      place: entry,
+      entry,
       request: requestFor(entry, resource, className, requestedCount(entry, resource)),
     }));
   const reused: ContainerExtendedResourceRequest[] = [];
-  const additional: { readonly place: IndexedContainer; readonly request: DeviceRequest }[] = [];
+  const additional: { entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
   for (const entry of requesting.filter(isRegularInitContainer)) {
     let missing = requestedCount(entry, resource);
-    for (const { place: later, request } of longRunning) {
+    for (const { entry: later, request } of longRunning) {
       if (missing <= 0 || later.index < entry.index) continue;
       reused.push(mapping(entry, request.name));
       missing -= request.exactly?.count ?? 0;
     }
-    if (missing > 0) additional.push({ place: entry, request: requestFor(entry, resource, className, missing) });
+    if (missing > 0) additional.push({ entry, request: requestFor(entry, resource, className, missing) });
   }
+  // Regular init containers run one at a time, so the largest shortfall covers all of them.
   const [largest] = [...additional].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
   return {
     requests: [...(largest ? [largest.request] : []), ...longRunning.map(({ request }) => request)],
     mappings: [
-      ...longRunning.map(({ place: entry, request }) => mapping(entry, request.name)),
+      ...longRunning.map(({ entry, request }) => mapping(entry, request.name)),
       ...reused,
-      ...additional.map(({ place: entry }) => mapping(entry, largest.request.name)),
+      ...additional.map(({ entry }) => mapping(entry, largest.request.name)),
     ],
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a pod fits a node, and if not, why: the filter plugins of the default profile, in their order. Pure. Source:
- * pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
+ * The filter plugins of the default profile, in their order. They decide whether a pod fits a node, and give the reason
+ * if it does not. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
 import type { Selector } from "../../api/kinds/labels.js";
@@ -38,7 +38,10 @@ import {
   zonesConflict,
 } from "./volumes.js";
 
-/** The plugins that reject pods. They decide which changes may help a pod. */
+/**
+ * The plugins that can reject a pod. The rejecting plugin determines which cluster changes requeue the pod (see
+ * hints.ts).
+ */
 export type SchedulerPlugin =
   | "NodeUnschedulable"
   | "NodeName"
@@ -64,13 +67,13 @@ export interface Rejection {
   readonly unresolvable: boolean;
 }
 
-/** What is calculated once for each pod, before any node is checked. */
+/** The data of one scheduling attempt (a cycle), computed once before any node is checked. */
 export interface CycleState {
   readonly info: PodInfo;
   /** The only nodes that the pod may run on. */
   readonly allowedNodeNames: ReadonlySet<string> | undefined;
   readonly claims: PodClaims | undefined;
-  /** What is known about volumes, as of the beginning of the cycle. */
+  /** Volume lookups, as of the beginning of the cycle. */
   readonly volumes: VolumeListers;
   /** The pod has a node selector or node affinity. */
   readonly selectsNodes: boolean;
@@ -84,7 +87,7 @@ export interface CycleState {
   readonly devices: DeviceClaims;
   /** The pod's DRA-backed extended resources, if any. */
   readonly extended: ExtendedState | undefined;
-  /** How much longer devices may be searched for the pod. */
+  /** The steps left for the pod's device search. */
   readonly budget: SearchBudget;
   /** The features that the node's kubelet must have. */
   readonly features: readonly string[];
@@ -198,6 +201,8 @@ function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContex
     return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
   if (info.ports.some((port) => portTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
+  // Pods with equal requests usually share one `requests` object, so reference equality detects a check that already
+  // passed.
   if (node.hasRoomFor !== info.requests) {
     const insufficient = fitResources(state, node);
     if (insufficient) return insufficient;

@@ -30,7 +30,7 @@ import { amountOf, fromList, podRequests } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
 import { hasDiskConflict, ZONE_LABELS } from "./volumes.js";
 
-/** The kinds of changes. */
+/** Maps each source of changes to the type of the changed object. */
 export interface HintResources {
   Node: Node;
   /** A pod that has or had a node. */
@@ -48,13 +48,15 @@ export interface HintResources {
   ResourceSlice: object;
 }
 
-/** An object was added (no `old`), changed, or deleted (no `now`). */
+/** A change of one object from `old` to `now`. An added object has no `old`, and a deleted object has no `now`. */
 interface HintChange<T> {
   readonly now?: T;
   readonly old?: T;
+  /** The unschedulable pod that the change might help. */
   readonly waiting: PodInfo;
   readonly namespaceLabels: NamespaceLabels;
 }
+/** Returns true if the waiting pod should be retried after the change. */
 type Hint<T> = (change: HintChange<T>) => boolean;
 type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 
@@ -138,7 +140,7 @@ function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
   return !!now && (!old || [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0)));
 }
 
-/** Whether a spread constraint of the waiting pod selects the changed pod. */
+/** Whether the changed pod started or stopped matching a spread constraint of the waiting pod. */
 function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
   if ((now ?? old)?.metadata.namespace !== waiting.pod.metadata.namespace) return false;
   const counts = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
@@ -148,8 +150,10 @@ function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
   );
 }
 
+/** Whether a node joined, left or moved between the waiting pod's spread domains, or changed its taints within one. */
 function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
   const keys = spreadConstraints(waiting.pod, "DoNotSchedule").map((constraint) => constraint.topologyKey);
+  /** The node's values for the topology keys, or undefined if it lacks any of them. */
   const domains = (node: Node | undefined): string[] | undefined => {
     const values = keys.flatMap((key) => node?.metadata.labels?.[key] ?? []);
     return node && values.length === keys.length ? values : undefined;
@@ -159,7 +163,10 @@ function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
   return !isEqual(before, after) || (!!after && !isEqual(old?.spec?.taints, now?.spec?.taints));
 }
 
-/** Whether the pod now matches the affinity of the waiting pod, or no longer matches the anti-affinity of either. */
+/**
+ * Whether the changed pod now satisfies the waiting pod's affinity, or an anti-affinity conflict between the two pods
+ * has ended.
+ */
 function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>): boolean {
   const matchesAllTerms = (terms: PodInfo["affinity"], owner: Pod, pod: Pod | undefined): boolean =>
     !!pod && terms.length > 0 && terms.every((term) => affinityTerm(term, owner, namespaceLabels).matches(pod));
@@ -168,9 +175,15 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
   const frees =
     matchesAllTerms(waiting.antiAffinity, waiting.pod, old) && !matchesAllTerms(waiting.antiAffinity, waiting.pod, now);
   const avoided = old?.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  return gains || frees || (!now && !!old && matchesAllTerms(avoided, old, waiting.pod));
+  if (gains || frees) return true;
+  // The anti-affinity of a deleted pod may have excluded the waiting pod.
+  return !now && !!old && matchesAllTerms(avoided, old, waiting.pod);
 }
 
+/**
+ * Whether a node entered a topology domain of the waiting pod's affinity. For anti-affinity, whether the node is new or
+ * left a domain.
+ */
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const value = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];

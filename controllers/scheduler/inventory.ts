@@ -1,5 +1,5 @@
 /**
- * The devices of the cluster as the scheduler sees them, with the allocations that are not written yet. Source:
+ * Tracks the cluster's devices for the scheduler, including allocations that it has chosen but not yet written. Source:
  * dynamicresources/dra_manager.go.
  */
 import { randomUUID } from "node:crypto";
@@ -38,7 +38,7 @@ export class DeviceInventory implements DeviceListers {
   private readonly deviceClasses: Informer<DeviceClass>;
   private readonly allSlices: Informer<ResourceSlice>;
   private readonly taintRules: Informer<DeviceTaintRule> | undefined;
-  /** Slices with the taints of the current rules. */
+  /** Maps each slice to a copy with the taints of the current DeviceTaintRules. */
   private taintedSlices = new WeakMap<ResourceSlice, ResourceSlice>();
   /** Allocations that the scheduler is writing, by the UID of their claim. */
   private readonly pending = new Map<string, AllocationResult>();
@@ -58,6 +58,7 @@ export class DeviceInventory implements DeviceListers {
         : [],
     );
     const slices = informers.informer<ResourceSlice>(RESOURCE_SLICES);
+    // Slices with shared counters or without a node name get the key "", which `forNode` includes for every node.
     slices.addIndex(BY_NODE, ({ spec }) => [spec.sharedCounters?.length ? "" : (spec.nodeName ?? "")]);
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
     this.allSlices = slices;
@@ -100,7 +101,7 @@ export class DeviceInventory implements DeviceListers {
       this.allocated.set(uidOf(current), current.status?.allocation ?? this.pending.get(uidOf(current)));
       changed("ResourceClaim", current, old);
     };
-    // A rule changes the slices as the allocator sees them.
+    // DeviceTaintRules add taints to slices, so a rule change is reported as a slice change.
     const onRule = (rule: DeviceTaintRule, old?: DeviceTaintRule): void => {
       if (rule.metadata.generation === old?.metadata.generation) return;
       this.taintedSlices = new WeakMap();

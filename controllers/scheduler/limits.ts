@@ -1,5 +1,6 @@
 /**
- * How many volumes of a driver fit on a node. Pure. Source: pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
+ * Enforces each CSI driver's limit on the number of volumes attached to a node. Source:
+ * pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as storage from "../../api/kinds/schema/api/storage.v1.js";
@@ -88,8 +89,8 @@ function countClaim(
 }
 
 /**
- * The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins
- * reject the pod for them.
+ * Adds the pod's attachable volumes to `counted`. Skips missing claims and claims of other pods, because other plugins
+ * reject the pod for those.
  */
 function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
@@ -102,7 +103,7 @@ function countPod(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers
   }
 }
 
-/** The limits that a node reports, by driver; other drivers have none. */
+/** The maximum number of attached volumes on a node, by driver. Drivers without a limit are omitted. */
 export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
   const limits = new Map<string, number>();
   for (const { name, allocatable } of csiNode?.spec.drivers ?? [])
@@ -120,7 +121,7 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   countPod(pod, csiNode, listers, wanted);
   if (wanted.size === 0) return false;
   const attachments = listers.attachments(node.name);
-  // Far below the limits, there is no need to identify the volumes.
+  // Fast path: even an upper bound on the number of volumes is within the lowest limit.
   if (node.volumes + attachments.length + wanted.size <= Math.min(...limits.values())) return false;
   const attached: CountedVolumes = new Map();
   for (const other of node.pods.values()) countPod(other.pod, csiNode, listers, attached);

@@ -1,5 +1,6 @@
 /**
- * Caches the pods on each node and their total requests. A pod is counted as soon as it is assumed, before it is bound.
+ * Caches the pods on each node and their total requests. A pod is counted as soon as the scheduler chooses its node,
+ * before the binding is written.
  */
 
 import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
@@ -18,15 +19,17 @@ export interface HostPort {
 
 /** A pod with everything that scheduling needs, calculated once. */
 export interface PodInfo {
-  /** The pod, possibly in a later version without relevant changes. */
+  /** The pod object. `renewPod` replaces it after updates that do not affect scheduling. */
   pod: Pod;
   readonly key: string;
   readonly priority: number;
   readonly requests: SchedulerResources;
+  /** Like `requests`, but with default amounts for unset CPU and memory requests. */
   readonly nonZero: SchedulerResources;
   readonly ports: readonly HostPort[];
   readonly affinity: readonly PodAffinityTerm[];
   readonly antiAffinity: readonly PodAffinityTerm[];
+  /** The keys of the pod's PersistentVolumeClaims. */
   readonly claims: readonly string[];
   /** The UID of the pod's controller, or "" if it has none. Pods with the same owner are spread as a group. */
   readonly owner: string;
@@ -46,6 +49,7 @@ export function hostPorts(pod: Pod): HostPort[] {
 }
 
 const NONE: readonly never[] = [];
+/** Replaces a missing or empty list with one shared empty array. */
 const orNone = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : NONE);
 
 const NO_SCALARS: SchedulerResources["scalars"] = new Map();
@@ -53,6 +57,7 @@ const NO_SCALARS: SchedulerResources["scalars"] = new Map();
 let recent: readonly SchedulerResources[] = [];
 const RECENT = 16;
 
+/** Returns a shared object with the same amounts. Requests with scalar resources are not shared. */
 function internRequests(requests: SchedulerResources): SchedulerResources {
   if (requests.scalars.size > 0) return requests;
   const interned = recent.find(
@@ -86,10 +91,11 @@ export class NodeInfo {
   readonly requested = noResources();
   readonly nonZero = noResources();
   readonly ports: HostPort[] = [];
-  /** An upper bound on the number of volumes that its pods attach. */
+  /** An upper bound on the number of volumes that the node's pods attach. */
   volumes = 0;
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
+  /** Undefined if pods are assigned to this name but no such Node exists. */
   node: Node | undefined;
   // Copies of fields that are read on hundreds of nodes for each pod. In a large cluster, reading them from the Node
   // object causes CPU cache misses.
@@ -123,6 +129,7 @@ export class NodeInfo {
     this.hasRoomFor = undefined;
   }
 
+  /** Adds a pod to the node's totals (`sign` 1) or removes it (`sign` -1). */
   count(info: PodInfo, sign: 1 | -1): void {
     addTo(this.requested, info.requests, sign);
     addTo(this.nonZero, info.nonZero, sign);
@@ -147,11 +154,12 @@ const NO_PODS: PodsByNode = new Map();
 
 export class ClusterInfo {
   private readonly byName = new Map<string, NodeInfo>();
-  /** The pods of each owner that are not being deleted. */
+  /** The number of non-terminating pods, by owner UID and node. */
   private readonly owned = new Map<string, Map<NodeInfo, number>>();
   private listed: NodeInfo[] | undefined;
   /** The node of each counted pod. */
   private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  /** The number of pods that use each PersistentVolumeClaim, by claim key. */
   private readonly claimUsers = new Map<string, number>();
   /** The pods that have anti-affinity. A new pod without affinity rules needs checking only against these pods. */
   readonly withAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();

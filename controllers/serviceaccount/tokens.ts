@@ -12,7 +12,7 @@ const BY_ACCOUNT = "tokens by account";
 export interface TokenControllerOptions {
   /** PEM of the cluster's CA. */
   readonly caCert: string;
-  /** The token of an account for this Secret. */
+  /** Issues the token to store in a ServiceAccount's Secret. */
   readonly token: (account: ServiceAccount, secret: Secret) => string;
 }
 
@@ -59,6 +59,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         const [namespace, name, account] = key.split("/") as [string, string, string?];
         const secret = secretInformer.get(namespace, name);
         try {
+          // Keep the reference if a Secret with that name exists again.
           if (account !== undefined)
             await (!secret && accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
           else if (secret && isTokenSecret(secret)) await populateSecret(secret);
@@ -78,6 +79,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         delete(secret) {
           const account =
             isTokenSecret(secret) && accountInformer.get(secret.metadata.namespace ?? "", accountOf(secret));
+          // `withoutSecret` returns undefined unless the account lists the Secret.
           if (account && belongsTo(secret, account) && withoutSecret(account, secret.metadata.name))
             queue.add(`${keyOf(secret)}/${account.metadata.name}`);
         },

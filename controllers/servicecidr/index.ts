@@ -60,7 +60,7 @@ export const serviceCIDRController: Controller = {
       },
     });
     const add = (object: ServiceCIDR): void => queue.add(object.metadata.name ?? "");
-    // a deleted address matters only to ServiceCIDRs that are being deleted
+    // An added or deleted address matters only to ServiceCIDRs that are being deleted.
     const onAddressDeleted = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
       const terminating = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
@@ -80,7 +80,7 @@ export const serviceCIDRController: Controller = {
   },
 };
 
-/** How often the API server checks its ServiceCIDR. */
+/** The delay before a deleted default ServiceCIDR is recreated. */
 const INTERVAL_MS = 10_000;
 const MANAGER = "kubernetes-service-cidr-controller";
 

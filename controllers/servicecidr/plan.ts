@@ -1,5 +1,5 @@
 /**
- * When a ServiceCIDR is ready, and when it may be deleted. Pure. Source: pkg/controller/servicecidrs,
+ * Plans the Ready condition and the finalizer of a ServiceCIDR. Source: pkg/controller/servicecidrs,
  * pkg/api/servicecidr.
  */
 import { FAMILY_LABEL, isAllocated } from "../../api/kinds/networking/ipaddress/allocation.js";
@@ -30,7 +30,7 @@ interface ServiceCIDRPlan {
 
 const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 
-/** Whether each of its networks is inside another ServiceCIDR, so that every address stays covered. */
+/** Whether each network of this ServiceCIDR lies inside another ServiceCIDR. */
 function hasParent(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
     const containing = serviceCidrs.flatMap((other) =>
@@ -42,6 +42,7 @@ function hasParent(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): b
   });
 }
 
+/** A ServiceCIDR can be deleted unless it is the only one that contains some allocated address. */
 function canDelete(
   object: ServiceCIDR,
   serviceCidrs: readonly ServiceCIDR[],
@@ -89,8 +90,7 @@ export function planServiceCIDR(
 }
 
 /**
- * The first ServiceCIDR of a cluster, and its condition as the API server applies it. Source:
- * pkg/controlplane/controller/defaultservicecidr.
+ * Builds the default ServiceCIDR, which the API server creates. Source: pkg/controlplane/controller/defaultservicecidr.
  */
 export const defaultServiceCIDR = (cidrs: readonly string[]): ServiceCIDR => ({
   metadata: { name: "kubernetes" },

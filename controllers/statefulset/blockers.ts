@@ -1,12 +1,13 @@
 /**
- * Determines what blocks a StatefulSet's progress. Pure. Only `mockube why` uses the result; the controller does not
- * act on it.
+ * Determines what blocks a StatefulSet's progress. Only `mockube why` uses the result; the controller does not act on
+ * it. A "condemned" pod has an ordinal outside the desired range, and is due for deletion. An "outdated" pod is not at
+ * the update revision.
  */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { ordinalOf, type Revision, revisionOf, startOrdinal } from "./identity.js";
 
-/** An existing replica, or one to create at a revision. */
+/** An existing pod, or a pod to create, in which case `missing` is its ordinal. */
 export type StatefulSetReplica = Pod | { readonly missing: number; readonly revision: Revision };
 export const isMissing = (replica: StatefulSetReplica): replica is Extract<StatefulSetReplica, { missing: number }> =>
   "missing" in replica;
@@ -15,7 +16,7 @@ export const isMissing = (replica: StatefulSetReplica): replica is Extract<State
 export type Blocker =
   /** Creation of this ordinal and all higher ones is blocked. */
   | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "OrderedReady"; readonly by: Pod }
-  /** The claim of the ordinal's earlier pod still exists. */
+  /** Creation waits for the deletion of the PersistentVolumeClaim of the previous pod with this ordinal. */
   | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
   /** Deletion of this pod and all lower condemned pods is blocked. */
   | { readonly blocks: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
@@ -34,7 +35,7 @@ export type Blocker =
       readonly unavailable: number;
       readonly maxUnavailable: number;
     }
-  /** The rule keeps these pods at another revision. */
+  /** The partition or the OnDelete strategy keeps these pods at an old revision. */
   | { readonly blocks: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
   /** No operation is pending, but these pods are unavailable or still terminating. */
   | { readonly blocks: "nothing"; readonly by: readonly Pod[] };
@@ -55,6 +56,7 @@ export const NO_BLOCKERS: readonly Blocker[] = [];
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
 const isOnDelete = (set: StatefulSet): boolean => set.spec.updateStrategy?.type === "OnDelete";
 
+/** A replica's zero-based index: its ordinal minus the set's start ordinal. */
 const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number =>
   (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
 
@@ -72,11 +74,12 @@ export const podsToUpdate = (input: BlockerInput): Pod[] =>
 export const outdatedBelow = (input: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
   podsToUpdate(input).findLast((pod) => indexOf(input.set, pod) < below);
 
-/** The blockers of an OrderedReady set that waits for replica `by`. `next` is the next condemned pod to delete. */
+/** Lists the operations that an OrderedReady set postpones while it waits for the pod `by`. */
 export function blockersForReplica(input: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
   const { replicas } = input;
   const blockers: Blocker[] = [];
   const index = indexOf(input.set, by);
+  // If the awaited pod is itself outdated, it blocks its own update.
   if (outdatedBelow(input, index + 1) === by && !isPodTerminal(by))
     blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
   const missing = replicas.find(isMissing);

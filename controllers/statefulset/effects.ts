@@ -32,7 +32,7 @@ type WriteVerb = "Create" | "Update" | "Delete";
 export class Effects {
   constructor(private readonly deps: EffectsDeps) {}
 
-  /** Throws the API server's error, after the Event for it. */
+  /** Performs one step. A failed write is thrown, usually after a Warning Event. */
   async run(set: StatefulSet, step: StatefulSetStep): Promise<void> {
     switch (step.do) {
       case "create":

@@ -1,4 +1,8 @@
-/** Turns a StatefulSet's blockers into statements for `mockube why`. Pure. */
+/**
+ * Turns a StatefulSet's blockers (see blockers.ts) into statements for `mockube why`. A statement says that the object
+ * `about` is in a `state` `because` of some cause. `unblocks` is the change that would end the wait, and `next` is the
+ * next timed event.
+ */
 import type { Pod, StatefulSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/phrase.js";
@@ -29,6 +33,7 @@ const setRef = (set: StatefulSet): NamedObject => ({
   name: set.metadata.name ?? "",
 });
 
+/** The state of a pod for which a step is blocked or has failed. */
 const STATES: Readonly<Record<StatefulSetStep["do"], Phrase>> = {
   create: say`is not created`,
   delete: say`is not deleted`,
@@ -232,8 +237,8 @@ export const explainStatefulSet = (
       ];
 
 /**
- * Derives a pod's explanation from the statements of its set, which name only the first pod that each blocker affects.
- * `pod` is undefined if it does not exist.
+ * Explains a pod that is queued behind another blocked pod, or kept at an old revision. The set's `statements` name
+ * only the first blocked pod, so its statement is adapted. `pod` is undefined if the pod does not exist.
  */
 export function explainPod(
   set: StatefulSet,
@@ -247,16 +252,15 @@ export function explainPod(
   if (index < 0 || index >= replicasOf(set)) return [];
   if (!pod) {
     const first = statements.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
-    return first
-      ? [
-          {
-            ...first,
-            of: setRef(set),
-            about: podRef(set, name),
-            because: say`${first.because}, and ${first.about.name} comes first`,
-          },
-        ]
-      : [];
+    if (!first) return [];
+    return [
+      {
+        ...first,
+        of: setRef(set),
+        about: podRef(set, name),
+        because: say`${first.because}, and ${first.about.name} comes first`,
+      },
+    ];
   }
   const { updateRevision } = set.status ?? {};
   if (
@@ -271,14 +275,7 @@ export function explainPod(
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
     return [{ ...kept, because: say`it is at an old revision`, ...partitionRule(set) }];
   const first = statements.find(({ state, about }) => state === kept.state && about.kind === "Pod");
-  return first
-    ? [
-        {
-          ...first,
-          ...kept,
-          because:
-            first.waitsFor?.[0]?.name === first.about.name ? say`${first.about.name} is not Ready` : first.because,
-        },
-      ]
-    : [];
+  if (!first) return [];
+  const blocksItself = first.waitsFor?.[0]?.name === first.about.name;
+  return [{ ...first, ...kept, because: blocksItself ? say`${first.about.name} is not Ready` : first.because }];
 }

@@ -17,6 +17,9 @@ export interface Revision {
 }
 
 const MAX_INT32 = 0x7fffffff;
+const ASCII_ZERO = 0x30;
+const ASCII_NINE = 0x39;
+const ASCII_DASH = 0x2d;
 
 /** Splits a pod's name into the set's name and the ordinal; the ordinal is -1 when there is none. */
 export function parentAndOrdinal(podName: string): { parent: string; ordinal: number } {
@@ -31,8 +34,8 @@ export function parentAndOrdinal(podName: string): { parent: string; ordinal: nu
  */
 function ordinalOffset(podName: string): number {
   let i = podName.length;
-  while (i > 0 && podName.charCodeAt(i - 1) >= 0x30 && podName.charCodeAt(i - 1) <= 0x39) i--;
-  return i < podName.length && i > 0 && podName.charCodeAt(i - 1) === 0x2d ? i : -1;
+  while (i > 0 && podName.charCodeAt(i - 1) >= ASCII_ZERO && podName.charCodeAt(i - 1) <= ASCII_NINE) i--;
+  return i < podName.length && i > 0 && podName.charCodeAt(i - 1) === ASCII_DASH ? i : -1;
 }
 
 function ordinalAt(podName: string, start: number): number {
@@ -45,6 +48,7 @@ export function ordinalOf(pod: Pod): number {
   const start = ordinalOffset(name);
   return start < 0 ? -1 : ordinalAt(name, start);
 }
+/** Whether the pod's name has the form `<set name>-<digits>`. */
 export function isMemberOf(set: StatefulSet, pod: Pod): boolean {
   const name = pod.metadata.name ?? "";
   const start = ordinalOffset(name);

@@ -36,6 +36,7 @@ export function planUpdateWithinBudget(input: BlockerInput, features: Features):
     ? [...outdated.filter(isUnavailable), ...outdated.filter((pod) => !isUnavailable(pod)).slice(0, budget)]
     : outdated.slice(0, budget);
   if (deletions.length > 0) return { deletions };
+  // List existing pods before missing replicas.
   const by = replicas.filter(isUnavailable).sort((a, b) => Number(isMissing(a)) - Number(isMissing(b)));
   return { deletions, blocker: { blocks: "budget", pod: outdated[0], by, unavailable, maxUnavailable } };
 }

@@ -1,4 +1,9 @@
-/** Computes the next steps for a StatefulSet. Pure. Source: updateStatefulSet in pkg/controller/statefulset. */
+/**
+ * Computes the next steps for a StatefulSet, without side effects. A "condemned" pod has an ordinal outside the desired
+ * range. A plan has up to four phases: create or repair replicas, set the claim owners of condemned pods, delete
+ * condemned pods, and delete outdated pods for a rolling update. An OrderedReady set stops at the first pod that it
+ * must wait for. Source: updateStatefulSet in pkg/controller/statefulset.
+ */
 
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
@@ -63,7 +68,7 @@ export interface StatefulSetPhase {
    * Whether pods are handled one at a time, rather than in slow-start batches. Either way, an error aborts the plan.
    */
   readonly ordered: boolean;
-  /** One entry for each pod. Empty entries count in the batches too. */
+  /** The steps of each pod. A pod without steps still takes a slot in its slow-start batch. */
   readonly work: readonly (readonly StatefulSetStep[])[];
 }
 
@@ -76,7 +81,7 @@ export interface StatefulSetPlan {
 }
 
 /**
- * The revision for a new pod of the ordinal. The partition counts indexes, not ordinals. Source:
+ * Chooses the revision for a new pod. The partition is relative to the set's start ordinal. Source:
  * newVersionedStatefulSetPod.
  */
 function revisionFor(input: PlanInput, ordinal: number): Revision {
@@ -110,8 +115,8 @@ const replicaAt = (input: PlanInput, members: ReadonlyMap<number, Pod>, ordinal:
   members.get(ordinal) ?? { missing: ordinal, revision: revisionFor(input, ordinal) };
 
 /**
- * All existing replicas and the lowest missing ones, by ordinal. `spec.replicas` can be 2^31 - 1, so it must not size
- * the list.
+ * Lists all existing replicas and the lowest missing ones, by ordinal. Missing ones are limited by `MAX_CREATES`,
+ * because `spec.replicas` can be 2^31 - 1.
  */
 function listReplicas(input: PlanInput, members: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
   const replicas: StatefulSetReplica[] = [];
@@ -155,7 +160,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const blockerInput: BlockerInput = { set, update: input.update.name, replicas, isUnavailable };
   const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
-    blockers: blockers,
+    blockers,
     status,
   });
 
@@ -214,10 +219,10 @@ function planReplicas(
   const work: StatefulSetStep[][] = [];
   let stale: number | undefined;
   for (const replica of replicas) {
-    const { steps, mustWait: waits } = planReplica(input, replica, isAvailable);
+    const { steps, mustWait } = planReplica(input, replica, isAvailable);
     work.push(steps);
     if (isMissing(replica) && steps.length === 0) stale ??= replica.missing;
-    if (waits && ordered) return { work, blocked: replica, stale };
+    if (mustWait && ordered) return { work, blocked: replica, stale };
   }
   return { work, stale };
 }
@@ -244,18 +249,17 @@ function planReplica(
   // A pod that is not ready yet is corrected only under the Parallel policy, not under OrderedReady.
   const mustWait = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
   const parallel = set.spec.podManagementPolicy === "Parallel";
-  if (
-    (parallel || !mustWait) &&
-    !(identityMatches(set, replica) && storageMatches(set, replica) && (syncsClaims || claimsUpToDate(input, replica)))
-  ) {
-    steps.push({ do: "correct", pod: replica });
+  if (parallel || !mustWait) {
+    const matchesSet =
+      identityMatches(set, replica) && storageMatches(set, replica) && (syncsClaims || claimsUpToDate(input, replica));
+    if (!matchesSet) steps.push({ do: "correct", pod: replica });
   }
   return { steps, mustWait };
 }
 
 /**
- * With `whenScaled: Delete`, the old claim of an ordinal is deleted with its pod, and the new pod waits for a new
- * claim.
+ * Whether a claim of this ordinal is still owned by its previous pod. With `whenScaled: Delete`, the new pod must wait
+ * for that claim's deletion.
  */
 function hasStaleClaim(input: PlanInput, ordinal: number): boolean {
   if (!deletesWhenScaled(input.set)) return false;

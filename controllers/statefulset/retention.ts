@@ -51,7 +51,10 @@ function desiredOwners(set: StatefulSet, pod: Pod): { set: boolean; pod: boolean
   return { set: deletesWhenDeleted(set) && !byPod, pod: byPod };
 }
 
-/** False when the claim's owners must change. Claims of earlier owners and of other controllers are not changed. */
+/**
+ * Returns false if the claim's owner references must change. A claim of an earlier set or pod with the same name is
+ * left alone. A claim with another controller must not be owned by this set or pod.
+ */
 export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
   if (hasStaleOwner(claim, set, STATEFUL_SET) || hasStaleOwner(claim, pod, POD)) return true;
   if (hasUnexpectedController(claim, set, pod)) return !ownedBy(claim, set) && !ownedBy(claim, pod);
@@ -60,7 +63,9 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
   return want.set === ownedBy(claim, set) && want.pod === ownedBy(claim, pod);
 }
 
-/** The claim's owner references for the policy; undefined for none. */
+/**
+ * Computes the owner references that the retention policy requires on the claim. Returns undefined if there are none.
+ */
 export function ownersFor(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): OwnerReference[] | undefined {
   const refs = refsOf(claim).filter((ref) => !refersTo(ref, set, STATEFUL_SET) && !refersTo(ref, pod, POD));
   if (!hasUnexpectedController(claim, set, pod)) {

@@ -35,6 +35,7 @@ export async function syncRevisions(
   const text = patchText(set.spec.template);
   const equal = sorted.findLast((revision) => dataText(revision) === text);
   const last = sorted.at(-1);
+  // The latest revision may hold the same template in a different serialization.
   const equivalent = !equal && last && restoresTemplate(last, set.spec.template) ? last : undefined;
   let update: ControllerRevision;
   if (equal && last && equalRevisions(last, equal)) update = last;

@@ -8,7 +8,7 @@ import type { Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
 import { replicasOf, revisionOf } from "./identity.js";
 
-/** All counts, with zeros; `statusFields` leaves out the fields that Go leaves out. */
+/** The values of a StatefulSet's status, including the zeros that `statusFields` omits. */
 export interface ReplicaCounts {
   readonly observedGeneration: number;
   readonly replicas: number;
@@ -22,8 +22,8 @@ export interface ReplicaCounts {
 }
 
 /**
- * Counts the existing pods. A terminating pod counts as a replica, but for no revision. `now` in milliseconds since the
- * epoch.
+ * Counts the existing pods. Terminating pods count as replicas, but not as current or updated. `now` is in epoch
+ * milliseconds.
  */
 export function countPods(
   set: StatefulSet,

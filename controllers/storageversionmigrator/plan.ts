@@ -11,7 +11,7 @@ interface MigrationStep {
   readonly migration: StorageVersionMigration;
 }
 
-/** What a migration writes to the status of a CRD. */
+/** The fields that a migration writes to the status of a CRD. */
 export interface DefinitionUpdate {
   readonly condition: MigrationCondition;
   readonly storedVersions?: readonly string[];

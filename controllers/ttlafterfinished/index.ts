@@ -6,7 +6,10 @@ import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 
-/** When a Job is deleted, in milliseconds; undefined while it has not finished, has no TTL or is being deleted. */
+/**
+ * The time at which a Job expires, in epoch milliseconds. Undefined if it is unfinished, has no TTL or is being
+ * deleted.
+ */
 function expiry(job: Job): number | undefined {
   const { ttlSecondsAfterFinished: ttl } = job.spec;
   if (ttl === undefined || job.metadata.deletionTimestamp) return undefined;

@@ -89,7 +89,7 @@ export const withoutFinalizer = <T extends KubeMeta>(object: T, finalizer: strin
 });
 
 /**
- * The class a claim asks for; "" for none and for an explicit "". Source: component-helpers storage/volume
+ * The name of a claim's StorageClass, or "" if it is unset or empty. Source: component-helpers storage/volume
  * GetPersistentVolumeClaimClass.
  */
 export const claimClass = (claim: PersistentVolumeClaim): string =>

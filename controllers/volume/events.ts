@@ -25,7 +25,9 @@ import { isDueForDeletion, volumesOnDisk } from "./provisioner/deletion.js";
 import { driverForVolume } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, CLONING_PROTECTION, dataSourceOf, sourceKey } from "./provisioner/source.js";
 
-/** Index of the claims that wait for a volume, a class or a pod. */
+/**
+ * The index of unbound claims by what they wait for, with keys such as `volume:<name>`, `class:<name>` and `no-class`.
+ */
 export const WAITING_CLAIMS = "volume.waiting";
 
 /** The work queues of the volume controllers. */
@@ -76,6 +78,7 @@ export function createVolumeEvents(
     if (!claim.spec.volumeName || (claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION)))
       queues.provision.add(key);
     if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
+      // The claim has just been bound, so its clones can be provisioned.
       for (const copy of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
         queues.provision.add(keyOf(copy));
       onCloneFinished(claim);

@@ -75,16 +75,14 @@ const LOCAL_PATH_ROOT: Readonly<Partial<Record<ClusterEnvironment, string>>> = {
 export const driversOf = ({ drivers, volumesDir, environment = "none" }: VolumeOptions): Drivers =>
   drivers ?? createSimulatedDrivers(createDirectories(volumesDir), LOCAL_PATH_ROOT[environment]);
 
-/**
- * How often unsettled claims and volumes are checked again, in milliseconds: the resync of the persistent-volume
- * controller.
- */
+/** The interval at which claims and volumes that are not Bound are reconciled again. */
 const RESYNC_MS = 15_000;
 /**
  * The number of workers per queue. It is high, so that many writes share a commit. Conflicting bindings are detected in
  * the commit.
  */
 const WORKERS = 64;
+/** The index of claims that need modification, by their requested VolumeAttributesClass. */
 const CLAIMS_TO_MODIFY = "volume.modify";
 
 /** The volume controllers of one cluster. */
@@ -138,14 +136,12 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     modify: queue("external-resizer modify", (key) => modifier.syncClaim(key)),
     ephemeral: queue("ephemeral", (key) => ephemeral.syncPod(key)),
   };
-  const {
-    onClaim,
-    onCloneFinished: onCopied,
-    onVolume,
-    onDiskFreed,
-    onClass,
-    onPod,
-  } = createVolumeEvents({ claims, volumes }, queues, drivers, ctx.release.features);
+  const { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod } = createVolumeEvents(
+    { claims, volumes },
+    queues,
+    drivers,
+    ctx.release.features,
+  );
   const adoptDisk = (volume: PersistentVolume): void => {
     try {
       directories.disks.adopt(volume);
@@ -171,7 +167,7 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
         provisioner.forgetClaim(keyOf(claim));
         resizer.forget(keyOf(claim));
         modifier.forget(keyOf(claim));
-        onCopied(claim);
+        onCloneFinished(claim);
         if (claim.spec.volumeName) queues.volumes.add(claim.spec.volumeName);
         for (const volume of volumes.byIndex(VOLUMES_BY_CLAIM, keyOf(claim)))
           queues.volumes.add(volume.metadata.name ?? "");

@@ -44,8 +44,8 @@ interface MatchOptions {
 }
 
 /**
- * The volume that is pre-bound to the claim, else the smallest that fits, else undefined. Only the scheduler's calls
- * compare access modes; the binder calls findBestMatch.
+ * Returns the volume that is pre-bound to the claim, or else the smallest that fits. Access modes are compared only if
+ * `options.node` is set; `findBestMatch` compares them for the binder.
  */
 export function findMatchingVolume(
   claim: PersistentVolumeClaim,

@@ -1,4 +1,7 @@
-/** Builds the chain of reasons that block an object, following its dependencies recursively. */
+/**
+ * Builds the chain of reasons that block an object, following its dependencies recursively. A "decision" is a
+ * controller's record of what an object is waiting for.
+ */
 import { type ControllerDecision, isSameObject, type NamedObject } from "../../client/component/journal.js";
 import { inEnglish } from "../../client/component/phrase.js";
 import { chain, type DecisionChain } from "./sentence.js";
@@ -38,7 +41,9 @@ function buildChain(
     const direct = candidates.filter((decision) => isSameObject(decision.of, dependency));
     const unseen = (direct.length > 0 ? direct : candidates).filter((decision) => {
       const id = decisionKey(decision);
-      return !seen.has(id) && seen.add(id);
+      if (seen.has(id)) return false;
+      seen.add(id);
+      return true;
     });
     return unseen.map((decision) => buildSubtree(decision, path));
   };
@@ -56,6 +61,7 @@ export function explain(
   const links = getDecisions(object).map((decision) => buildChain(decision, getDecisions));
   const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
+  // Visit the largest trees first, so that the trees contained in them are skipped.
   for (const link of [...links].sort((a, b) => chain(b).length - chain(a).length)) {
     if (seen.has(decisionKey(link))) continue;
     kept.add(link);

@@ -4,7 +4,7 @@
 type FinalSound = "vowel" | "rieul" | "consonant";
 
 const FIRST_SYLLABLE = 0xac00;
-/** Unicode orders syllables so that the final consonant is the remainder by this number; 0 means none. */
+/** A syllable's offset from `FIRST_SYLLABLE`, modulo this number, identifies its final consonant. 0 means none. */
 const FINALS = 28;
 const RIEUL = 8;
 
@@ -14,7 +14,9 @@ function finalOfHangul(syllable: string): FinalSound {
   return final === RIEUL ? "rieul" : "consonant";
 }
 
-/** A trailing zero is read 영, 십, 백, 천 or 만, which all end with a consonant. */
+/**
+ * The Korean readings of 0 to 9. A trailing zero may be read 영, 십, 백, 천 or 만, but all of these end with a consonant.
+ */
 const DIGITS = "영일이삼사오육칠팔구";
 
 /** Guesses the final sound of a Latin word from its customary Korean transcription. A rare word may be misread. */
@@ -35,6 +37,7 @@ function finalOfLatin(word: string): FinalSound {
 function finalSound(text: string): FinalSound {
   // a remark in parentheses is not read, and neither is punctuation
   const spoken = text.replace(/\([^()]*\)$/, "");
+  // Take the last Hangul syllable, digit, camel-case word or run of capitals.
   const word = spoken.match(/[\uac00-\ud7a3]|\d|[A-Z]?[a-z]+|[A-Z]+/g)?.at(-1);
   if (word === undefined) return "vowel";
   if (/\d/.test(word)) return finalOfHangul(DIGITS[Number(word)]);

@@ -15,7 +15,10 @@ const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
   PersistentVolume: "volume",
 };
 
-/** Names an object in a sentence. The kind is included, except for pods. */
+/**
+ * Names an object in a sentence. Except for pods, the kind is included, as a nested phrase so that it is translated
+ * too.
+ */
 export const subject = ({ kind, name }: NamedObject): Phrase =>
   kind === "Pod"
     ? verbatim(name)
@@ -40,12 +43,13 @@ function formatClause(link: DecisionChain, now: number, isFirst: boolean, transl
   const { about, state, because, rule } = link;
   // messages of the API server may end with a full stop
   const reason = translate(because).replace(/\.$/, "");
+  // `part` means that the reason describes a part of the object, such as its container.
   if (link.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(link, now)}`;
   const cause = link.part ? say`its ${reason}` : reason;
   return say`${subject(about)} ${state}: ${cause}${formatNextStep(link, now)}${rule ? say` (${rule})` : ""}`;
 }
 
-/** A decision and all decisions below it, in the order of the text. */
+/** Flattens a decision and all decisions below it, depth first. */
 export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(chain)];
 
 /**

@@ -1,4 +1,4 @@
-/** The settings of DNS without a Corefile. */
+/** The settings from which the default Corefile is generated. */
 interface DefaultCorefile {
   /** The cluster's domain, lower case, without the trailing dot. */
   readonly domain: string;

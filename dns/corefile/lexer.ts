@@ -21,7 +21,9 @@ export function lex(text: string): CorefileToken[] {
   const endToken = (): void => {
     if (word) tokens.push(word);
     word = undefined;
-    [quoted, escaped, comment] = [false, false, false];
+    quoted = false;
+    escaped = false;
+    comment = false;
   };
   for (const char of text.replace(/^\u{feff}/u, "")) {
     if (quoted && word) {

@@ -18,8 +18,9 @@ const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
   a === undefined || a.line + countLineBreaks(a) < b.line;
 
 /**
- * The grammar of Caddy's parser, which groups words into blocks and directives. Source: Caddy caddyfile/parse.go and
- * dispenser.go.
+ * Groups a Corefile's tokens into server blocks and directives, as Caddy does. A block's "keys" are the zone names
+ * before its opening brace. A "snippet" is a reusable block, defined as `(name) { … }` and inserted by `import name`.
+ * Source: Caddy caddyfile/parse.go and dispenser.go.
  */
 class CorefileParser {
   readonly #tokens: CorefileToken[];
@@ -46,7 +47,7 @@ class CorefileParser {
     throw this.error(token?.line ?? 1, reason);
   }
 
-  /** Replaces variables once: a value that looks like another variable stays as it is. */
+  /** Substitutes environment variables: first `{%NAME%}`, then `{$NAME}`. Neither pass is recursive. */
   #expand(text: string): string {
     const value = (_: string, name: string): string => this.options.env[name] ?? "";
     return text.replace(/\{%(.+?)%\}/gs, value).replace(/\{\$(.+?)\}/gs, value);
@@ -107,7 +108,8 @@ class CorefileParser {
       if (text === undefined)
         this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
       if (text === "{") depth++;
-      else if (text === "}" && --depth === 0) return this.#tokens.slice(from, this.#position++);
+      else if (text === "}") depth--;
+      if (depth === 0) return this.#tokens.slice(from, this.#position++);
     }
   }
 
@@ -134,7 +136,8 @@ class CorefileParser {
       if (token.text === "{") depth++;
       else if (startsLine && depth === 0) return words;
       else if (token.text === "}") {
-        if (depth-- === 0) this.#fail("Unexpected '}' because no matching opening brace");
+        if (depth === 0) this.#fail("Unexpected '}' because no matching opening brace");
+        depth--;
       } else if (startsLine && token.text === "import") {
         this.#expandImport();
         continue;
@@ -154,8 +157,10 @@ class CorefileParser {
       while (lineContinues() && words[index].text !== "{") args.push(words[index++].text);
       if (!lineContinues()) return { name: first.text, args, line: first.line, block: undefined };
       const block: CorefileDirective[] = [];
-      for (index++; index < words.length && words[index].text !== "}"; ) block.push(parseDirective());
-      index++;
+      index++; // Skip "{".
+      while (index < words.length && words[index].text !== "}") block.push(parseDirective());
+      index++; // Skip "}".
+
       return { name: first.text, args, line: first.line, block };
     };
     const directive = parseDirective();
@@ -210,7 +215,10 @@ class CorefileParser {
     return blocks;
   }
 
-  /** Source: CoreDNS core/dnsserver/register.go InspectServerBlocks. */
+  /**
+   * Converts a block's key to zone names. A CIDR can give several reverse zones. Source: CoreDNS
+   * core/dnsserver/register.go InspectServerBlocks.
+   */
   #parseZones({ text, line }: CorefileToken): readonly string[] {
     const { transport, rest } = splitTransport(text);
     if (transport !== "dns") throw this.error(line, `${text}: transport ${transport} is not supported, only dns`);

@@ -25,6 +25,7 @@ export function isDomainName(name: string): boolean {
     .toString("latin1")
     .replace(/\\(\d{3}|.)/gs, "x");
   const labels = bytes.split(".");
+  // The wire format adds two bytes: the first label's length and the terminating zero.
   return labels.every((l) => l.length > 0 && l.length <= MAX_LABEL) && bytes.length + 2 <= MAX_NAME + 1;
 }
 
@@ -39,6 +40,7 @@ function parseCidr(text: string): { readonly address: DnsAddress; readonly bits:
 /** The reverse zones of a network: one, or several if the mask ends inside a label. */
 function reverseZones(address: DnsAddress, bits: number): string[] {
   const size = LABEL_BITS[address.family];
+  // One value per label: a byte for IPv4, or a nibble for IPv6.
   const digits = [...address.bytes].flatMap((b) => (size === 8 ? [b] : [b >> 4, b & 15]));
   const fullLabels = Math.floor(bits / size);
   const reverseZoneName = (labels: readonly number[]): string =>
@@ -50,6 +52,7 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
     ].join(".");
   const remainingBits = bits % size;
   if (remainingBits === 0) return [reverseZoneName(digits.slice(0, fullLabels))];
+  // List every value that the partly masked label can take.
   const count = 2 ** (size - remainingBits);
   const first = digits[fullLabels] - (digits[fullLabels] % count);
   return Array.from({ length: count }, (_, i) => reverseZoneName([...digits.slice(0, fullLabels), first + i]));

@@ -26,6 +26,10 @@ function relativeLabels(name: string, domain: string): readonly string[] | undef
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 
+/**
+ * Explains a name of the form `<service>.<namespace>.svc`, optionally preceded by `<endpoint>` or
+ * `_<port>._<protocol>`.
+ */
 function explainServiceName(labels: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
   const [service, namespace] = labels.slice(-3, -1);
   const prefixLabels = labels.slice(0, -3);
@@ -96,6 +100,7 @@ export function explain(name: string, type: number, answer: DnsAnswer, zone: Zon
   const record = answer.answers[0]?.data;
   if (record?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
   const targetLabels = relativeLabels(record.target, domain) ?? [];
+  // The target has the form `[<endpoint>.]<service>.<namespace>.svc`.
   const [service, namespace] = targetLabels.slice(-3, -1);
   return targetLabels.length > 3
     ? { rule: "the address of an endpoint", target: { namespace, service, endpoint: targetLabels[0] } }

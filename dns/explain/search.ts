@@ -39,15 +39,11 @@ export function podResolverConfig(
     ...new Set([...clusterSearch, ...(dnsConfig.searches ?? []).map((suffix) => suffix.replace(/\.$/, ""))]),
   ];
   const ndotsOption = dnsConfig.options?.findLast(({ name }) => name === "ndots")?.value;
+  const defaultNdots = cluster ? NDOTS.cluster : NDOTS.machine;
   return {
     cluster,
     search,
-    ndots:
-      ndotsOption !== undefined && /^\d+$/.test(ndotsOption)
-        ? Number(ndotsOption)
-        : cluster
-          ? NDOTS.cluster
-          : NDOTS.machine,
+    ndots: ndotsOption !== undefined && /^\d+$/.test(ndotsOption) ? Number(ndotsOption) : defaultNdots,
   };
 }
 

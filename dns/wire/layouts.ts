@@ -1,7 +1,13 @@
+/**
+ * Validates record data against its type's layout, a string with one character per field. `FIELD_BYTES` lists the
+ * fixed-size fields. The others are: `n` a domain name, `t` a length-prefixed string, `T` strings up to the end, `B`
+ * and `W` bytes with an 8-bit or 16-bit length, `m` a type bitmap, and `*` all remaining bytes.
+ */
 import { type DnsReader, MalformedMessage } from "./reader.js";
 import { layoutOf } from "./types.js";
 
 const MAX_WINDOW = 32;
+/** Sizes of a byte, a word, a long, 48-bit and 64-bit values, and IPv4 and IPv6 addresses. */
 const SIZES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, a: 4, q: 16 };
 
 /**

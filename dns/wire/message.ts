@@ -9,11 +9,17 @@ export type Transport = "udp4" | "udp6" | "tcp";
 
 const QUERY = 0;
 const NOTIFY = 4;
+/** The bit position of the opcode in the header's flags. */
+const OPCODE_SHIFT = 11;
 const MIN_SIZE = 512;
 /** Longer answers get compressed names, so that they may fit into a single packet. */
 const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
-/** The bits of the version in the TTL field of EDNS, and the upper byte of the extended response code 16 (BADVERS). */
+/**
+ * An EDNS record's TTL field holds the high bits of the response code (1 byte), the version (1 byte) and flags (2
+ * bytes).
+ */
 const EDNS_VERSION = 0x00ff0000;
+/** The TTL field for response code 16, an unsupported EDNS version. */
 const BADVERS = 0x01000000;
 
 /**
@@ -23,17 +29,17 @@ const BADVERS = 0x01000000;
 function encodeRejection(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
   const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
   const echoedFlags = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
-  return encode({ id: header.id, flags: FLAG.qr | (opcode << 11) | echoedFlags | rcode, question });
+  return encode({ id: header.id, flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode, question });
 }
 
 function buildReply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
   const echoedFlags = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
-  // Echo the UDP size and the flags byte that holds DO, but no options.
+  // Echo the UDP size and the flags byte that holds the DNSSEC OK bit, but no options.
   const edns: Edns | undefined = body.edns && { size: body.edns.size, ttl: body.edns.ttl & 0xff00 };
   return {
     id: header.id,
-    flags: FLAG.qr | (opcode << 11) | echoedFlags | rcode,
+    flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode,
     question: body.question,
     edns,
     ...rest,
@@ -85,6 +91,7 @@ export function encodeResponse(
   answer: DnsAnswer,
 ): Buffer {
   const { answers, authorities, additionals, rcode, options } = answer;
+  // The header holds only the low four bits of the response code.
   const message = buildReply(header, { question, edns, malformed: false }, rcode & 15, {
     answers,
     authorities,

@@ -13,6 +13,7 @@ const OPTIONS: Readonly<Record<number, (bytes: Buffer) => boolean>> = {
     const family = bytes.readUInt16BE(0);
     const source = bytes[2];
     const scope = bytes[3];
+    // Family 1 is IPv4, and 2 is IPv6.
     const maxBits = family === 1 ? 32 : family === 2 ? 128 : undefined;
     return maxBits === undefined ? family === 0 && source === 0 : source <= maxBits && scope <= maxBits;
   },

@@ -1,7 +1,11 @@
+/**
+ * Reuses encoded DNS responses. `prepare` records where the TTLs and address records are, so that `reuseAnswer` can
+ * patch and shuffle them without encoding again.
+ */
 import { HEADER_SIZE } from "./reader.js";
 import { TYPE } from "./records.js";
 
-/** The offsets of neighbouring records that may be reordered, and the end of the last one. */
+/** The boundaries of consecutive records that may be shuffled: the start offset of each, then the end of the last. */
 type RecordRun = readonly number[];
 
 /** An answer that can be sent again with another message id. */
@@ -14,7 +18,13 @@ export interface ReusableAnswer {
 
 /** A pointer to the name in the question, the only pointer that stays valid when records are reordered. */
 const TO_QUESTION = 0xc000 | HEADER_SIZE;
+/** A length byte with these two bits set starts a compression pointer. */
 const POINTER = 0xc0;
+/** The header offset of the 16-bit record counts of the answer, authority and additional sections. */
+const RECORD_COUNTS_OFFSET = 6;
+const TYPE_AND_CLASS_BYTES = 4;
+/** Byte offsets in a record, from the end of its name. */
+const FIELD_OFFSET = { ttl: 4, dataLength: 8, data: 10 } as const;
 
 interface RecordPosition {
   readonly section: number;
@@ -30,7 +40,7 @@ interface RecordPosition {
 /**
  * Skips the name at `offset`. Returns its end, and whether it has a compression pointer to anywhere but the question.
  */
-function skipName(bytes: Buffer, offset: number): readonly [end: number, tied: boolean] {
+function skipName(bytes: Buffer, offset: number): readonly [end: number, pointsToRecord: boolean] {
   for (let i = offset; ; ) {
     const length = bytes[i];
     if (length === 0) return [i + 1, false];
@@ -42,11 +52,11 @@ function skipName(bytes: Buffer, offset: number): readonly [end: number, tied: b
 /** The positions of all records in an answer. */
 function recordPositions(bytes: Buffer): readonly RecordPosition[] {
   const positions: RecordPosition[] = [];
-  let offset = skipName(bytes, HEADER_SIZE)[0] + 4;
+  let offset = skipName(bytes, HEADER_SIZE)[0] + TYPE_AND_CLASS_BYTES;
   for (let section = 0; section < 3; section++) {
-    for (let i = bytes.readUInt16BE(6 + 2 * section); i > 0; i--) {
+    for (let i = bytes.readUInt16BE(RECORD_COUNTS_OFFSET + 2 * section); i > 0; i--) {
       const [fields, pointsToRecord] = skipName(bytes, offset);
-      const end = fields + 10 + bytes.readUInt16BE(fields + 8);
+      const end = fields + FIELD_OFFSET.data + bytes.readUInt16BE(fields + FIELD_OFFSET.dataLength);
       positions.push({ section, at: offset, fields, type: bytes.readUInt16BE(fields), end, pointsToRecord });
       offset = end;
     }
@@ -54,7 +64,10 @@ function recordPositions(bytes: Buffer): readonly RecordPosition[] {
   return positions;
 }
 
-/** The address records in the answer and additional sections; undefined if they must not be reordered. */
+/**
+ * Finds runs of two or more address records within a section. Returns undefined if moving records would break a
+ * compression pointer.
+ */
 function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordRun[] | undefined {
   if (positions.some(({ pointsToRecord }) => pointsToRecord)) return undefined;
   const runs: RecordRun[] = [];
@@ -80,12 +93,15 @@ export function prepare(
   answer: Buffer,
   { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean },
 ): ReusableAnswer | undefined {
+  // Test the header's TC flag.
   const truncated = (answer[2] & 0x02) !== 0;
   // A truncated answer cannot be reshuffled, because the order determines which records were dropped.
   if (shuffle && truncated) return undefined;
   const positions = shuffle || ages ? recordPositions(answer) : [];
   const runs = shuffle ? findAddressRuns(positions) : [];
-  const ttls = ages ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + 4) : [];
+  const ttls = ages
+    ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + FIELD_OFFSET.ttl)
+    : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
 }
@@ -101,8 +117,10 @@ export function reuseAnswer(
   for (const offset of ttls) bytes.writeUInt32BE(ttl, offset);
   const answer = Buffer.allocUnsafe(bytes.length);
   bytes.copy(answer);
+  // Copy the query's two-byte ID.
   answer[0] = query[0];
   answer[1] = query[1];
+  // Rewrite each run in random order (Fisher-Yates).
   for (const run of runs) {
     const order = Array.from({ length: run.length - 1 }, (_, i) => i);
     let offset = run[0];

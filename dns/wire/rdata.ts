@@ -16,6 +16,10 @@ const encodeName = (labels: readonly string[]): Buffer =>
     Buffer.of(0),
   ]);
 
+/**
+ * Reads record data as raw bytes, expanding compressed names. In a layout, `n` is a name and `w` a 16-bit word; other
+ * fields are strings.
+ */
 function readOpaque(reader: DnsReader, type: number, end: number): Uint8Array {
   if (!COMPRESSIBLE_TYPES.has(type)) return reader.octets(end - reader.offset);
   const parts = Array.from(layoutOf(type), (part) => {

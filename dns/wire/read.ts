@@ -64,9 +64,11 @@ function readEdns(reader: DnsReader): Edns {
 
 /** Skips any other record after its name and type. */
 function skipRecord(reader: DnsReader, type: number): void {
+  // Skip the class (2 bytes) and the TTL (4 bytes).
   reader.skip(6);
   const length = reader.word();
   const from = reader.offset;
+  // Skipping first checks that the data fits in the message. Then rewind to validate its fields.
   reader.skip(length);
   const end = reader.offset;
   reader.offset = from;
@@ -98,6 +100,7 @@ export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
         if (type !== TYPE.OPT) skipRecord(reader, type);
         else {
           const found = readEdns(reader);
+          // Only an OPT record in the additional section counts.
           if (section === 2) edns = found;
         }
       }

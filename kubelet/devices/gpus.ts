@@ -1,6 +1,6 @@
 /**
- * The GPUs that a node has in the simulation, and how a driver publishes them. Pure. The attributes are those of
- * kubernetes-sigs/dra-example-driver.
+ * Derives a node's simulated GPUs from its annotation, and builds the ResourceSlice and DeviceClass that publish them.
+ * The attributes are those of kubernetes-sigs/dra-example-driver.
  */
 import { createHash } from "node:crypto";
 import type { Node } from "../../client/api.js";
@@ -24,6 +24,7 @@ export function makeGPU(seed: string, model = MODEL): ContainerGPU {
 
 /** Reads a node's GPUs from its annotation. An invalid annotation means none. */
 export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metadata">): readonly ContainerGPU[] {
+  // A count, optionally followed by a model name of 2 to 64 characters.
   const [, count, model] = /^\s*(\d{1,3})(?:\s+(\S.{0,62}\S))?\s*$/.exec(annotations?.[GPUS] ?? "") ?? [];
   if (count === undefined || Number(count) > MAX_GPUS) return [];
   return Array.from({ length: Number(count) }, (_, i) => makeGPU(`${name}/gpu-${i}`, model));

@@ -11,7 +11,10 @@ import type { ClaimLookup } from "./claimed.js";
 /** How long the kubelet waits after a failure: backOffPeriod in pod_workers.go. */
 const BACK_OFF_MS = 10_000;
 
-/** Why the pod cannot have its devices; undefined when it can. */
+/**
+ * Returns an error message if one of the pod's ResourceClaims is missing, belongs to another pod, or is not reserved
+ * for it.
+ */
 export function validateResourceClaims({ metadata, spec, status }: Pod, findClaim: ClaimLookup): string | undefined {
   const { namespace, name, uid } = metadata;
   for (const entry of spec.resourceClaims ?? []) {
@@ -29,6 +32,7 @@ export function validateResourceClaims({ metadata, spec, status }: Pod, findClai
   return undefined;
 }
 
+/** The stage that reports unusable ResourceClaims before the pod's sandbox is created, and retries after a backoff. */
 export const PREPARING: PodStage = {
   name: "devices fail",
   match: ({ runtime, pod, devices }) =>

@@ -1,4 +1,4 @@
-/** What the kubelet knows of images: which tags exist, and how a container without a command behaves. */
+/** Looks up well-known images, to tell which tags exist and how a container without a command behaves. */
 import { COMMUNITY } from "./community.js";
 import type { ImageProfile } from "./facts.js";
 import { KUBERNETES, MIRRORS } from "./kubernetes.js";
@@ -29,11 +29,15 @@ function withVariant(profile: ImageProfile, tag: string): ImageProfile {
   return variant ? { ...profile, ...variants[variant] } : profile;
 }
 
+function findDockerHubProfile(path: string): ImageProfile | undefined {
+  const officialName = OFFICIAL_PATH.exec(path)?.[1];
+  return officialName ? lookup(OFFICIAL, officialName) : lookup(COMMUNITY, path);
+}
+
 /** Looks up an image in the table of well-known images. */
 export function findImageProfile(reference: ImageReference): ImageProfile | undefined {
   const { domain, path } = resolveMirror(reference);
-  const official = domain === "docker.io" ? OFFICIAL_PATH.exec(path)?.[1] : undefined;
-  const profile = official ? lookup(OFFICIAL, official) : domain === "docker.io" ? lookup(COMMUNITY, path) : undefined;
+  const profile = domain === "docker.io" ? findDockerHubProfile(path) : undefined;
   const found = profile ?? lookup(KUBERNETES, `${domain}/${path}`);
   return found && withVariant(found, reference.tag ?? "latest");
 }

@@ -1,3 +1,7 @@
+/**
+ * Profiles of Docker's official images. The strings are space-separated lists; `ImageProfile` in facts.ts explains
+ * their notation.
+ */
 import type { ImageProfile } from "./facts.js";
 
 const ALPINE = "alpine";
@@ -12,7 +16,7 @@ const SYSTEMS = `${ALPINE} ${DEBIAN}`;
 const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;
 /** Tag suffixes of Java images: JDK vendors and operating systems. */
 const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
-/** Tag words of programming languages. */
+/** The named tags that images of programming languages have in common. */
 const LANGUAGE = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
 const AFTER_LANGUAGE = `${SYSTEMS} ${ON_WINDOWS} slim rc onbuild`;
 const WEB = [80] as const;

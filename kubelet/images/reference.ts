@@ -1,6 +1,4 @@
-/**
- * Parses image names as the reference package (0.6) of distribution does, which kubelets and container runtimes use.
- */
+/** Parses image names like the Go package distribution/reference 0.6, which kubelets and container runtimes use. */
 
 export interface ImageReference {
   /** The registry host. Defaults to `docker.io`. */
@@ -16,13 +14,17 @@ const COMPONENT = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
 const LABEL = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
 const DOMAIN = `(?:${LABEL}(?:\\.${LABEL})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?`;
 const DIGEST = "[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}";
+/** Matches `domain/path[:tag][@digest]`, and captures the four parts. */
 const REFERENCE = new RegExp(
   `^(${DOMAIN})/(${COMPONENT}(?:/${COMPONENT})*)(?::(\\w[\\w.-]{0,127}))?(?:@(${DIGEST}))?$`,
 );
 /** Number of hex digits by algorithm. Source: opencontainers/go-digest. */
 const DIGEST_LENGTHS: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
-/** Source: normalize.go splitDockerDomain. */
+/**
+ * Splits off the registry host. The first segment is a host if it is `localhost` or has a dot, colon or capital letter.
+ * Source: normalize.go splitDockerDomain.
+ */
 function splitDomain(image: string): [domain: string, rest: string] {
   const slash = image.indexOf("/");
   if (slash < 0) return [DOCKER_HUB, `library/${image}`];
@@ -33,7 +35,7 @@ function splitDomain(image: string): [domain: string, rest: string] {
   return [domain, domain === DOCKER_HUB && !rest.includes("/") ? `library/${rest}` : rest];
 }
 
-/** What is wrong with a digest; undefined when it is valid. */
+/** Returns an error message if the digest is invalid. */
 function validateDigest(digest: string): string | undefined {
   const [algorithm = "", hex = ""] = digest.split(":");
   const length = DIGEST_LENGTHS[algorithm];

@@ -1,4 +1,7 @@
-/** Container logs on disk, below the state folder. */
+/**
+ * Stores container logs on disk, below the state folder. Each run of a container has a folder of numbered files
+ * ("segments"). The output of a program's startup is backdated: it is stamped with the container's start time.
+ */
 import { readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
@@ -129,6 +132,7 @@ class OpenLog implements LogWriter {
     return {
       put: (bytes, done) => {
         const now = this.now();
+        // Drop the startup output, which a resumed log already contains.
         if (this.isResumed && this.backdateTo !== undefined) {
           done(true);
           return () => {};
@@ -241,8 +245,9 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       openLogs.get(logFolder)?.flush();
       const newest = listSegments(logFolder).at(-1);
       if (newest === undefined) return "";
-      const readChunks = createFilter({ timestamps: false })(readFileSync(segmentPath(logFolder, newest))).toString();
-      const last = readChunks
+      const text = createFilter({ timestamps: false })(readFileSync(segmentPath(logFolder, newest))).toString();
+      // Split after each newline, so that the lines keep their terminators.
+      const last = text
         .split(/(?<=\n)/)
         .slice(-lines)
         .join("");

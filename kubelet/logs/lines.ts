@@ -45,7 +45,7 @@ function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined 
   return output.subarray(0, offset);
 }
 
-/** Splits the output of one stream into lines. An unfinished line waits for its end. */
+/** Splits the output of one stream into log lines, buffering an unfinished line until its newline arrives. */
 export class Splitter {
   private partial: Uint8Array[] = [];
   private size = 0;
@@ -91,7 +91,7 @@ export class Splitter {
     return lines;
   }
 
-  /** The unfinished line at the end of the output. */
+  /** Emits the buffered unfinished line, if any, with the `P` tag. */
   flushPartial(now: number): Uint8Array[] {
     return this.size > 0 ? [this.partialPrefix(formatLogTime(now)), ...this.partial.splice(0), END] : [];
   }
@@ -108,6 +108,9 @@ export class Splitter {
     return Buffer.from(`${stamp} ${this.stream} P `);
   }
 
+  /**
+   * Buffers `text` as part of the current line. Each time the line exceeds the size limit, adds a `P` line to `lines`.
+   */
   private appendPartial(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
     let rest = text;
     while (this.size + rest.length > MAX_LINE_BYTES) {

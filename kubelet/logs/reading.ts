@@ -1,4 +1,7 @@
-/** Streams a log from its files, optionally following new output. Never loads the entire log into memory. */
+/**
+ * Streams a log from its numbered files ("segments"), optionally following new output. Never loads the entire log into
+ * memory.
+ */
 import { type FileHandle, open } from "node:fs/promises";
 import { createFilter, type LogLineOptions } from "./lines.js";
 import { listSegments, segmentPath } from "./segments.js";
@@ -43,8 +46,9 @@ async function withSegment<T>(
   }
 }
 
-/** Finds the start of the last lines, from the end backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
+/** Finds where the last `count` lines begin, by scanning backwards. Source: pkg/kubelet/kuberuntime/logs/tail.go. */
 async function findTailStart(folder: string, segments: readonly number[], count: number): Promise<LogPosition> {
+  // The extra newline is the one that ends the line before the tail.
   let newlinesLeft = count + 1;
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (const segment of segments.toReversed()) {
@@ -99,7 +103,7 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
       ? { segment: initialSegments[0] ?? 0, position: 0 }
       : await findTailStart(folder, initialSegments, tail);
   let remainingBytes = limitBytes;
-  // without `follow`, later output of the container is not read. Source: logs.go ReadLogs limitedMode
+  // Without `follow`, stop after `tail` lines even if the container writes more. Source: logs.go ReadLogs limitedMode
   let lines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
   if (lines === 0) return;
   let stopAt: LogPosition | undefined;
@@ -114,6 +118,7 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
       for (;;) {
         if (segment === stopAt?.segment && position >= stopAt.position) return;
         const { bytesRead } = await file.read(chunk, 0, CHUNK_BYTES, position);
+        // Consume only complete lines. The rest is read again with the next chunk.
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {
           if (Number.isFinite(lines)) {
@@ -128,16 +133,21 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
           if (remainingBytes <= 0 || lines === 0) return;
           continue;
         }
+        // This segment is exhausted: move on to a newer one, or wait for more output.
         if (listSegments(folder).some((other) => other > segment)) break;
         if (!waitForMore || !(await waitForMore())) return;
       }
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+      // The segment was rotated away, or has not been created yet.
       if (!listSegments(folder).some((other) => other > segment) && !(await waitForMore?.())) return;
     } finally {
       await file?.close();
     }
     const next = listSegments(folder).find((other) => other > segment);
-    if (next !== undefined) [segment, position] = [next, 0];
+    if (next !== undefined) {
+      segment = next;
+      position = 0;
+    }
   }
 }

@@ -63,7 +63,7 @@ export class Segments {
     this.prune();
   }
 
-  /** Deletes old segments. */
+  /** Deletes all but the newest segments. Those that a follower still needs are kept, up to `KEPT_FOR_READERS`. */
   prune(): void {
     const oldest = Math.max(
       this.newest - KEPT_FOR_READERS,

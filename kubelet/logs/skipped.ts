@@ -18,8 +18,7 @@ const SOURCES = [
 ] as const;
 
 /**
- * The part of a container that was skipped. `image` is the entrypoint of an unknown image, and `opaque` is an entire
- * opaque container. The remaining values name fields of the container's spec.
+ * The part of a container that was skipped. `image` is the entrypoint of an unknown image, and `opaque` is a container in opaque mode, in which nothing is run. The remaining values name fields of the container's spec.
  */
 export type SkipSource = (typeof SOURCES)[number];
 
@@ -32,7 +31,9 @@ export interface Skip {
 /** Whether the container's own command was affected, and not only a probe or hook. */
 export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
 
-/** The tables that lack rows, if the skip is a database's report about its init scripts. */
+/**
+ * If the skip reports that a database's init scripts left tables incomplete, returns the text that names those tables.
+ */
 export const incompleteDataOf = ({ missing }: Skip): string | undefined =>
   missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
 

@@ -44,7 +44,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
   /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
   const starting = new Set<string>();
 
-  /** Records the events of a kubelet's start. NodeReady comes only where the node was not Ready. */
+  /** Records the Events of a kubelet's start. NodeReady is omitted if the node was already Ready. */
   const recordStartEvents = (node: Node): void => {
     const name = node.metadata.name ?? "";
     if (announced.has(node.metadata.uid ?? "")) return;
@@ -71,7 +71,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     await clients.getOrCreate(name).modify("", name, withAllocatable, { subresource: "status" });
   };
 
-  /** Takes over the addresses that the node has already. */
+  /** Registers the node's existing pod CIDR and IP with the address allocator. */
   const adoptAddresses = ({ metadata: { name = "" }, spec, status }: Node): void => {
     const podCIDR = network.podCIDR(name, spec?.podCIDR);
     // Processes that share a cluster do not know each other's addresses. So use the gateway of the node's pod CIDR,
@@ -123,7 +123,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     add: (node) => {
       // Do this before any pod starts, or the node could be given addresses that belong to another node.
       if (reach || internalAddress(node)) adoptAddresses(node);
-      // The condition is from before a restart, and the new kubelet sees no memory pressure.
+      // A MemoryPressure condition from before this process started is stale, so report a fresh status.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
         starting.add(node.metadata.name ?? "");
       leases.update(node.metadata.name ?? "");

@@ -80,6 +80,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       await Promise.all(due.slice(i, i + MAX_CONCURRENT_RENEWALS).map(renew));
   };
   let renewing: Promise<void> | undefined;
+  /** Renews all due Leases. Concurrent callers share one run. */
   const renewOnce = (): Promise<void> => {
     renewing ??= renewAll()
       .catch((error: unknown) => ctx.log.warn({ error: describeError(error) }, "renewing the Leases of nodes"))

@@ -20,7 +20,7 @@ interface Pressure extends RunningController {
  */
 export function runPressure(ctx: ControllerContext): Pressure {
   const nodes = ctx.informers.informer<Node>(NODES);
-  /** When the pressure of each node ends, in milliseconds. */
+  /** The time at which each node's memory pressure ends, in epoch milliseconds. */
   const until = new Map<string, number>();
 
   const report = async (name: string, hasMemoryPressure: boolean): Promise<void> => {

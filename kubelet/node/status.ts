@@ -56,6 +56,7 @@ interface MachineInfo {
 
 const isNonEmpty = <T>(value: T | undefined): value is T =>
   typeof value === "object" && value !== null && Object.keys(value).length > 0;
+/** Formats hex digits as a version 4 UUID. */
 const uuid = (hex: string): string =>
   `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 
@@ -126,16 +127,15 @@ export function nodeStatus(
   });
   const capacity = isNonEmpty(old.capacity) ? old.capacity : allocatableOf(node);
   const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
+  const localAddresses = isNonEmpty(old.addresses)
+    ? old.addresses
+    : [internal(machine.ip), { type: "Hostname", address: hostname ?? "" }];
   return {
     ...old,
     capacity,
     allocatable: allocatableOf(node),
     conditions: [...before.filter((condition) => !kubeletTypes.has(condition.type)), ...conditions],
-    addresses: machine.reach
-      ? remoteAddresses(machine.reach, machine.ip)
-      : isNonEmpty(old.addresses)
-        ? old.addresses
-        : [internal(machine.ip), { type: "Hostname", address: hostname ?? "" }],
+    addresses: machine.reach ? remoteAddresses(machine.reach, machine.ip) : localAddresses,
     daemonEndpoints: { kubeletEndpoint: { Port: machine.reach?.port ?? KUBELET_PORT } },
     nodeInfo: {
       machineID: machine.seed.slice(0, 32),
@@ -171,12 +171,15 @@ const DECLARED_FEATURES = [
 function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean {
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
   const { kubeletVersion } = status.nodeInfo;
-  // Keep a custom kubelet version that a client has set.
+  // Replace only the version of another release that mockube knows, not a custom version that a client has set.
   const isUpgraded = kubeletVersion !== release.gitVersion && getRelease(kubeletVersion).gitVersion === kubeletVersion;
   return isUpgraded || (status.declaredFeatures === undefined && release.features.NodeDeclaredFeatures);
 }
 
-/** Whether the node must still report its first status. */
+/**
+ * Whether the kubelet must report a full status: the node is not Ready, has moved, or has an incomplete or outdated
+ * status.
+ */
 export const needsStatus = (
   node: Pick<Node, "metadata" | "status">,
   reach?: KubeletEndpoint,

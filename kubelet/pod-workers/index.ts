@@ -1,4 +1,8 @@
-/** Moves each pod through the steps of its life. Source: pkg/kubelet/pod_workers.go, kubelet.go SyncPod. */
+/**
+ * Drives each pod through its lifecycle. A pod's `runtime` is the kubelet's in-memory state for it. A step changes that
+ * state: it completes a stage (stages.ts), or handles an interrupt such as a probe (interrupts.ts). Source:
+ * pkg/kubelet/pod_workers.go, kubelet.go SyncPod.
+ */
 
 import { keyOf, type Node, type Pod, splitKey } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
@@ -136,10 +140,8 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
 
   const sync = async (pod: Pod, node: Node): Promise<ReconcileResult> => {
     const runtime = runtimes.getOrCreate(pod);
-    const rejection =
-      runtime.startTime || isPodTerminal(pod) || pod.metadata.deletionTimestamp
-        ? undefined
-        : allocations.admit(pod, node);
+    const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
+    const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
     if (rejection) return reject(pod, runtime, rejection);
     const current = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
     recordEvents(pod, current.events);
@@ -147,10 +149,11 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     const next = await advance(pod, runtime);
     waiting.add(keyOf(pod), runtime);
     if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);
-    if (next)
-      return Number.isFinite(next.at)
-        ? { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) }
-        : undefined;
+    if (next) {
+      // An infinite due time means that the pod waits for a change in the API.
+      if (!Number.isFinite(next.at)) return undefined;
+      return { requeueAfterMs: next.at - ctx.clock.now(), ...(next.isRoutine() ? { periodic: "periodic" } : {}) };
+    }
     if (pod.metadata.deletionTimestamp && runtime.terminated) await remove(pod, runtime);
     return undefined;
   };

@@ -1,4 +1,7 @@
-/** Finds the next step of a pod, and its time: the end of its stage, or an interrupt. */
+/**
+ * Finds a pod's next step: the completion of its current lifecycle stage (stages.ts), or an interrupt such as a probe
+ * (interrupts.ts), whichever is due first.
+ */
 import type { PodEvent } from "../events.js";
 import { atPace } from "../pace.js";
 import type { Interrupt } from "./interrupts.js";
@@ -39,6 +42,7 @@ export function nextStep(
   const stage = findCurrentStage(view);
   const earliestInterrupt = sooner(interrupt, repeated);
   if (!stage && !earliestInterrupt) return undefined;
+  // The pod has entered a new stage, so start timing it.
   if (stage && runtime.waitingFor !== stage.name) {
     runtime.waitingFor = stage.name;
     runtime.since = now;

@@ -54,7 +54,7 @@ function containerPhrase(container: ContainerRuntime, runtime: PodRuntime): Phra
 
 type FaultRemedy = Pick<DecisionStatement, "because" | "rule" | "unblocks" | "next">;
 
-/** What the user can do about a fault. */
+/** Suggests a fix for a volume or configuration error, based on its message. */
 const suggestRemedy = (message: string): Phrase => {
   if (/not found|non-existent|couldn't find|matched zero/.test(message)) return say`the missing object is created`;
   return /^(Mount|Map)Volume\./.test(message)
@@ -70,7 +70,7 @@ function volumeRemedy({ spec }: Pod, { volume, message }: VolumeFailure): Phrase
   return say`a controller for the signer ${[...signers].join(", ")} issues its PodCertificateRequest`;
 }
 
-/** Why a container is not ready; undefined when it is. */
+/** Explains why a container is not ready. Returns undefined if it is ready. */
 function explainContainer(
   container: ContainerRuntime,
   { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
@@ -283,6 +283,7 @@ export function whyPod(diagnostics: PodDiagnostics): DecisionStatement[] {
   );
   const relevant = blockingInit ? [blockingInit] : runtime.containers.filter((container) => container.role !== "init");
   const causes = relevant.flatMap((container) => explainContainer(container, { ...diagnostics, runtime }) ?? []);
+  // `part` marks a cause that describes a container rather than the whole pod.
   if (causes.length > 0) return causes.map((details) => ({ about, state, part: true, since, ...details }));
   const gates = unmetReadinessGates(pod);
   const unblocks = say`a controller or a client sets the condition in its status`;

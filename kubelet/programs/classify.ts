@@ -8,8 +8,8 @@ import { type ContainerRuntime, type ContainerSpec, PROBES, type Probe } from ".
 import type { LaunchConfig } from "./types.js";
 
 /**
- * Whether the result of a probe is known without running it: a server with an unchanged image answers at `/`, and a
- * silent program listens on no port.
+ * Whether a probe's result is known without running it. An image with its default configuration answers HTTP at `/`,
+ * and a command that only sleeps (`isSilent`) listens on no port.
  */
 const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
   if (probe.exec) return succeedsWithin(probe.exec.command ?? [], probe.timeoutSeconds || 1);
@@ -32,7 +32,10 @@ const needsRealProbe = (container: ContainerSpec, isSilent: boolean): boolean =>
     return probe !== undefined && !isResultPredictable(container, probe, isSilent);
   });
 
-/** Whether the container ends by itself, so that its log must be there afterwards. */
+/**
+ * Whether the container is predicted to exit by itself, either immediately or without being restarted. Its program must
+ * then run, to leave a log.
+ */
 export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy: string): boolean => {
   const { seconds = Number.POSITIVE_INFINITY } = prediction?.run ?? {};
   return seconds === 0 || (Number.isFinite(seconds) && (spec.restartPolicy ?? policy) !== "Always");
@@ -70,7 +73,10 @@ export const hasMountBelowReadOnly = (
       volumeMounts.some((inner) => inner !== outer && inner.mountPath.startsWith(posix.join(outer.mountPath, "/"))),
   );
 
-/** Decides whether a container's program starts immediately, or lazily when a client or probe needs it. */
+/**
+ * Decides when a container's program starts: "acts" means immediately, "waits" means when a client or probe needs it,
+ * and "none" means that there is no program to run.
+ */
 export function classifyContainer(
   containers: Pick<Containers, "classifyCommand">,
   container: ContainerRuntime,

@@ -29,6 +29,7 @@ export class ConfigHistory {
     before: ConfigObject | undefined,
   ): void {
     const at = this.now();
+    // Forget changes that are so old that every pod has synced since.
     for (const [key, list] of this.changes) {
       if ((list.at(-1)?.at ?? 0) >= at - MAX_SYNC_MS) break;
       this.changes.delete(key);
@@ -56,9 +57,13 @@ export class ConfigHistory {
 const latest = (times: readonly (string | undefined)[]): number =>
   Math.max(0, ...times.map((time) => (time ? Date.parse(time) + 999 : 0)));
 
-/** When the kubelet last synced a pod: at its interval, when a container started, or when a client changed the pod. */
+/**
+ * Estimates the time of the pod's latest sync. Syncs happen periodically, when a container starts, and when a client
+ * changes the pod.
+ */
 export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodRuntime, now: number): number {
   const startedAt = Date.parse(startTime ?? "") || now;
+  // Derive a stable jitter from the pod's UID.
   const interval = SYNC_MS + ((Number.parseInt(uid.slice(0, 4), 16) || 0) % (MAX_SYNC_MS - SYNC_MS));
   const lastPeriodicSync = startedAt + Math.floor((now - startedAt) / interval) * interval;
   const started = latest(containers.map(({ state }) => (state.kind === "running" ? state.startedAt : undefined)));

@@ -1,4 +1,7 @@
-/** Access to containers, for clients of the API and for other containers. */
+/**
+ * Gives API clients and other containers access to a container. Many programs start lazily, so each access first
+ * "wakes" (starts) the program.
+ */
 import type { RunningContainer } from "../../containers/container.js";
 import { allContainers, type ContainerRuntime, type PodRuntime } from "../runtime-manager/runtime.js";
 import { waitAtMost } from "./pod-work.js";

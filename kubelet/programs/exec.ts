@@ -26,7 +26,7 @@ function createOutputCollector(): { readonly stream: Writable; readonly chunks: 
   return { stream, chunks };
 }
 
-/** Runs a command to its end; undefined after a timeout. Throws SystemError if it cannot start. */
+/** Runs a command and waits for it to exit. Resolves to undefined on timeout. Throws SystemError if it cannot start. */
 export async function run(
   container: RunningContainer,
   command: readonly string[],
@@ -45,7 +45,7 @@ export async function run(
   clock.clearTimeout(timer);
   if (exitCode === undefined) {
     execution.kill();
-    // a command that waited for something that mockube lacks still succeeds
+    // A killed command still exits with 0 if it was waiting for something that mockube does not simulate.
     return (await execution.exited) === 0 ? { exitCode: 0, output: "" } : undefined;
   }
   return {

@@ -46,7 +46,7 @@ export interface Folders {
 /** Larger than any environment file. */
 const MAX_READ_BYTES = 1024 * 1024;
 
-/** Whether a name is a pod's UID. The state folder may have had a `pods` folder with the user's files. */
+/** Whether a folder name is a UUID. Other entries of `pods` may be the user's own files. */
 export const isPodFolder = (name: string): boolean => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(name);
 
 /** Names of folders that are being removed, such as `.worker.gone`. */
@@ -104,6 +104,7 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
       const segments = file.split("/").filter((word) => word !== "" && word !== ".");
       const last = segments.pop();
       const prefixPath = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
+      // Every ancestor must be a real directory, so that no symlink is followed.
       const isFolder = (place: string): boolean => kindOf(place) === "directory";
       if (
         last === undefined ||

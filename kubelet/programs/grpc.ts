@@ -17,14 +17,20 @@ function frameMessage(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** Encodes a HealthCheckRequest, whose first field is the service name. A two-byte varint is enough for its length. */
+/**
+ * Encodes a HealthCheckRequest: the tag 0x0a (field 1, a string), the length as a varint of at most two bytes, and the
+ * service name.
+ */
 const encodeRequest = (service: string): Buffer => {
   const name = Buffer.from(service);
   const size = name.length < 128 ? [name.length] : [(name.length & 127) | 128, name.length >> 7];
   return frameMessage(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
 };
 
-/** Decodes the status, which is the first field of a HealthCheckResponse. Protobuf omits the field if it is 0. */
+/**
+ * Decodes a HealthCheckResponse: the five-byte header, the tag 0x08 (field 1, a varint), and the status. Protobuf omits
+ * the field if it is 0.
+ */
 const decodeStatus = (response: Buffer): string =>
   STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
 

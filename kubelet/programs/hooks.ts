@@ -72,8 +72,8 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
   if (handler.httpGet) return runHttpHook(context, handler);
   const command = handler.exec?.command ?? [];
   try {
-    const container = c.program?.ensureStarted();
-    const ended = container && handler.exec && (await run(container, command, clock, skipped));
+    const running = c.program?.ensureStarted();
+    const ended = running && handler.exec && (await run(running, command, clock, skipped));
     return !ended || ended.exitCode === 0;
   } catch {
     return false;

@@ -46,7 +46,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
     );
   }
 
-  /** Resolves to the revision after the operation. */
+  /** Commits an operation, and resolves to its plan and the resulting revision. */
   async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
     const values = await decodePutValues(operation);
     for (;;) {
@@ -63,6 +63,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
         for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
         return (latestPlan.writes.at(-1) ?? lastWrite).decision;
       });
+      // `plan` is undefined if a concurrent write changed which key is written last. The loop then plans again.
       if (plan) return { ...plan, revision };
     }
   }

@@ -22,7 +22,7 @@ interface TxnWrite {
   readonly decision: WriteDecision;
 }
 
-/** What is needed to build the response to one operation. */
+/** The data from which the response to one operation is built. */
 export type OperationPlan =
   /** `after` counts the writes that precede this read in the transaction. */
   | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
@@ -38,6 +38,9 @@ export interface TxnPlan {
 /** The encoders for the values of all puts, made before the transaction. */
 export type PutValues = ReadonlyMap<PutRequest, (revision: number) => EncodedValue>;
 
+/**
+ * Reads the value to compare, by etcd's CompareTarget: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease.
+ */
 const TARGETS: Readonly<
   Record<number, (entry: KeyValue | undefined, contents: ValueCodec) => bigint | Buffer | undefined>
 > = {
@@ -49,19 +52,22 @@ const TARGETS: Readonly<
   4: () => 0n,
 };
 
-/** Source: etcdserver/txn/txn.go applyCompare. */
+/** Whether a transaction's condition holds for every key in its range. Source: etcdserver/txn/txn.go applyCompare. */
 function applyCompare(
   { result, target, targetUnion, ...range }: Compare,
   view: StoreView,
   contents: ValueCodec,
 ): boolean {
   const found = readRange(view, range);
-  return (found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined]).every((entry) => {
+  // A single key is compared even if it is missing.
+  const entries = found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined];
+  return entries.every((entry) => {
     const actual = TARGETS[target]?.(entry, contents);
     if (actual === undefined) return false;
     const wanted = targetUnion.value ?? (typeof actual === "bigint" ? 0n : Buffer.alloc(0));
     const order =
       typeof actual === "bigint" ? Number(actual - (wanted as bigint)) : actual.compare(wanted as Uint8Array);
+    // Indexed by etcd's CompareResult: EQUAL, GREATER, LESS, NOT_EQUAL.
     return [order === 0, order > 0, order < 0, order !== 0][result] ?? false;
   });
 }

@@ -10,6 +10,8 @@ import { keyVersion, responseHeader, toKeyValueMessage } from "./header.js";
 import { readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
 
+const SORT_TARGET_VALUE = 4;
+
 const byNumber = (getNumber: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
   Number(getNumber(a)) - Number(getNumber(b));
 
@@ -22,7 +24,9 @@ function sortEntries(
   { sortOrder, sortTarget }: RangeRequest,
   codec: ValueCodec,
 ): readonly KeyValue[] {
-  const values = new Map(sortTarget === 4 ? entries.map((entry) => [entry, codec.toEtcdValue(entry)]) : []);
+  const values = new Map(
+    sortTarget === SORT_TARGET_VALUE ? entries.map((entry) => [entry, codec.toEtcdValue(entry)]) : [],
+  );
   // Indexed by etcd's SortTarget: key, version, create revision, mod revision, value.
   const compare = [
     undefined,
@@ -39,7 +43,9 @@ function sortEntries(
 const isWithin = (value: number, min: bigint, max: bigint): boolean =>
   (min === 0n || value >= min) && (max === 0n || value <= max);
 
-/** Executes a range request. `defaultRevision` is the default revision. */
+/**
+ * Executes a range request. If the request names no revision, reads at `defaultRevision`, or else at the latest one.
+ */
 export function executeRange(
   store: Store,
   codec: ValueCodec,

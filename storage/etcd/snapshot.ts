@@ -54,7 +54,7 @@ interface SnapshotKeyValue {
 
 /** Returns the latest value of each key in a snapshot, in write order. Throws if the file is invalid or corrupt. */
 export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
-  // a snapshot that was copied from a data folder has no checksum
+  // The database fills whole sectors, so 32 extra bytes are a checksum. A file copied from a data folder has none.
   const hasChecksum = file.length % SECTOR === CHECKSUM_BYTES;
   const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))

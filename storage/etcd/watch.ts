@@ -15,13 +15,11 @@ import type { EtcdOptions } from "./types.js";
 
 type WatchFields = Exclude<MessageInitShape<typeof WatchResponseSchema>, { $typeName: string }>;
 
+const GRPC_RESOURCE_EXHAUSTED = 8;
 const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
-/** The event types that a watch can leave out. */
+/** The event type that each of etcd's watch filters excludes: 0 is NOPUT, and 1 is NODELETE. */
 const FILTERS = { 0: "put", 1: "delete" } as const;
-/**
- * The maximum number of events that wait for a slow client. Beyond that the connection is closed, because they would
- * fill the memory.
- */
+/** The maximum number of responses buffered for a slow client. Beyond it the stream fails, to bound memory use. */
 const MAX_BUFFERED_RESPONSES = 10_000;
 
 /**
@@ -39,7 +37,10 @@ const watchHandler =
     const send = (fields: WatchFields, revision = store.revision): void => {
       if (call.writableLength > MAX_BUFFERED_RESPONSES) {
         stopWatches();
-        call.emit("error", new EtcdError(8, "mockube: the client is not reading its watch events"));
+        call.emit(
+          "error",
+          new EtcdError(GRPC_RESOURCE_EXHAUSTED, "mockube: the client is not reading its watch events"),
+        );
         return;
       }
       call.write({ header: responseHeader(revision), ...fields });

@@ -13,6 +13,7 @@ export interface DiskRow {
   readonly bytes: Buffer;
 }
 
+/** Several rows in one result: three JSON arrays of numbers, and the concatenated values. */
 type JoinedRows = [revisions: string, created: string, sizes: string, values: Buffer | null];
 
 /** The maximum number of rows that are read at once. The largest objects have 1.5 MiB. */
@@ -46,8 +47,11 @@ export class RowReader {
     const cached = this.#lastBatch.get(revision);
     if (cached) return cached;
     this.checkOpen();
-    const count = revision === this.#next ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#lastBatch.size)) : 1;
-    this.#lastBatch = (count > 1 && this.#readMany(revisions.slice(index, index + count))) || this.#readOne(revision);
+    // While reads are sequential, each batch is four times as large as the last.
+    const isSequential = revision === this.#next;
+    const count = isSequential ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#lastBatch.size)) : 1;
+    const batch = count > 1 ? this.#readMany(revisions.slice(index, index + count)) : undefined;
+    this.#lastBatch = batch ?? this.#readOne(revision);
     this.#next = revisions[index + count];
     return this.#lastBatch.get(revision);
   }

@@ -9,12 +9,10 @@ const STEP_BYTES = 4 * 1024 * 1024;
 
 /** Shrinking this many entries blocks the event loop for about a millisecond. */
 const ENTRIES_PER_TURN = 64;
-/**
- * A scan waits for IDLE_MS without writes and with low event loop utilization, unless the unshrunk bytes exceed their
- * limit by BUSY_STEPS steps.
- */
+/** A scan normally waits for this long without writes, and with event loop utilization below IDLE_UTILIZATION. */
 const IDLE_MS = 100;
 const IDLE_UTILIZATION = 0.5;
+/** A scan runs at once if the unshrunk bytes exceed their limit by this many times STEP_BYTES. */
 const BUSY_STEPS = 2;
 /** When this many entries have been shrunk, the store counts as large. */
 const LARGE_STORE_ENTRIES = 5000;
@@ -42,7 +40,9 @@ const shrinkableBytes = (entry: KeyValue | undefined): number => (isShrinkableEn
  * stays until a full collection, which takes seconds.
  */
 export class EntryShrinker {
+  /** The total size of the entries that could be shrunk. */
   #bytes = 0;
+  /** A scan is due when `#bytes` exceeds this value. */
   #limit: number;
   /** The revision at the last scan. */
   #scannedRevision = 0;

@@ -14,6 +14,7 @@ export interface EntryBytes {
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
 class Pack implements EntryBytes {
+  /** The end offset of each entry in the decompressed bytes. */
   readonly #ends: Uint32Array;
   /** Stored as a one-byte string, because Buffers fragment native memory. */
   readonly #compressed: string;
@@ -81,7 +82,7 @@ export class Packer {
         // If compression fails, for example for lack of memory, leave the entries uncompressed.
         if (error) return;
         const pack = new Pack(compressed, ends);
-        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index: index });
+        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index });
         this.onPacked(entries.length);
       },
     );

@@ -1,4 +1,8 @@
-/** Compact leaves for entries whose bytes are in a pack. Their keys are prefix-compressed. */
+/**
+ * Compact leaves (sorted chunks of the key index) for entries whose bytes are in a pack (see pack.ts). Keys are
+ * prefix-compressed: each stores the length of the prefix that it shares with the previous key, and the remaining
+ * suffix.
+ */
 import { type PackLocation, StoredEntry } from "../entry.js";
 import { utf8SortRank } from "../keys.js";
 import type { KeyValue } from "../store.js";
@@ -7,11 +11,15 @@ import type { EntryBytes } from "./pack.js";
 /** The number of entries in a leaf: finding or removing one takes a few microseconds. */
 export const PACKED_LEAF_LIMIT = 64;
 
-/**
- * The numbers that are stored for each entry: two revisions, the location of its bytes, and the lengths of the parts of
- * its key.
- */
+/** Each entry takes four 32-bit words, at the offsets below. */
 const WORDS_PER_ENTRY = 4;
+const REVISION_WORD = 0;
+/** The create revision, or 0 if the pack loads it lazily. */
+const CREATED_WORD = 1;
+/** The high 16 bits are an index into `#packs`, and the low 16 bits the position in that pack. */
+const LOCATION_WORD = 2;
+/** The high 16 bits are the length of the shared prefix, and the low 16 bits that of the suffix. */
+const KEY_LENGTHS_WORD = 3;
 const UINT16_RANGE = 2 ** 16;
 const UINT32_RANGE = 2 ** 32;
 
@@ -61,10 +69,10 @@ export class PackedLeaf {
       const shared = commonPrefixLength(previousKey, key);
       const pack = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, pack);
-      this.#numbers[i * WORDS_PER_ENTRY] = revision;
-      this.#numbers[i * WORDS_PER_ENTRY + 1] = packed.pack.createRevisionAt ? 0 : entry.created;
-      this.#numbers[i * WORDS_PER_ENTRY + 2] = pack * UINT16_RANGE + packed.index;
-      this.#numbers[i * WORDS_PER_ENTRY + 3] = shared * UINT16_RANGE + key.length - shared;
+      this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD] = revision;
+      this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD] = packed.pack.createRevisionAt ? 0 : entry.created;
+      this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD] = pack * UINT16_RANGE + packed.index;
+      this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD] = shared * UINT16_RANGE + key.length - shared;
       text += key.slice(shared);
       previousKey = key;
     }
@@ -97,17 +105,22 @@ export class PackedLeaf {
     const entries: StoredEntry[] = [];
     let key = "";
     for (let i = 0, cursor = 0; i < end; i++) {
-      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
       const next = cursor + (keyLengths % UINT16_RANGE);
       key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#keySuffixes.slice(cursor, next);
       cursor = next;
       if (i < start) continue;
-      const location = this.#numbers[i * WORDS_PER_ENTRY + 2];
+      const location = this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD];
       entries.push(
-        new StoredEntry(key, this.#numbers[i * WORDS_PER_ENTRY], this.#numbers[i * WORDS_PER_ENTRY + 1], {
-          pack: this.#packs[Math.floor(location / UINT16_RANGE)],
-          index: location % UINT16_RANGE,
-        }),
+        new StoredEntry(
+          key,
+          this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD],
+          this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD],
+          {
+            pack: this.#packs[Math.floor(location / UINT16_RANGE)],
+            index: location % UINT16_RANGE,
+          },
+        ),
       );
     }
     return entries;
@@ -118,9 +131,11 @@ export class PackedLeaf {
     /** The length of the prefix that the previous key shares with the search key. */
     let common = 0;
     for (let i = 0, cursor = 0; i < this.length; i++) {
-      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + 3];
+      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
       const shared = Math.floor(keyLengths / UINT16_RANGE);
       const end = cursor + (keyLengths % UINT16_RANGE);
+      // Keys are sorted. A key that diverges from its predecessor within the matched prefix is greater than the search
+      // key. One that diverges later is still smaller, and is skipped.
       if (shared < common) return { offset: i, found: false };
       if (shared === common) {
         while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(common)) {

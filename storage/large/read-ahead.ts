@@ -24,7 +24,9 @@ export function readAhead(file: string, largeBytes = LARGE_BYTES): () => void {
   let isClosed = false;
   // read errors are ignored here, because SQLite reports them when it reads the file
   const read = (from: number): void =>
-    readv(descriptor, buffers, from, (error, bytes) => error || isClosed || bytes === 0 || read(from + bytes));
+    readv(descriptor, buffers, from, (error, bytes) => {
+      if (!error && !isClosed && bytes !== 0) read(from + bytes);
+    });
   read(0);
   return () => {
     isClosed = true;

@@ -1,3 +1,8 @@
+/**
+ * Manages SQLite's write-ahead log (WAL). A "seal" is a marker with an ID, written at the start of each WAL, that ties
+ * the WAL to its database file (see seal.ts). To "rotate" is to checkpoint the WAL into the file and begin it again
+ * with a new seal.
+ */
 import { statSync } from "node:fs";
 import type { Database } from "./driver.js";
 import type { FileMonitor } from "./file-monitor.js";
@@ -61,6 +66,7 @@ export class Wal {
 
   /** Call this after a successful write. It checkpoints if the WAL is large, and ignores a failure to do so. */
   afterWrite(rows: number, bytes: number): void {
+    // Estimate the overhead as two pages per commit, plus half a page per row.
     this.#bytes += bytes + (2 + rows / 2) * this.#pageSize;
     if (this.#bytes >= this.#limit) this.#tryToRotate("RESTART");
   }
@@ -103,6 +109,7 @@ export class Wal {
     this.#isSealed = false;
     const id = newSealId();
     const old = readSeal(this.db)?.id ?? id;
+    // The checkpoint copies this seal into the database file, which marks the file as incomplete without its WAL.
     writeSeal(this.db, { id, before: this.#sealId ?? old, isWhole: false });
     this.#sealId ??= id;
     const isDone = this.#checkpoint(mode);

@@ -1,5 +1,7 @@
 /**
- * Finds devices for all claims of a pod on one node, by backtracking. The first solution wins. Source:
+ * Finds devices for all claims of a pod on one node, by backtracking. The first solution wins. A claim has requests,
+ * and each request has one or more options: alternatives that are tried in order. `searchRequest` picks an option,
+ * `searchDevices` picks its devices, and the two recurse into each other. Source:
  * k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go.
  */
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
@@ -46,6 +48,7 @@ export interface ChosenDevice {
 /** The search state of a claim. */
 export interface ClaimSearch {
   readonly claim: ResourceClaim;
+  /** The options of each request. */
   readonly requests: readonly (readonly RequestOption[])[];
   readonly constraints: readonly ConstraintState[];
   readonly chosen: ChosenDevice[];
@@ -57,6 +60,7 @@ export interface ClaimSearch {
  */
 type SearchOutcome = "found" | "none" | "full";
 
+/** The option being tried, with the indexes of its claim and request. */
 interface SearchPosition {
   readonly claim: number;
   readonly request: number;
@@ -105,6 +109,7 @@ export class DeviceSearch {
     return this.nextRequest(0, 0) === "found";
   }
 
+  /** Returns how many devices an option needs. For `allocationMode: All`, also stores them in `allModeDevices`. */
   private countFor(claim: ResourceClaim, option: RequestOption): number {
     if (option.request.allocationMode !== "All") return option.request.count ?? 1;
     const unusable = this.pools.find(({ state }) => state !== "usable");
@@ -122,9 +127,11 @@ export class DeviceSearch {
     return devices.length;
   }
 
+  /** Allocates the request at these indexes, then all later requests and claims. */
   private nextRequest(claim: number, request: number): SearchOutcome {
     if (claim === this.claims.length) return "found";
     const options = this.claims[claim].requests[request];
+    // This claim is complete. The device limit is per claim, so a later claim's "full" becomes "none".
     if (!options) return this.nextRequest(claim + 1, 0) === "found" ? "found" : "none";
     let isFull = true;
     for (const option of options) {
@@ -135,10 +142,7 @@ export class DeviceSearch {
     return isFull ? "full" : "none";
   }
 
-  /**
-   * Allocates the remaining devices of a request, then all later requests. `from` is the index of the first untried
-   * candidate.
-   */
+  /** Allocates the remaining devices of a request, then all later requests. */
   private nextDevice(position: SearchPosition, count: number, from: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
     const { option } = position;
@@ -163,11 +167,13 @@ export class DeviceSearch {
     return "none";
   }
 
+  /** Whether the device is unused. With admin access, only a use by the same claim counts. */
   private isFree({ claim, option }: SearchPosition, { id }: DeviceCandidate): boolean {
     const holders = this.taken.get(id);
     return option.adminAccess ? !holders?.includes(claim) : !holders?.length && !this.input.allocated.isTaken(id);
   }
 
+  /** Whether the device matches the CEL selectors of both the DeviceClass and the request. */
   private selects(claim: ResourceClaim, option: RequestOption, candidate: DeviceCandidate): boolean {
     const cached = option.matches.get(candidate);
     if (cached !== undefined) return cached;
@@ -216,7 +222,7 @@ export class DeviceSearch {
       for (const step of undo.reverse()) step();
     };
     const isShared = device.allowMultipleAllocations === true;
-    // The first share of a device has taken its counters already.
+    // A shared device consumes its pool's counters only once, on its first allocation.
     const isCounted = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
     if (!isCounted && device.consumesCounters?.length) {
       const counters = this.countersOf(pool);

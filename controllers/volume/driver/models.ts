@@ -1,6 +1,7 @@
 /**
- * The simulated external drivers, as data: the source of their Events, their volumes and their abilities. Pure. As in a
- * cluster without the driver, claims for a name that is not listed wait.
+ * Models of the simulated volume drivers. A model validates requests and describes the resulting volumes; simulated.ts
+ * adds the directories. Most models are built by `csiDriver` from a few options. A claim whose provisioner is not in
+ * `MODELS` stays pending, as in a cluster without that driver.
  */
 import { HOSTNAME, REGION, ZONE } from "../../../api/kinds/core/node/labels.js";
 import type { NodeSelectorRequirement, PersistentVolumeSpec } from "../../../api/kinds/schema/api/core.v1.js";
@@ -43,7 +44,10 @@ export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "finali
   readonly attaches: boolean;
   expand?(request: ExpandRequest): Expanded;
   modify?(volume: PersistentVolume, parameters: Parameters): void;
-  /** The handle of a new snapshot, for the parameters of its class; absent where the driver has no snapshots. */
+  /**
+   * Returns the ID of a new snapshot, given the parameters of its class. Absent if the driver does not support
+   * snapshots.
+   */
   snapshotHandle?(name: string, parameters: Parameters): string;
 }
 
@@ -64,7 +68,7 @@ const zoneOf = (node: Node | undefined): string => findLabel(node, ZONE)?.value 
 /** Throws for an unsupported size. `disk` is the name of a new volume, or the handle of an existing one. */
 type SizeCheck = (disk: string, bytes: number, parameters: Parameters) => void;
 
-/** The same limit for new and expanded volumes, with the error that the CSI specification gives. */
+/** Builds size checks that reject new and expanded volumes above a limit in bytes, with CSI's OutOfRange error. */
 function sizeLimit(
   limitOf: (parameters: Parameters) => number,
 ): Pick<CsiOptions, "checkCreateSize" | "checkExpandSize"> {
@@ -77,6 +81,7 @@ function sizeLimit(
 }
 
 interface CsiOptions {
+  /** The name of the driver's controller pod, which appears in the source of its Events. */
   readonly pod?: string;
   /** Candidate topology keys; the driver uses the first that the node has. Absent for network file systems. */
   readonly topology?: readonly string[];
@@ -87,6 +92,7 @@ interface CsiOptions {
   readonly fsType?: string;
   /** Whether the driver's volumes are directories, even though they report a file system. */
   readonly isDirectory?: boolean;
+  /** Whether sizes are rounded up to whole GiB. Defaults to true. */
   readonly rounds?: boolean;
   /** Whether expansion needs no step on the node, as with network file systems. */
   readonly skipsNodeExpansion?: boolean;
@@ -104,7 +110,7 @@ interface CsiOptions {
    * parameters to undefined.
    */
   readonly mutable?: Readonly<Record<string, string | undefined>>;
-  /** Throws for values of these parameters that the cloud refuses. */
+  /** Throws if the cloud would reject the values of VolumeAttributesClass parameters. */
   readonly checkModify?: (handle: string, parameters: Parameters) => void;
   /** The in-tree plugin that this driver replaces: volumes of its classes keep the in-tree source. */
   readonly inTree?: {
@@ -180,7 +186,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
           }),
         };
       }
-      const identity = `${1_700_000_000_000 + Number.parseInt(digest(name).slice(0, 8), 16)}-${(Number.parseInt(digest(name).slice(8, 12), 16) % 9000) + 1000}-${name}`;
+      const identity = provisionerIdentity(name);
       return {
         source: {
           csi: {
@@ -199,6 +205,13 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       };
     },
   };
+}
+
+/** Builds a stable `<timestamp in ms>-<four digits>-<driver>`. Both numbers are derived from the driver's name. */
+function provisionerIdentity(name: string): string {
+  const timestampMs = 1_700_000_000_000 + Number.parseInt(digest(name).slice(0, 8), 16);
+  const fourDigits = (Number.parseInt(digest(name).slice(8, 12), 16) % 9000) + 1000;
+  return `${timestampMs}-${fourDigits}-${name}`;
 }
 
 /** Throws for unknown parameters and for invalid integers. */

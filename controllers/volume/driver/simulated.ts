@@ -1,4 +1,4 @@
-/** The simulated drivers: the models, with a directory for each volume. */
+/** Turns the driver models of models.ts into working drivers that store each volume in a directory. */
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { amount } from "../amount.js";

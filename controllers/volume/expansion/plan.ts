@@ -25,7 +25,7 @@ export function wantsExpansion(claim: PersistentVolumeClaim, volume: PersistentV
 
 /** The outcome of the last attempt to resize a claim. */
 interface ResizeRetryState {
-  /** The last error was final: no operation runs any more. */
+  /** Whether the last error was final, meaning that the driver is no longer working on the request. */
   readonly finalError: boolean;
   /** The last request was infeasible, and must wait. */
   readonly slow: boolean;
@@ -35,7 +35,7 @@ export type ResizePlan =
   | { readonly do: "nothing" }
   /** The same request was infeasible, so the retry is delayed. */
   | { readonly do: "wait" }
-  /** `fresh` is true if the size differs from the last attempt, which resets the resize status. */
+  /** `isNewSize` is true if the size differs from the last attempt, which resets the resize status. */
   | { readonly do: "resize"; readonly size: string; readonly fresh: boolean };
 
 /**
@@ -48,6 +48,7 @@ export function planResize(
   retryState: ResizeRetryState,
 ): ResizePlan {
   const wanted = requestedStorage(claim);
+  // The size that the last resize attempt requested from the driver.
   const allocated = claim.status?.allocatedResources?.storage;
   const state = resizeState(claim);
   let size = wanted;
@@ -86,7 +87,7 @@ const condition = (type: string, time: string, message?: string): PersistentVolu
   ...(message && { message }),
 });
 
-/** The status before the driver is asked for `size`. */
+/** Marks a claim as resizing, before the driver is called. */
 export function markResizeStarted(
   claim: PersistentVolumeClaim,
   plan: ResizePlan & { do: "resize" },

@@ -1,6 +1,6 @@
 /**
- * The external resizer of all drivers. Each step of plan.ts is written to the API. Source:
- * kubernetes-csi/external-resizer pkg/controller.
+ * Simulates the external-resizer sidecar for all drivers: calls the driver as plan.ts decides, and records the progress
+ * in the claim and volume. Source: kubernetes-csi/external-resizer pkg/controller.
  */
 import type { Client, Informer } from "../../../client/client.js";
 import type { ControllerContext, ReconcileResult } from "../../../client/component/types.js";
@@ -84,10 +84,10 @@ export class Resizer {
   private readonly client: Client;
   private readonly write: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
-  /** Claims whose last error was final. */
+  /** The keys of claims whose last error was final, meaning that the driver is no longer working on the request. */
   private readonly finalErrors = new Set<string>();
   private readonly slowSet: SlowSet;
-  /** Claims whose driver does not expand volumes in use. */
+  /** The keys of claims that the driver refused to expand while a pod uses them. */
   private readonly inUse = new Set<string>();
 
   constructor(

@@ -22,7 +22,7 @@ type ModifyPlan =
   /** The claim no longer requests a modification. */
   | { readonly do: "roll-back" }
   | { readonly do: "begin"; readonly target: string }
-  /** A change that has begun is finished first. */
+  /** Continue the modification in progress before considering a newer request. */
   | { readonly do: "go-on"; readonly target: string };
 
 export const wantedClass = (claim: PersistentVolumeClaim): string => claim.spec.volumeAttributesClassName ?? "";
@@ -93,7 +93,7 @@ const modifying = (time: string, message: string): PersistentVolumeClaimConditio
 export const modifyPending = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { modifyVolumeStatus: { ...claim.status?.modifyVolumeStatus, status: "Pending" } });
 
-/** The status before the driver is called. */
+/** Marks a modification as in progress, before the driver is called. */
 export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: string): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     modifyVolumeStatus: { targetVolumeAttributesClassName: target, status: "InProgress" },
@@ -132,6 +132,6 @@ export function modifyDone(claim: PersistentVolumeClaim, target: string): Persis
   return { ...done, status };
 }
 
-/** Clears the claim's modification status, keeping the last error in its conditions. */
+/** Removes the ModifyingVolume condition, keeping the last error in the claim's conditions. */
 export const clearModifyStatus = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { conditions: claim.status?.conditions?.filter((condition) => !isModifying(condition)) });

@@ -31,8 +31,8 @@ import {
 } from "./plan.js";
 
 /**
- * Whether the controller handles a change of a claim: another class, or the end of a change. Source:
- * modifyController.updatePVC.
+ * Whether to enqueue a claim that needs modification: it is new, requests a different class, or has no modification in
+ * progress. Source: modifyController.updatePVC.
  */
 export const shouldEnqueueModify = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): boolean =>
   needsModification(claim) &&

@@ -27,7 +27,7 @@ const SEPARATOR = Buffer.from(path.sep);
  * deleted pods. Never overwrites or merges in the target, whose filesystem may treat two source names as equal.
  */
 export function copyTree(source: string, target: string): void {
-  /** The first copy of each file that has several names, by device and inode. */
+  /** The path of an existing copy of each hard-linked file, by device and inode. */
   const copies = new Map<string, Buffer>();
 
   function copyFile(from: Buffer, to: Buffer, { dev, ino, nlink }: BigIntStats): void {

@@ -1,4 +1,4 @@
-/** When a provisioner may delete a disk. Pure. */
+/** Decides when a provisioner may delete a volume's disk. */
 import type { Informer } from "../../../client/client.js";
 import { identifyDisk } from "../../../client/helpers/disk-identity.js";
 import { EXTERNAL_FINALIZER, hasFinalizer, type PersistentVolume } from "../api.js";
@@ -12,6 +12,7 @@ export const diskKeys = (volume: PersistentVolume): string[] => {
   return disk ? [disk.key] : [];
 };
 
+/** Whether the volume's disk was provisioned for this very volume. */
 const hasOwnDisk = (volume: PersistentVolume): boolean =>
   identifyDisk(volume)?.isProvisionedAs?.(volume.metadata.name ?? "") ?? false;
 

@@ -31,6 +31,7 @@ const MIN_TTL = 5;
 function isExpired({ data }: ResourceRecord, now: number): boolean {
   if (data.type !== OPAQUE || data.actualType !== RRSIG || data.bytes.length < INCEPTION + 4) return false;
   const view = Buffer.from(data.bytes);
+  // Truncating the difference to a signed 32-bit integer handles wraparound.
   const after = (from: number, to: number): boolean => ((to - from) | 0) >= 0;
   return !(after(view.readUInt32BE(INCEPTION), now) && after(now, view.readUInt32BE(EXPIRATION)));
 }

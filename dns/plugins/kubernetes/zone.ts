@@ -27,7 +27,7 @@ export interface ZoneService {
 
 export type ZoneLabels = Readonly<Record<string, string>>;
 
-/** A ready address behind a service, or another name in slices of type FQDN. */
+/** A ready endpoint of a Service: an IP `address` or, in slices of type FQDN, a domain name (`alias`). */
 export type ZoneEndpoint = EndpointName &
   (
     | { readonly address: DnsAddress; readonly alias?: undefined }
@@ -117,10 +117,11 @@ function dashed(address: string): string {
 function toZoneService(object: Service): ZoneService {
   const { type, clusterIP, clusterIPs, externalName, ports } = object.spec ?? {};
   const addresses: readonly string[] = clusterIPs?.length ? clusterIPs : [clusterIP ?? ""];
+  const kindByAddress = addresses[0] === "None" ? "Headless" : "ClusterIP";
   return {
     namespace: object.metadata.namespace ?? "",
     name: object.metadata.name ?? "",
-    kind: type === "ExternalName" ? "ExternalName" : addresses[0] === "None" ? "Headless" : "ClusterIP",
+    kind: type === "ExternalName" ? "ExternalName" : kindByAddress,
     externalName: externalName ?? "",
     addresses: addresses.map(parseAddress).filter((address) => address !== undefined),
     ports: toZonePorts(ports),
@@ -128,7 +129,7 @@ function toZoneService(object: Service): ZoneService {
   };
 }
 
-/** The pod's name, if it can be a label. */
+/** The name of the endpoint's pod, or "" if it has none or the name is too long for a DNS label. */
 const podLabel = ({ targetRef }: Endpoint): string =>
   targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "";
 
@@ -245,6 +246,7 @@ export class ClusterZone implements ZoneView {
     return Math.floor(this.#modified / 1000) >>> 0;
   }
 
+  /** Advances the SOA serial and invalidates cached responses. */
   #touch(): void {
     this.#modified = this.now();
     this.generation++;

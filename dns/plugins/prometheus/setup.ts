@@ -5,7 +5,7 @@ import { pagePlugin, webAddress } from "../web.js";
 
 const ADDRESS = "localhost:9153";
 
-/** Checks the property for metrics of Go's runtime, which do not exist here. */
+/** Validates a property. Only `runtime_metrics` is accepted, and it has no effect because there is no Go runtime. */
 function check(property: CorefileDirective): void {
   if (property.name === "tls") throw new CorefileError(property.line, "tls is not supported");
   if (property.name !== "runtime_metrics") throw new CorefileError(property.line, `unknown option: ${property.name}`);

@@ -20,6 +20,9 @@ function substituteGroups(text: string, groups: readonly (string | undefined)[])
   return groups.reduce<string>((filled, group, i) => filled.replaceAll(`{${i}}`, group ?? ""), text);
 }
 
+/**
+ * Counts a pattern's capture groups. With an empty alternative appended, it matches "" and returns one slot per group.
+ */
 const countGroups = (pattern: RegExp): number => (new RegExp(`${pattern.source}|`).exec("")?.length ?? 1) - 1;
 const countPlaceholders = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
 
@@ -70,7 +73,7 @@ export type NameMatch = keyof typeof REPLACING | "regex";
 
 export const isMatch = (word: string): word is NameMatch => word === "regex" || Object.hasOwn(REPLACING, word);
 
-/** How a rule replaces the names that it applies to. Throws CorefileError. */
+/** Creates the function that rewrites names for a match type. Throws CorefileError for an invalid regex. */
 export const createReplacer = (match: NameMatch, from: string, to: string, line: number): Replace =>
   match === "regex"
     ? byPattern(parsePattern(from, to, line), normalized(to))

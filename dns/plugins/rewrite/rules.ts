@@ -18,7 +18,10 @@ interface Rewritten extends Partial<RewriteQuestion> {
   readonly undo: readonly ResponseRule[];
 }
 
-/** Applies one `rewrite`; undefined if it does not match the question. */
+/**
+ * One `rewrite` directive. `rewrite()` returns undefined if the question does not match. If `stop` is set, a match
+ * skips all later rules.
+ */
 export interface RewriteRule {
   readonly stop: boolean;
   rewrite(question: RewriteQuestion): Rewritten | undefined;

@@ -41,20 +41,27 @@ function parseTtlRange(text: string, line: number): { readonly min: number; read
  * arguments.
  */
 const answerRule =
-  (kind: string, argCount: number, undo: (args: readonly string[], line: number) => ResponseRule): RuleReader =>
+  (
+    kind: string,
+    argCount: number,
+    parseResponseRule: (args: readonly string[], line: number) => ResponseRule,
+  ): RuleReader =>
   (stop, args, line) => {
     if (args.length < argCount + 1)
       throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
     if (args.length > argCount + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
     const [match, name] = args.length === argCount + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
-    const subject = undo(args.slice(-argCount), line);
+    const responseRule = parseResponseRule(args.slice(-argCount), line);
     if (!isMatch(match))
       throw new CorefileError(
         line,
         `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
       );
     const replace = createReplacer(match, name, "", line);
-    return { stop, rewrite: (question) => (replace(question.name) === undefined ? undefined : { undo: [subject] }) };
+    return {
+      stop,
+      rewrite: (question) => (replace(question.name) === undefined ? undefined : { undo: [responseRule] }),
+    };
   };
 
 const parseRcode = (text: string, subject: string, line: number): number => {
@@ -83,6 +90,7 @@ const RULES: Readonly<Record<string, RuleReader>> = {
  */
 function parseRule(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
+  // The rule may also be written in a block, whose words are then read as arguments.
   const args =
     directive.args.length < 2
       ? [...directive.args, ...blockProperties(directive).flatMap((property) => [property.name, ...property.args])]

@@ -40,7 +40,7 @@ const appliesTo = (rule: Template, question: DnsQuestion): boolean =>
   (rule.type === ANY || question.type === ANY || rule.type === question.type) &&
   (rule.class === CLASS_ANY || question.class === CLASS_ANY || rule.class === question.class);
 
-/** The data from the first pattern that matches the name. */
+/** Builds the template's variables from the first pattern that matches the queried name. */
 function matchTemplate(
   { patterns, type, class: ruleClass }: Template,
   request: DnsRequest,
@@ -68,7 +68,7 @@ function matchTemplate(
   return undefined;
 }
 
-/** Adds the targets of aliases to the answer for an address question. */
+/** Resolves each CNAME's target, and inserts the results after the CNAME record. */
 async function resolveCnames(
   records: readonly ResourceRecord[],
   request: DnsRequest,

@@ -35,6 +35,7 @@ function compileAction(action: string): TemplatePart {
       return Match[Number(index)];
     };
   }
+  // Matches `.Group.name` and `index .Group "name"`.
   const [, dotted, quoted] = /^(?:\.Group\.(\w+)|index\s+\.Group\s+"([^"]*)")$/.exec(action) ?? [];
   const group = dotted ?? quoted;
   // Go prints this for a missing key of a map
@@ -58,6 +59,7 @@ export function parseTemplate(template: string): AnswerTemplate {
     const end = rest.indexOf("}}", start);
     if (end < 0) throw new Error("unclosed action");
     const inner = rest.slice(start + 2, end);
+    // `{{- ` and ` -}}` remove the adjacent whitespace.
     const left = /^-\s/.test(inner);
     const right = /\s-$/.test(inner);
     const before = rest.slice(0, start);
@@ -65,7 +67,8 @@ export function parseTemplate(template: string): AnswerTemplate {
     parts.push(() => literal);
     rest = right ? rest.slice(end + 2).trimStart() : rest.slice(end + 2);
     const action = inner.slice(left ? 1 : 0, right ? -1 : undefined).trim();
-    if (/^\/\*.*\*\/$/s.test(action)) continue;
+    const isComment = /^\/\*.*\*\/$/s.test(action);
+    if (isComment) continue;
     actions.push(action);
     parts.push(compileAction(action));
   }

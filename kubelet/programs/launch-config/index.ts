@@ -69,8 +69,8 @@ function baseConfig(start: ContainerStart): LaunchConfig {
 }
 
 /**
- * The containers whose processes this container sees. Source: kuberuntime_container_linux.go, pkg/kubelet/util
- * PidNamespaceForPod.
+ * Chooses the container's PID namespace: the pod's shared one, that of an ephemeral container's target, or its own.
+ * Source: kuberuntime_container_linux.go, pkg/kubelet/util PidNamespaceForPod.
  */
 function resolvePidNamespace(
   { metadata, spec, status }: Pod,

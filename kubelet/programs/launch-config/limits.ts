@@ -17,7 +17,9 @@ const memoryRequest = ({ resources }: ResourceRequester): number =>
 
 /** Microseconds of cpu time in each 100 ms, at least 1000. Source: pkg/kubelet/cm/helpers_linux.go MilliCPUToQuota. */
 const milliCpuToQuota = (millis: number): number => Math.max(1000, millis * 100);
-/** Source: MilliCPUToShares. */
+/**
+ * Converts millicores to cgroup CPU shares: 1024 per core, clamped to the range 2 to 262144. Source: MilliCPUToShares.
+ */
 const milliCpuToShares = (millis: number): number => Math.min(262_144, Math.max(2, Math.floor((millis * 1024) / 1000)));
 
 /** The OOM score, from -1000 (never killed) to 1000 (killed first). Source: GetContainerOOMScoreAdjust. */
@@ -31,10 +33,12 @@ function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: n
     longRunning.length;
   const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / capacity);
   const containerScore = score(memoryRequest(container));
+  // A sidecar must not score higher than the main container with the smallest request.
   const adjusted =
     container.restartPolicy === "Always"
       ? Math.min(containerScore, score(Math.min(...spec.containers.map(memoryRequest))))
       : containerScore;
+  // Keep Burstable containers between Guaranteed and BestEffort ones.
   return Math.min(999, Math.max(3, adjusted));
 }
 

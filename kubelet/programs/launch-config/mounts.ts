@@ -20,9 +20,10 @@ const isReadOnly = (volume: Volume): boolean =>
 const resolveSubPath = ({ subPath, subPathExpr }: VolumeMount, env: ReadonlyMap<string, string>): string =>
   subPathExpr ? expand(subPathExpr, (name) => env.get(name)) : (subPath ?? "");
 
-/** Why a mount is invalid; undefined when it is valid. Sources: makeMounts, ExpandContainerVolumeMounts. */
+/** Returns an error message if the mount's `subPath` or `subPathExpr` is invalid. */
 export function validateMount(mount: VolumeMount, env: ReadonlyMap<string, string>): string | undefined {
   const missing = new Set<string>();
+  // Expand only to collect the variables that are unset or empty.
   expand(mount.subPathExpr ?? "", (name) => {
     if (!env.get(name)) missing.add(name);
     return "";

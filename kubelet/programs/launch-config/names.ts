@@ -24,14 +24,14 @@ export function computePodHostname({ metadata, spec }: Pod, clusterDomain: strin
   return { host: truncateHostname(spec.hostname || metadata.name || ""), domain };
 }
 
-/** What `hostname` prints. A pod with `hostNetwork` has the node's name. */
+/** The name that `hostname` prints in the pod. With `hostNetwork`, it is the node's name. */
 export function kernelHostname({ spec }: Pod, { host, domain }: PodHostname): string {
   if (spec.hostNetwork) return spec.nodeName ?? "";
   const fqdn = `${host}.${domain}`;
   return spec.setHostnameAsFQDN && domain !== "" && fqdn.length <= MAX_FQDN_LENGTH ? fqdn : host;
 }
 
-/** Why the kernel would refuse the pod's host name; undefined if it is valid. */
+/** Returns an error message if `setHostnameAsFQDN` gives a name that is too long for the kernel. */
 export function validateHostname(pod: Pod, clusterDomain: string): string | undefined {
   if (!pod.spec.setHostnameAsFQDN || pod.spec.hostNetwork) return undefined;
   const { host, domain } = computePodHostname(pod, clusterDomain);

@@ -38,7 +38,9 @@ const SUBFOLDERS = [
 
 /** The content of `/etc/localtime` for UTC. Source: RFC 8536. */
 function utc(): Uint8Array {
+  // Six big-endian 32-bit counts. The last two declare one time type and four bytes of zone names.
   const counts = [0, 0, 0, 0, 1, 4].flatMap((count) => [0, 0, 0, count]);
+  // The magic and version, 15 reserved bytes, the counts, a time type with offset 0, and its name.
   const block = Buffer.from([
     ...Buffer.from("TZif2"),
     ...Array(15).fill(0),
@@ -46,6 +48,7 @@ function utc(): Uint8Array {
     ...Array(6).fill(0),
     ...Buffer.from("UTC\0"),
   ]);
+  // Version 2 files have a 32-bit and a 64-bit block, which are identical here, and a footer.
   return Buffer.concat([block, block, Buffer.from("\nUTC0\n")]);
 }
 

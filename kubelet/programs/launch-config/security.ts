@@ -10,6 +10,10 @@ type ContainerSecurity = Pick<
   "isRootReadOnly" | "isBound" | "isPrivileged" | "isFiltered" | "capabilities"
 >;
 
+/**
+ * In the result, `isBound` means that the container cannot gain privileges, and `isFiltered` that a seccomp profile
+ * applies.
+ */
 export function securitySettings(
   { securityContext: containerContext = {} }: Container,
   podContext: PodSecurityContext = {},

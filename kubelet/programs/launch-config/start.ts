@@ -58,6 +58,10 @@ function* listConfigSources(container: Container, spec: PodSpec): Generator<Conf
   }
 }
 
+/**
+ * Whether the container may depend on the pod's annotations or labels (`metadata.a…`, `metadata.l…`) as of its start:
+ * through a variable, or a subPath mount.
+ */
 const usesMetadata = ({ env = [], volumeMounts = [] }: Container): boolean =>
   env.some(({ valueFrom }) => /^metadata\.[al]/.test(valueFrom?.fieldRef?.fieldPath ?? "")) ||
   volumeMounts.some((mount) => mount.subPath || mount.subPathExpr);

@@ -9,8 +9,8 @@ import { takeStartSnapshot } from "./start.js";
 const NONE: ReadonlyMap<string, string> = new Map();
 
 /**
- * Why a container cannot be created although its ConfigMaps and Secrets exist: an error in a `subPath`, or in a
- * variable from a file. Sources: kubelet_pods.go makeEnvironmentVariables, makeMounts.
+ * Returns an error message if the container has an invalid `subPath`, or a variable whose `fileKeyRef` cannot be
+ * resolved.
  */
 export function validateContainerStart(pod: Pod, container: Container, podEnv: PodEnvironment): string | undefined {
   const { env = [], volumeMounts = [] } = container;

@@ -1,4 +1,19 @@
-import { checksum, FLAG, IS_BUCKET, MAGIC, SIZE, VERSION } from "./format.js";
+import {
+  BRANCH_OFFSET,
+  checksum,
+  FLAG,
+  HEADER_OFFSET,
+  IS_BUCKET,
+  LEAF_OFFSET,
+  MAGIC,
+  META_OFFSET,
+  SIZE,
+  VERSION,
+} from "./format.js";
+
+const CHECKSUM_BYTES = 8;
+const MIN_PAGE_SIZE = 1024;
+const MAX_PAGE_SIZE = 65_536;
 
 const invalidDatabase = (why: string): Error => new Error(`not an etcd database: ${why}`);
 
@@ -10,16 +25,16 @@ function readMeta(file: Buffer): { readonly pageSize: number; readonly root: num
   // The offset of the second meta page depends on the page size, which is unknown if the first one is damaged.
   for (
     let offset = 0;
-    offset + SIZE.header + SIZE.meta + 8 <= file.length && offset <= 65_536;
-    offset = offset === 0 ? 1024 : offset * 2
+    offset + SIZE.header + SIZE.meta + CHECKSUM_BYTES <= file.length && offset <= MAX_PAGE_SIZE;
+    offset = offset === 0 ? MIN_PAGE_SIZE : offset * 2
   ) {
     const meta = file.subarray(offset + SIZE.header);
-    if (meta.readUInt32LE(0) !== MAGIC || meta.readUInt32LE(4) !== VERSION) continue;
+    if (meta.readUInt32LE(META_OFFSET.magic) !== MAGIC || meta.readUInt32LE(META_OFFSET.version) !== VERSION) continue;
     if (meta.readBigUInt64LE(SIZE.meta) !== checksum(meta.subarray(0, SIZE.meta))) continue;
     metas.push({
-      pageSize: meta.readUInt32LE(8),
-      root: Number(meta.readBigUInt64LE(16)),
-      transaction: meta.readBigUInt64LE(48),
+      pageSize: meta.readUInt32LE(META_OFFSET.pageSize),
+      root: Number(meta.readBigUInt64LE(META_OFFSET.root)),
+      transaction: meta.readBigUInt64LE(META_OFFSET.transaction),
     });
   }
   if (metas.length === 0) throw invalidDatabase("it has no valid first page");
@@ -38,30 +53,30 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
   const pageAt = (id: number): Buffer => {
     const offset = id * pageSize;
     if (offset + SIZE.header > file.length) throw invalidDatabase("a part of it is missing");
-    return file.subarray(offset, offset + (file.readUInt32LE(offset + 12) + 1) * pageSize);
+    return file.subarray(offset, offset + (file.readUInt32LE(offset + HEADER_OFFSET.overflow) + 1) * pageSize);
   };
   // a page that is found twice means that the tree has a loop
   const seen = new Set<number>();
   function* walk(page: Buffer): Generator<BoltEntry> {
-    const flags = page.readUInt16LE(8);
-    const count = page.readUInt16LE(10);
+    const flags = page.readUInt16LE(HEADER_OFFSET.flags);
+    const count = page.readUInt16LE(HEADER_OFFSET.count);
     for (let i = 0; i < count; i++) {
       const offset = SIZE.header + i * SIZE.element;
       if (offset + SIZE.element > page.length) throw invalidDatabase("a page is damaged");
       if (flags & FLAG.branch) {
-        const id = Number(page.readBigUInt64LE(offset + 8));
+        const id = Number(page.readBigUInt64LE(offset + BRANCH_OFFSET.childPage));
         if (seen.has(id)) throw invalidDatabase("a page is damaged");
         seen.add(id);
         yield* walk(pageAt(id));
       } else if (flags & FLAG.leaf) {
-        const from = offset + page.readUInt32LE(offset + 4);
-        const middle = from + page.readUInt32LE(offset + 8);
-        const end = middle + page.readUInt32LE(offset + 12);
+        const from = offset + page.readUInt32LE(offset + LEAF_OFFSET.keyPosition);
+        const middle = from + page.readUInt32LE(offset + LEAF_OFFSET.keySize);
+        const end = middle + page.readUInt32LE(offset + LEAF_OFFSET.valueSize);
         if (end > page.length) throw invalidDatabase("a page is damaged");
         yield {
           key: page.subarray(from, middle),
           value: page.subarray(middle, end),
-          isBucket: (page.readUInt32LE(offset) & IS_BUCKET) !== 0,
+          isBucket: (page.readUInt32LE(offset + LEAF_OFFSET.flags) & IS_BUCKET) !== 0,
         };
       } else throw invalidDatabase("a page is damaged");
     }
@@ -69,7 +84,7 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
   for (const { key, value, isBucket } of walk(pageAt(root))) {
     if (!isBucket || key.toString() !== bucket) continue;
     const page = Number(value.readBigUInt64LE(0));
-    // small buckets are stored inline in the parent page
+    // A root page of 0 means that the bucket is stored inline, after its header.
     yield* walk(page === 0 ? value.subarray(SIZE.bucket) : pageAt(page));
     return;
   }

@@ -1,4 +1,17 @@
-import { checksum, FLAG, IS_BUCKET, MAGIC, MAX_PAGE_ELEMENTS, PAGE_SIZE, SIZE, VERSION } from "./format.js";
+import {
+  BRANCH_OFFSET,
+  checksum,
+  FLAG,
+  HEADER_OFFSET,
+  IS_BUCKET,
+  LEAF_OFFSET,
+  MAGIC,
+  MAX_PAGE_ELEMENTS,
+  META_OFFSET,
+  PAGE_SIZE,
+  SIZE,
+  VERSION,
+} from "./format.js";
 
 /** Keys in byte order, without duplicates. */
 export type BucketEntries = Iterable<readonly [key: Uint8Array, value: Uint8Array]>;
@@ -14,16 +27,17 @@ interface PageElement {
 /** The pages of a new file, in their order, each with its overflow pages. */
 class PageWriter {
   readonly #written: Buffer[] = [];
-  /** The first two pages are the meta pages. */
+  /** The number of the next page to write. Pages 0 and 1 are the meta pages. */
   next = 2;
 
+  /** Appends a page with `count` elements and a body of `size` bytes, and returns its page number. */
   add(flags: number, count: number, body: readonly Uint8Array[], size: number): number {
     const pages = Math.max(Math.ceil((SIZE.header + size) / PAGE_SIZE), 1);
     const page = Buffer.alloc(pages * PAGE_SIZE);
-    page.writeBigUInt64LE(BigInt(this.next), 0);
-    page.writeUInt16LE(flags, 8);
-    page.writeUInt16LE(count, 10);
-    page.writeUInt32LE(pages - 1, 12);
+    page.writeBigUInt64LE(BigInt(this.next), HEADER_OFFSET.id);
+    page.writeUInt16LE(flags, HEADER_OFFSET.flags);
+    page.writeUInt16LE(count, HEADER_OFFSET.count);
+    page.writeUInt32LE(pages - 1, HEADER_OFFSET.overflow);
     let offset: number = SIZE.header;
     for (const part of body) {
       page.set(part, offset);
@@ -49,14 +63,14 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
   elements.forEach(({ key, value, page }, index) => {
     const head = index * SIZE.element;
     if (value) {
-      heads.writeUInt32LE(isBuckets ? IS_BUCKET : 0, head);
-      heads.writeUInt32LE(offset - head, head + 4);
-      heads.writeUInt32LE(key.length, head + 8);
-      heads.writeUInt32LE(value.length, head + 12);
+      heads.writeUInt32LE(isBuckets ? IS_BUCKET : 0, head + LEAF_OFFSET.flags);
+      heads.writeUInt32LE(offset - head, head + LEAF_OFFSET.keyPosition);
+      heads.writeUInt32LE(key.length, head + LEAF_OFFSET.keySize);
+      heads.writeUInt32LE(value.length, head + LEAF_OFFSET.valueSize);
     } else {
-      heads.writeUInt32LE(offset - head, head);
-      heads.writeUInt32LE(key.length, head + 4);
-      heads.writeBigUInt64LE(BigInt(page ?? 0), head + 8);
+      heads.writeUInt32LE(offset - head, head + BRANCH_OFFSET.keyPosition);
+      heads.writeUInt32LE(key.length, head + BRANCH_OFFSET.keySize);
+      heads.writeBigUInt64LE(BigInt(page ?? 0), head + BRANCH_OFFSET.childPage);
     }
     body.push(key);
     offset += key.length;
@@ -97,17 +111,17 @@ function bucketAt(page: number): Buffer {
 
 function metaPage(id: number, root: number, freelist: number, pageCount: number): Buffer {
   const page = Buffer.alloc(PAGE_SIZE);
-  page.writeBigUInt64LE(BigInt(id), 0);
-  page.writeUInt16LE(FLAG.meta, 8);
+  page.writeBigUInt64LE(BigInt(id), HEADER_OFFSET.id);
+  page.writeUInt16LE(FLAG.meta, HEADER_OFFSET.flags);
   const meta = page.subarray(SIZE.header);
-  meta.writeUInt32LE(MAGIC, 0);
-  meta.writeUInt32LE(VERSION, 4);
-  meta.writeUInt32LE(PAGE_SIZE, 8);
-  meta.writeBigUInt64LE(BigInt(root), 16);
-  meta.writeBigUInt64LE(BigInt(freelist), 32);
-  meta.writeBigUInt64LE(BigInt(pageCount), 40);
+  meta.writeUInt32LE(MAGIC, META_OFFSET.magic);
+  meta.writeUInt32LE(VERSION, META_OFFSET.version);
+  meta.writeUInt32LE(PAGE_SIZE, META_OFFSET.pageSize);
+  meta.writeBigUInt64LE(BigInt(root), META_OFFSET.root);
+  meta.writeBigUInt64LE(BigInt(freelist), META_OFFSET.freelist);
+  meta.writeBigUInt64LE(BigInt(pageCount), META_OFFSET.pageCount);
   // Write the transaction ID. Readers use the meta page with the higher ID.
-  meta.writeBigUInt64LE(BigInt(id), 48);
+  meta.writeBigUInt64LE(BigInt(id), META_OFFSET.transaction);
   meta.writeBigUInt64LE(checksum(meta.subarray(0, SIZE.meta)), SIZE.meta);
   return page;
 }
