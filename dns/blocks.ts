@@ -61,12 +61,12 @@ export class Blocks {
   route(name: string, type: number): DnsRoute {
     let dsRoute: DnsRoute | undefined;
     // Try each suffix of the name, longest first. A DS query continues past a match, to find a parent zone.
-    for (let rest = name; ; ) {
-      const match = this.#routes.get(rest);
+    for (let suffix = name; ; ) {
+      const match = this.#routes.get(suffix);
       if (match && type !== TYPE.DS) return match;
-      if (rest === "") return dsRoute ?? match ?? this.#noRoute;
+      if (suffix === "") return dsRoute ?? match ?? this.#noRoute;
       dsRoute = match ?? dsRoute;
-      rest = parent(rest);
+      suffix = parent(suffix);
     }
   }
 

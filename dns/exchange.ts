@@ -104,7 +104,7 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     const request = toDnsRequest(query, bytes, transport, peer);
     const route = blocks().route(request.name, query.question.type);
     const queryGeneration = cachedGeneration;
-    const send = (answer: DnsAnswer): Buffer => {
+    const encodeAndCache = (answer: DnsAnswer): Buffer => {
       const reply = encodeResponse(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
       series.observe(bytes.length, reply.length, (performance.now() - started) / 1000);
@@ -116,9 +116,9 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       ) {
         const prepared = prepare(reply, { shuffle: answer.shuffle ?? false, ages: answer.aging !== undefined });
         if (prepared) {
-          const before = cache.get(key);
+          const replaced = cache.get(key);
           cache.set(key, { ...prepared, series, aging: answer.aging });
-          cachedBytes += before ? reply.length - before.bytes.length : reply.length + key.length;
+          cachedBytes += replaced ? reply.length - replaced.bytes.length : reply.length + key.length;
         }
       }
       return reply;
@@ -126,11 +126,11 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
     // an error in one query must not end the server
     const sendFailure = (error: unknown): Buffer => {
       metrics.countPanic();
-      return send(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));
+      return encodeAndCache(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));
     };
     try {
       const answer = route.handle(request);
-      return answer instanceof Promise ? answer.then(send).catch(sendFailure) : send(answer);
+      return answer instanceof Promise ? answer.then(encodeAndCache).catch(sendFailure) : encodeAndCache(answer);
     } catch (error) {
       return sendFailure(error);
     }

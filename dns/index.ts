@@ -85,24 +85,24 @@ const SERVER = "dns://:53";
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
   const { informers, clock, host, log, random } = options;
   const cleanups: (() => unknown)[] = [];
-  const unwind = async (): Promise<void> => {
+  const runCleanups = async (): Promise<void> => {
     for (const step of cleanups.reverse().splice(0)) await step();
   };
   try {
     const zone = new ClusterZone(() => clock.now());
-    const feed = watchCluster(zone, informers);
-    cleanups.push(() => feed.stop());
-    if (options.readsAfter) void options.readsAfter.then(feed.begin);
-    else feed.begin();
+    const clusterWatch = watchCluster(zone, informers);
+    cleanups.push(() => clusterWatch.stop());
+    if (options.readsAfter) void options.readsAfter.then(clusterWatch.begin);
+    else clusterWatch.begin();
     /** Returns the zone, first loading the cluster's Services if that was deferred. */
     const syncedZone = (): ClusterZone => {
-      feed.begin();
+      clusterWatch.begin();
       return zone;
     };
     const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
     const metrics = createMetrics();
     const print = options.print ?? printToLogger(log);
-    const common = {
+    const serverContext = {
       cluster: zone,
       clock,
       random,
@@ -111,16 +111,16 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
       metrics,
       server: SERVER,
       folder,
-      followPods: () => feed.pods(),
+      followPods: () => clusterWatch.pods(),
     };
     const registry = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
-    const server = new CorefileServer({ ...common, pods: options.pods }, false, registry);
+    const server = new CorefileServer({ ...serverContext, pods: options.pods }, false, registry);
     cleanups.push(() => server.stop());
     // Each additional responder runs the same Corefile with another `pods` mode of the `kubernetes` plugin.
     const extraServers = new Map(
       (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
         pods,
-        new CorefileServer({ ...common, pods }, true, registry),
+        new CorefileServer({ ...serverContext, pods }, true, registry),
       ]),
     );
     for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
@@ -164,14 +164,24 @@ export async function startDns(options: DnsOptions): Promise<DnsResponder> {
     for (const [pods, instance] of extraServers) extra[pods] = (await open(instance, options.extra?.[pods] ?? 0)).port;
     const grpcPort = options.grpc && (await openGrpc(options.grpc));
     const ask: DnsHandler = (request) => {
-      feed.begin();
+      clusterWatch.begin();
       return server.blocks.resolve(request);
     };
     const inPod: DnsResponder["inPod"] = async (pod) =>
-      (await import("./pod-server.js")).createPodServer(pod, { ...common, cluster: syncedZone(), resolve: ask });
-    return { port, extra, grpcPort, zone, ask, exchange: createServerExchange(server), metrics, inPod, stop: unwind };
+      (await import("./pod-server.js")).createPodServer(pod, { ...serverContext, cluster: syncedZone(), resolve: ask });
+    return {
+      port,
+      extra,
+      grpcPort,
+      zone,
+      ask,
+      exchange: createServerExchange(server),
+      metrics,
+      inPod,
+      stop: runCleanups,
+    };
   } catch (error) {
-    await unwind();
+    await runCleanups();
     throw error;
   }
 }
@@ -266,7 +276,7 @@ async function useCorefile(
 ): Promise<() => void> {
   const { informers, log, print, corefile, upstream } = options;
   const env = isSandboxed(options) ? {} : process.env;
-  const outside = upstream === undefined ? [] : await upstreamBlocks(upstream);
+  const forwardBlocks = upstream === undefined ? [] : await upstreamBlocks(upstream);
   const defaultText = defaultCorefile(DEFAULT_COREFILE);
   /**
    * Adds the upstream server if the Corefile has no block for names outside the cluster. The default Corefile then
@@ -277,7 +287,7 @@ async function useCorefile(
       file,
       env,
     });
-    return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...outside];
+    return blocks.some(({ zones }) => zones.includes("")) ? blocks : [...blocks, ...forwardBlocks];
   };
   const report = print ?? printToLogger(log);
   if (corefile !== undefined) return useFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
@@ -295,9 +305,10 @@ async function useCorefile(
   };
   // Apply changes one at a time, in order.
   let pendingChange: Promise<unknown> = Promise.resolve();
-  const map = watchCorefile(informers, (text) => {
+  const configMapWatch = watchCorefile(informers, (text) => {
     pendingChange = pendingChange.then(() => tryApplyCorefile(text));
   });
-  if (map.text === undefined || !(await tryApplyCorefile(map.text))) await applyBlocks(parseBlocks(defaultText));
-  return () => map.stop();
+  if (configMapWatch.text === undefined || !(await tryApplyCorefile(configMapWatch.text)))
+    await applyBlocks(parseBlocks(defaultText));
+  return () => configMapWatch.stop();
 }

@@ -57,9 +57,9 @@ export interface Counter {
   value: number;
 }
 
-const SIZES = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3];
+const SIZE_BUCKETS = [0, 100, 200, 300, 400, 511, 1023, 2047, 4095, 8291, 16e3, 32e3, 48e3, 64e3];
 /** Source: CoreDNS plugin.TimeBuckets. */
-const TIMES = [
+const DURATION_BUCKETS = [
   0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1.024, 2.048, 4.096, 8.192,
 ];
 /**
@@ -100,34 +100,42 @@ class DnsMetric<T extends Counter | Histogram> implements MetricFamily {
   }
 }
 
-const count = (): Counter => ({ value: 0 });
-const counters = (name: string, help: string): DnsMetric<Counter> => new DnsMetric(name, help, "counter", count);
-const gauges = (name: string, help: string): DnsMetric<Counter> => new DnsMetric(name, help, "gauge", count);
-const histograms = (name: string, help: string, bounds: readonly number[]): DnsMetric<Histogram> =>
+const newCounter = (): Counter => ({ value: 0 });
+const counterFamily = (name: string, help: string): DnsMetric<Counter> =>
+  new DnsMetric(name, help, "counter", newCounter);
+const gaugeFamily = (name: string, help: string): DnsMetric<Counter> => new DnsMetric(name, help, "gauge", newCounter);
+const histogramFamily = (name: string, help: string, bounds: readonly number[]): DnsMetric<Histogram> =>
   new DnsMetric(name, help, "histogram", () => new Histogram(bounds));
 
 export function createMetrics(): Metrics {
-  const requests = counters(
+  const requests = counterFamily(
     "coredns_dns_requests_total",
     "Counter of DNS requests made per zone, protocol and family.",
   );
-  const durations = histograms(
+  const durations = histogramFamily(
     "coredns_dns_request_duration_seconds",
     "Histogram of the time (in seconds) each request took per zone.",
-    TIMES,
+    DURATION_BUCKETS,
   );
-  const signing = counters("coredns_dns_do_requests_total", "Counter of DNS requests with DO bit set per zone.");
-  const requestSizes = histograms(
+  const dnssecRequests = counterFamily(
+    "coredns_dns_do_requests_total",
+    "Counter of DNS requests with DO bit set per zone.",
+  );
+  const requestSizes = histogramFamily(
     "coredns_dns_request_size_bytes",
     "Size of the EDNS0 UDP buffer in bytes (64K for TCP) per zone and protocol.",
-    SIZES,
+    SIZE_BUCKETS,
   );
-  const responseSizes = histograms("coredns_dns_response_size_bytes", "Size of the returned response in bytes.", SIZES);
-  const responses = counters("coredns_dns_responses_total", "Counter of response status codes.");
-  const panics = counters("coredns_panics_total", "A metrics that counts the number of panics.");
+  const responseSizes = histogramFamily(
+    "coredns_dns_response_size_bytes",
+    "Size of the returned response in bytes.",
+    SIZE_BUCKETS,
+  );
+  const responses = counterFamily("coredns_dns_responses_total", "Counter of response status codes.");
+  const panics = counterFamily("coredns_panics_total", "A metrics that counts the number of panics.");
   panics.get({});
   const families = new Map<string, DnsMetric<Counter> | DnsMetric<Histogram>>(
-    [requests, signing, durations, requestSizes, responseSizes, responses, panics].map((family) => [
+    [requests, dnssecRequests, durations, requestSizes, responseSizes, responses, panics].map((family) => [
       family.name,
       family,
     ]),
@@ -154,13 +162,13 @@ export function createMetrics(): Metrics {
     const request = requests.get({ ...common, proto, family, type: TYPES.get(type) ?? "other" });
     const response = responses.get({ ...common, rcode: RCODES[rcode] ?? `RCODE${rcode}`, plugin });
     const duration = durations.get(common);
-    const signs = signed ? signing.get(common) : undefined;
+    const dnssecCounter = signed ? dnssecRequests.get(common) : undefined;
     const requestSize = requestSizes.get({ ...common, proto });
     const responseSize = responseSizes.get({ ...common, proto });
     return {
       observe(requestBytes, responseBytes, seconds) {
         request.value++;
-        if (signs) signs.value++;
+        if (dnssecCounter) dnssecCounter.value++;
         response.value++;
         duration.observe(seconds);
         requestSize.observe(requestBytes);
@@ -184,10 +192,11 @@ export function createMetrics(): Metrics {
     countPanic() {
       panics.get({}).value++;
     },
-    counter: (name, help, labels) => getOrCreate(name, () => counters(name, help)).get(labels),
-    gauge: (name, help, labels) => getOrCreate(name, () => gauges(name, help)).get(labels),
+    counter: (name, help, labels) => getOrCreate(name, () => counterFamily(name, help)).get(labels),
+    gauge: (name, help, labels) => getOrCreate(name, () => gaugeFamily(name, help)).get(labels),
     forget: (name) => void families.delete(name),
-    durationHistogram: (name, help, labels) => getOrCreate(name, () => histograms(name, help, TIMES)).get(labels),
+    durationHistogram: (name, help, labels) =>
+      getOrCreate(name, () => histogramFamily(name, help, DURATION_BUCKETS)).get(labels),
     text: () => formatMetrics([...families.values()]),
   };
 }

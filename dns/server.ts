@@ -17,7 +17,7 @@ export class CorefileServer {
    * A secondary server skips plugins that open ports, which the primary one holds. `registry` defaults to all plugins.
    */
   constructor(
-    private readonly parts: PluginContext,
+    private readonly context: PluginContext,
     private readonly isSecondary = false,
     private readonly registry?: Registry,
   ) {}
@@ -30,30 +30,30 @@ export class CorefileServer {
   async applyBlocks(blocks: readonly ServerBlock[], file?: string): Promise<void> {
     const built = await buildBlocks(
       blocks,
-      { ...this.parts, resolve: (request) => next.resolve(request) },
+      { ...this.context, resolve: (request) => newBlocks.resolve(request) },
       { file, registry: this.registry },
     );
-    const next = new Blocks(built);
-    const before = this.#plugins;
+    const newBlocks = new Blocks(built);
+    const oldPlugins = this.#plugins;
     const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.exclusive));
     // plugins that hold a port stop before the new ones start
-    const holders = before.filter((plugin) => plugin.exclusive);
-    await stopAll(holders);
+    const portHolders = oldPlugins.filter((plugin) => plugin.exclusive);
+    await stopAll(portHolders);
     try {
       await startAll(plugins);
     } catch (error) {
-      await startAll(holders);
+      await startAll(portHolders);
       throw error;
     }
-    this.#blocks = next;
+    this.#blocks = newBlocks;
     this.#plugins = plugins;
     if (!this.isSecondary) this.#publishPluginMetrics(built);
-    await stopAll(before.filter((plugin) => !plugin.exclusive));
+    await stopAll(oldPlugins.filter((plugin) => !plugin.exclusive));
   }
 
   /** Publishes which plugins each block uses. Source: CoreDNS plugin/metrics/setup.go. */
   #publishPluginMetrics(blocks: readonly RunningBlock[]): void {
-    const { metrics, server } = this.parts;
+    const { metrics, server } = this.context;
     const name = "coredns_plugin_enabled";
     metrics.forget(name);
     for (const { zones, plugins } of blocks) {

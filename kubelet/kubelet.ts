@@ -135,13 +135,13 @@ function createParts(ctx: ControllerContext, { pods, podsOn, nodes, lookup }: Ku
     isRemote: options.isRemote,
     createOnDisk(node, path, kind) {
       if (!inside) return;
-      const first = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
+      const initialNodeFiles = () => nodeDisk(node, network.nodeIP(node), nodes.get("", node));
       try {
         inside.containers.create({
           kind: "folder",
           folder: nodeFolder(inside.place, node, path),
           isFile: kind === "file",
-          first,
+          first: initialNodeFiles,
         });
       } catch {
         // Ignore the error here. It is reported when a container that mounts the path starts.
@@ -215,7 +215,7 @@ function watchPods(
     resizing.forget(pod);
   };
   // Reserve the IPs of existing pods before allocating any, so that no IP is assigned twice after a restart.
-  const stopMarking = pods.handle({
+  const stopReservingIPs = pods.handle({
     add({ metadata, spec, status }) {
       if (spec?.nodeName && status?.podIP && !spec.hostNetwork) network.adopt(metadata.uid ?? "", status.podIP);
     },
@@ -240,7 +240,7 @@ function watchPods(
     },
     delete: forget,
   });
-  return stoppable(stopMarking, stopWaking).stop;
+  return stoppable(stopReservingIPs, stopWaking).stop;
 }
 
 function watchNodes(
@@ -287,16 +287,16 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
       delete: (object) => history?.recordChange(kind, object, object),
     };
   };
-  const wakeBound = ({ metadata, status }: PersistentVolumeClaim): void => {
+  const onVolumeClaim = ({ metadata, status }: PersistentVolumeClaim): void => {
     if (status?.phase === "Bound") workers.retry("volumes", metadata.namespace);
   };
-  const wakeReserved = ({ metadata, status }: ResourceClaim): void => {
+  const onResourceClaim = ({ metadata, status }: ResourceClaim): void => {
     for (const { name } of status?.reservedFor ?? []) workers.update(`${metadata.namespace}/${name}`);
   };
   const cleanups = [
     ctx.journal.source("kubelet", ({ kind, namespace = "", name }) => {
-      const subject = kind === "Node" ? caches.nodes.get("", name) : undefined;
-      if (subject) return whyNode(subject);
+      const explainedNode = kind === "Node" ? caches.nodes.get("", name) : undefined;
+      if (explainedNode) return whyNode(explainedNode);
       const pod = kind === "Pod" ? caches.pods.get(namespace, name) : undefined;
       if (!pod?.spec?.nodeName) return [];
       const node = caches.nodes.get("", pod.spec.nodeName);
@@ -312,8 +312,8 @@ export function runPods(ctx: ControllerContext, options: NodePodsOptions): NodeP
     }),
     watchPods(caches, parts, options),
     watchNodes(caches, parts),
-    caches.claims.handle({ canWait: true, add: wakeBound, update: wakeBound }),
-    ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: wakeReserved }),
+    caches.claims.handle({ canWait: true, add: onVolumeClaim, update: onVolumeClaim }),
+    ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS).handle({ update: onResourceClaim }),
     caches.configMaps.handle(configHandler("ConfigMap"), CHANGES_ONLY),
     caches.secrets.handle(configHandler("Secret"), CHANGES_ONLY),
   ];

@@ -4,7 +4,7 @@ import type { Pod } from "../client/api.js";
 import type { Informers } from "../client/client.js";
 import { type StoredService, serviceInformer, serviceKey, sliceInformer } from "./endpoints.js";
 
-const LOADED = "load/namespace";
+const WITH_LOAD_BY_NAMESPACE = "load/namespace";
 const BY_SERVICE = "load/service";
 
 /** Creates a function that returns a pod's share of its Services' load, or undefined if none of them sets a load. */
@@ -14,13 +14,13 @@ export function createLoad(
 ): (pod: Pod) => number | undefined {
   const services = serviceInformer(informers);
   const slices = sliceInformer(informers);
-  services.addIndex(LOADED, (service) =>
+  services.addIndex(WITH_LOAD_BY_NAMESPACE, (service) =>
     readServiceLoad(service) === undefined ? [] : [service.metadata.namespace ?? ""],
   );
   slices.addIndex(BY_SERVICE, (slice) => [serviceKey(slice)]);
   return ({ metadata: { namespace = "", uid } }) => {
     let sum: number | undefined;
-    for (const service of services.byIndex(LOADED, namespace)) {
+    for (const service of services.byIndex(WITH_LOAD_BY_NAMESPACE, namespace)) {
       // Map each pod UID to its readiness, so that a pod with several ports or addresses counts once.
       const endpoints = new Map(
         slices
@@ -31,8 +31,8 @@ export function createLoad(
       );
       const isReady = endpoints.get(uid);
       if (isReady === undefined) continue;
-      const ready = [...endpoints.values()].filter(Boolean).length;
-      sum = (sum ?? 0) + (isReady ? Math.round((readServiceLoad(service) ?? 0) / ready) : 0);
+      const readyCount = [...endpoints.values()].filter(Boolean).length;
+      sum = (sum ?? 0) + (isReady ? Math.round((readServiceLoad(service) ?? 0) / readyCount) : 0);
     }
     return sum;
   };

@@ -22,7 +22,7 @@ export interface AddressAllocator {
 
 const FIRST_HOST = 2;
 const LAST_HOST = 254;
-const HOSTS = LAST_HOST - FIRST_HOST + 1;
+const HOSTS_PER_SUBNET = LAST_HOST - FIRST_HOST + 1;
 
 /** Gives out the lowest free number. */
 class FreeNumbers {
@@ -46,10 +46,11 @@ class FreeNumbers {
   }
 }
 
-const nodeAddress = (number: number): string => `172.18.${Math.floor(number / HOSTS)}.${FIRST_HOST + (number % HOSTS)}`;
+const nodeAddress = (number: number): string =>
+  `172.18.${Math.floor(number / HOSTS_PER_SUBNET)}.${FIRST_HOST + (number % HOSTS_PER_SUBNET)}`;
 function nodeNumber(ip: string): number | undefined {
   const [, block, host] = /^172\.18\.(\d+)\.(\d+)$/.exec(ip)?.map(Number) ?? [];
-  return host >= FIRST_HOST && host <= LAST_HOST ? block * HOSTS + host - FIRST_HOST : undefined;
+  return host >= FIRST_HOST && host <= LAST_HOST ? block * HOSTS_PER_SUBNET + host - FIRST_HOST : undefined;
 }
 
 /** Creates the address allocator. `services` is the Service CIDR. */
@@ -58,15 +59,15 @@ export function createNetwork(services?: string): AddressAllocator {
   const nodeIPs = new Map<string, string>();
   const freeNodes = new FreeNumbers();
   /** Each node's subnet prefixes, such as `10.244.7`. */
-  const subnets = new Map<string, string[]>();
+  const subnetsByNode = new Map<string, string[]>();
   const freeSubnets = new FreeNumbers();
-  const byPod = new Map<string, string>();
-  const taken = new Map<string, string>();
+  const ipByPod = new Map<string, string>();
+  const podByIP = new Map<string, string>();
   /** The host number at which the next search of each subnet begins. */
-  const cursor = new Map<string, number>();
+  const nextHostBySubnet = new Map<string, number>();
 
   const addSubnet = (node: string, subnet: string): string => {
-    subnets.set(node, [...(subnets.get(node) ?? []), subnet]);
+    subnetsByNode.set(node, [...(subnetsByNode.get(node) ?? []), subnet]);
     return subnet;
   };
   const nextSubnet = (node: string): string | undefined => {
@@ -77,7 +78,7 @@ export function createNetwork(services?: string): AddressAllocator {
   };
   /** Returns the node's subnet at `index`, allocating a new subnet if there is none. */
   const getOrAddSubnet = (node: string, index: number): string | undefined =>
-    subnets.get(node)?.[index] ?? nextSubnet(node);
+    subnetsByNode.get(node)?.[index] ?? nextSubnet(node);
   /**
    * Reserves a subnet and returns whether the node may use it. A subnet outside mockube's ranges, as an external
    * controller manager may assign, is accepted unless it is in 10.0.0.0/8.
@@ -87,12 +88,12 @@ export function createNetwork(services?: string): AddressAllocator {
     return number === undefined ? !prefix.startsWith("10.") : freeSubnets.claim(number);
   };
   const findFreeAddress = (prefix: string): string | undefined => {
-    const from = cursor.get(prefix) ?? FIRST_HOST;
-    for (let i = 0; i < HOSTS; i++) {
-      const host = FIRST_HOST + ((from - FIRST_HOST + i) % HOSTS);
+    const from = nextHostBySubnet.get(prefix) ?? FIRST_HOST;
+    for (let i = 0; i < HOSTS_PER_SUBNET; i++) {
+      const host = FIRST_HOST + ((from - FIRST_HOST + i) % HOSTS_PER_SUBNET);
       const ip = `${prefix}.${host}`;
-      if (taken.has(ip)) continue;
-      cursor.set(prefix, host === LAST_HOST ? FIRST_HOST : host + 1);
+      if (podByIP.has(ip)) continue;
+      nextHostBySubnet.set(prefix, host === LAST_HOST ? FIRST_HOST : host + 1);
       return ip;
     }
     return undefined;
@@ -104,7 +105,7 @@ export function createNetwork(services?: string): AddressAllocator {
       if (assigned) return assigned;
       const number = freeNodes.take();
       const ip = nodeAddress(number);
-      if (number >= 256 * HOSTS) {
+      if (number >= 256 * HOSTS_PER_SUBNET) {
         freeNodes.release(number);
         throw new Error("no free node address in 172.18.0.0/16");
       }
@@ -113,12 +114,12 @@ export function createNetwork(services?: string): AddressAllocator {
     },
     podCIDR(node, wanted) {
       const prefix = wanted?.endsWith(".0/24") ? wanted.slice(0, -".0/24".length) : undefined;
-      if (prefix !== undefined && !subnets.has(node) && claim(prefix)) addSubnet(node, prefix);
+      if (prefix !== undefined && !subnetsByNode.has(node) && claim(prefix)) addSubnet(node, prefix);
       const firstSubnet = getOrAddSubnet(node, 0);
       return firstSubnet && `${firstSubnet}.0/24`;
     },
     allocate(node, podUID) {
-      const assigned = byPod.get(podUID);
+      const assigned = ipByPod.get(podUID);
       if (assigned) return assigned;
       let ip: string | undefined;
       // A subnet that is new to the node can already be full: pods keep their addresses across a restart, and after
@@ -128,14 +129,14 @@ export function createNetwork(services?: string): AddressAllocator {
         if (subnet === undefined) return undefined;
         ip = findFreeAddress(subnet);
       }
-      byPod.set(podUID, ip);
-      taken.set(ip, podUID);
+      ipByPod.set(podUID, ip);
+      podByIP.set(ip, podUID);
       return ip;
     },
     adopt(podUID, ip) {
-      if (byPod.has(podUID) || taken.has(ip)) return;
-      byPod.set(podUID, ip);
-      taken.set(ip, podUID);
+      if (ipByPod.has(podUID) || podByIP.has(ip)) return;
+      ipByPod.set(podUID, ip);
+      podByIP.set(ip, podUID);
     },
     adoptNode(node, ip) {
       const number = nodeNumber(ip);
@@ -143,21 +144,21 @@ export function createNetwork(services?: string): AddressAllocator {
       nodeIPs.set(node, ip);
     },
     release(podUID) {
-      const ip = byPod.get(podUID);
+      const ip = ipByPod.get(podUID);
       if (ip === undefined) return;
-      byPod.delete(podUID);
-      if (taken.get(ip) === podUID) taken.delete(ip);
+      ipByPod.delete(podUID);
+      if (podByIP.get(ip) === podUID) podByIP.delete(ip);
     },
     releaseNode(node) {
       const number = nodeNumber(nodeIPs.get(node) ?? "");
       if (number !== undefined) freeNodes.release(number);
       nodeIPs.delete(node);
       // Free the node's subnets. Addresses that pods still hold in them stay reserved individually.
-      for (const prefix of subnets.get(node) ?? []) {
+      for (const prefix of subnetsByNode.get(node) ?? []) {
         const number = ranges.numberOf(prefix);
         if (number !== undefined) freeSubnets.release(number);
       }
-      subnets.delete(node);
+      subnetsByNode.delete(node);
     },
   };
 }

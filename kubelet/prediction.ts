@@ -109,12 +109,12 @@ function predictEntrypoint(
  * Predicts a container from its command line. If the command uses unknown programs, it ends in a batch pod and keeps
  * running in others.
  */
-function predictCommand(words: readonly string[], isBatch: boolean): ContainerPrediction {
-  if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(words[0] ?? "") };
-  const { exitCode, seconds, unknown, isServer } = readCommand(words);
+function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPrediction {
+  if (NO_PROGRAM.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
+  const { exitCode, seconds, unknown, isServer } = readCommand(argv);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };
-  if (!unknown) return isQuiet(words) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
+  if (!unknown) return isQuiet(argv) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
   return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
 }
 
@@ -128,18 +128,22 @@ export function predictContainer(
   const { command = [], args = [] } = container;
   const usesEntrypoint =
     command.length === 0 && (args.length === 0 || profile?.hasEntrypoint === true || args[0].startsWith("-"));
-  const isMain = role === "main" && isBatch;
-  const words = [...command, ...args];
-  const isInteractiveShell = (container.stdin || container.tty) && isShell(words);
+  const isBatchMain = role === "main" && isBatch;
+  const argv = [...command, ...args];
+  const isInteractiveShell = (container.stdin || container.tty) && isShell(argv);
   let prediction: ContainerPrediction;
-  if (usesEntrypoint) prediction = predictEntrypoint(container, profile, isMain);
+  if (usesEntrypoint) prediction = predictEntrypoint(container, profile, isBatchMain);
   else if (isInteractiveShell) prediction = { run: FOREVER, ...IGNORES_SIGTERM };
-  else prediction = predictCommand(words, isMain);
+  else prediction = predictCommand(argv, isBatchMain);
   if (!profile) return prediction;
-  const isPlain = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
+  const runsImageDefaults = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
   // Keep the spread last to save memory. Properties after a spread would give every container's prediction a separate
   // V8 hidden class.
-  return { user: profile.user ?? 0, ...(isPlain && profile.ports ? { ports: profile.ports } : {}), ...prediction };
+  return {
+    user: profile.user ?? 0,
+    ...(runsImageDefaults && profile.ports ? { ports: profile.ports } : {}),
+    ...prediction,
+  };
 }
 
 /** The prediction for a placeholder, whose command does not run. Keeps the image's user and ports. */

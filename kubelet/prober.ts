@@ -51,7 +51,7 @@ export const isProbed = (view: ProbedPod, container: ContainerRuntime, type: Pro
  * Whether a probe is active. The startup probe runs until it succeeds, and then liveness and readiness probes take
  * over. Source: prober/worker.go doProbe.
  */
-const isDue = (container: ContainerRuntime, type: ProbeType): boolean =>
+const isProbeActive = (container: ContainerRuntime, type: ProbeType): boolean =>
   container.state.kind === "running" &&
   container.postStart === undefined &&
   (type === "startup" ? !container.started : container.started);
@@ -84,7 +84,7 @@ export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined
   let isRoutine = true;
   for (const container of view.runtime.containers)
     for (const type of types) {
-      const round = isDue(container, type) ? scheduleProbe(view, container, type) : undefined;
+      const round = isProbeActive(container, type) ? scheduleProbe(view, container, type) : undefined;
       if (round && !round.isRoutine) isRoutine = false;
       if (round && (!next || round.at < next.at)) next = round;
     }
@@ -95,8 +95,10 @@ function scheduleProbe(view: ProbedPod, container: ContainerRuntime, type: Probe
   const failureWindow = failureWindowOf(view, container, type);
   // a readiness probe that passes from now on needs no more rounds
   if (failureWindow)
-    return type === "readiness" && container.ready ? undefined : simulatedRound(view, container, type, failureWindow);
-  return isHandledByProgram(view, container, type) ? realRound(view, container, type) : undefined;
+    return type === "readiness" && container.ready
+      ? undefined
+      : scheduleSimulatedProbe(view, container, type, failureWindow);
+  return isHandledByProgram(view, container, type) ? scheduleProgramProbe(view, container, type) : undefined;
 }
 
 interface ProbeSchedule {
@@ -128,7 +130,7 @@ const nextRound = ({ firstRoundAt: first, period }: ProbeSchedule, at: number): 
 const wholeSeconds = (ms: number): number => Math.floor(ms / 1000) * 1000;
 
 /** Schedules the next round of a probe with a simulated failure. Rounds before the failure window are skipped. */
-function simulatedRound(
+function scheduleSimulatedProbe(
   view: ProbedPod,
   container: ContainerRuntime,
   type: ProbeType,
@@ -172,13 +174,13 @@ export const hasLongInitialDelay = ({ initialDelaySeconds = 0 }: Probe): boolean
   initialDelaySeconds > MAX_SKIPPED_DELAY_SECONDS;
 
 /** How soon after the start the first probe runs at faster paces. A failure of this early probe does not count. */
-const EARLY = { brisk: 250, real: 0 };
+const EARLY_PROBE_DELAY = { brisk: 250, real: 0 };
 
 /**
  * Schedules a probe against the container's program, in two steps: the first sends the probe, and the second applies
  * its result.
  */
-function realRound(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
+function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const { runtime, runner, pace } = view;
   const schedule = probeSchedule(container, type);
   const { probe, start, firstRoundAt: first, period } = schedule;
@@ -196,7 +198,7 @@ function realRound(view: ProbedPod, container: ContainerRuntime, type: ProbeType
   if (answer === "open") return undefined;
   if (!answer) {
     return {
-      at: round < 0 ? start + atPace(EARLY, pace) : first + round * period,
+      at: round < 0 ? start + atPace(EARLY_PROBE_DELAY, pace) : first + round * period,
       isRoutine: type === "liveness" || container.ready,
       apply() {
         probeState.answer = "open";

@@ -13,6 +13,7 @@ import { isProxied, type StoredService, serviceInformer, slicesByService } from 
 import { createHostPorts } from "./host-ports.js";
 import { type ServiceEndpoint, selectEndpoints, type TrafficOrigin } from "./topology.js";
 
+const DEFAULT_AFFINITY_SECONDS = 3 * 60 * 60;
 const BY_ADDRESS = "proxy/address";
 const BY_NODE_PORT = "proxy/nodeport";
 
@@ -86,6 +87,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
     snatAddress?: string,
   ): Route | "lost" => {
     const selected = selectEndpoints(listEndpoints(service, port, from.includes(":")), origin);
+    // A Local traffic policy drops the packets if all endpoints are on other nodes.
     if (selected === "elsewhere") return "lost";
     const places = shuffled(
       selected.map(({ place }) => place),
@@ -93,7 +95,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
     );
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
     if (sessionAffinity !== "ClientIP") return { places, as: snatAddress };
-    const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? 10_800;
+    const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS;
     return {
       places: affinity(`${service.metadata.uid} ${protocolOf(port)} ${port.port}`, from, places, seconds * 1000),
       as: snatAddress,
@@ -103,6 +105,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
   return (to, from, protocol) => {
     const clientNode = addresses.nodeOf(from);
     const clientLocation = { node: clientNode?.metadata.name, zone: clientNode?.metadata.labels?.[ZONE] };
+    // First try the destination as a Service's cluster IP, external IP or load balancer IP.
     for (const service of services.byIndex(BY_ADDRESS, to.address)) {
       if (!isProxied(service)) return "lost";
       const port = service.spec.ports?.find(
@@ -110,7 +113,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
       );
       const isClusterIP = service.spec.clusterIPs?.includes(to.address);
       if (!port) {
-        // no rule matches, so that the packets leave the node
+        // | | The Service has no such port. The packets are lost, unless the address also belongs to a node.
         if (isClusterIP || !addresses.node(to.address)) return "lost";
         continue;
       }
@@ -135,7 +138,7 @@ export function createProxy({ informers, addresses, random, now }: ProxyOptions)
         isMasqueraded ? internalAddress(clientNode) : undefined,
       );
     }
-    // with `hostNetwork`, the loopback address leads to the node's ports
+    // Otherwise try a node port or a `hostPort`. For a `hostNetwork` pod, loopback means its own node.
     const address = to.address.startsWith("127.") ? from : to.address;
     const node = addresses.node(address);
     if (!node) return undefined;

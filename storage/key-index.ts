@@ -38,16 +38,16 @@ export class KeyIndex {
 
   /** `entries` must be sorted by key, without duplicates. */
   constructor(entries: readonly (KeyValue | LazyKeyRange)[] = []) {
-    let run: KeyValue[] = [];
+    let loadedEntries: KeyValue[] = [];
     for (const entry of entries) {
       if (entry instanceof LazyKeyRange) {
-        this.#append(run);
-        run = [];
+        this.#append(loadedEntries);
+        loadedEntries = [];
         this.#leaves.append(entry);
         this.#adjustCount(entry.last, entry.length);
-      } else run.push(entry);
+      } else loadedEntries.push(entry);
     }
-    this.#append(run);
+    this.#append(loadedEntries);
   }
 
   #append(entries: readonly KeyValue[]): void {

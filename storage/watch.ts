@@ -22,7 +22,7 @@ export class Watchers {
   /**
    * The prefix lengths in use, shortest first, each with its number of groups and the final characters of its prefixes.
    */
-  readonly #lengths: { readonly length: number; groups: number; readonly ends: number[] }[] = [];
+  readonly #lengths: { readonly length: number; groups: number; readonly lastCharCodes: number[] }[] = [];
   readonly #onError: (error: unknown) => void;
 
   /** `onError` is called if a watcher throws; the watcher is stopped. */
@@ -44,24 +44,24 @@ export class Watchers {
 
   /** Delivers a commit's events, which have consecutive revisions. Returns the events that had no watcher. */
   publish(events: readonly StoreEvent[]): StoreEvent[] {
-    const touched: PrefixWatchers[] = [];
+    const groupsWithEvents: PrefixWatchers[] = [];
     const unwatched: StoreEvent[] = [];
     for (const event of events) {
       const key = event.key;
       let isWatched = false;
-      for (const { length, ends } of this.#lengths) {
+      for (const { length, lastCharCodes } of this.#lengths) {
         if (length > key.length) break;
         // most prefixes end with a slash, which rules out most lengths without allocating a substring
-        if (length > 0 && !ends.includes(key.charCodeAt(length - 1))) continue;
+        if (length > 0 && !lastCharCodes.includes(key.charCodeAt(length - 1))) continue;
         const group = this.#groups.get(key.slice(0, length));
         if (group === undefined) continue;
         isWatched = true;
-        if (group.batch.length === 0) touched.push(group);
+        if (group.batch.length === 0) groupsWithEvents.push(group);
         group.batch.push(event);
       }
       if (!isWatched) unwatched.push(event);
     }
-    for (const group of touched) {
+    for (const group of groupsWithEvents) {
       const batch = group.batch;
       group.batch = [];
       const firstRevision = batch[0].revision;
@@ -105,16 +105,16 @@ export class Watchers {
 
   #countLength(prefix: string, delta: number): void {
     const { length } = prefix;
-    const end = prefix.charCodeAt(length - 1);
+    const lastCharCode = prefix.charCodeAt(length - 1);
     const lengths = this.#lengths;
     let index = 0;
     while (index < lengths.length && lengths[index].length < length) index++;
     const bucket = lengths[index];
-    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: delta, ends: [end] });
+    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: delta, lastCharCodes: [lastCharCode] });
     else if (bucket.groups + delta === 0) lengths.splice(index, 1);
     else {
       bucket.groups += delta;
-      if (!bucket.ends.includes(end)) bucket.ends.push(end);
+      if (!bucket.lastCharCodes.includes(lastCharCode)) bucket.lastCharCodes.push(lastCharCode);
     }
   }
 }

@@ -9,7 +9,7 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import { MIRRORING_NAME, planMirror } from "./mirror-plan.js";
 import { isChanged, MANAGED_BY, serviceOf } from "./slices.js";
 
-const INDEX = "endpointslicemirroring/service";
+const BY_SERVICE = "endpointslicemirroring/service";
 
 const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
 
@@ -31,7 +31,7 @@ export const endpointSliceMirroringController: Controller = {
     const services: Informer<Service> = ctx.informers.informer(SERVICES);
     const endpoints: Informer<Endpoints> = ctx.informers.informer(ENDPOINTS);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
-    slices.addIndex(INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
+    slices.addIndex(BY_SERVICE, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
 
     const queue = createWorkQueue(ctx, {
       name: "endpointslice-mirroring-controller",
@@ -40,9 +40,9 @@ export const endpointSliceMirroringController: Controller = {
         const { namespace, name } = splitKey(key);
         const source = endpoints.get(namespace, name);
         const service = services.get(namespace, name);
-        const existing = slices.byIndex(INDEX, key).filter((slice) => !slice.metadata.deletionTimestamp);
-        const wanted = source && shouldMirror(source) && service && !service.spec?.selector;
-        const plan = planMirror(wanted ? source : undefined, existing);
+        const existing = slices.byIndex(BY_SERVICE, key).filter((slice) => !slice.metadata.deletionTimestamp);
+        const needsMirror = source && shouldMirror(source) && service && !service.spec?.selector;
+        const plan = planMirror(needsMirror ? source : undefined, existing);
         const involvedObject = {
           apiVersion: "v1",
           kind: "Endpoints",
@@ -67,7 +67,7 @@ export const endpointSliceMirroringController: Controller = {
     // Skip Endpoints of Services with a selector, which would only cost a needless reconcile.
     const onEndpointsChange = (object: ApiObject): void => {
       const service = services.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
-      if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(object)).length > 0) queue.add(keyOf(object));
+      if (!service?.spec?.selector || slices.byIndex(BY_SERVICE, keyOf(object)).length > 0) queue.add(keyOf(object));
     };
     const cleanups = [
       services.handle({

@@ -128,20 +128,20 @@ function planAddressType(
   const max = input.maxEndpoints ?? MAX_ENDPOINTS;
   const existing = input.existing.filter((slice) => slice.addressType === type);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
-  const byPorts = new Map<string, EndpointSlice[]>();
+  const existingByPorts = new Map<string, EndpointSlice[]>();
   for (const slice of existing) {
     if (!ownedBy(slice, service)) changes.delete.push(slice);
-    else byPorts.set(portsKey(slice.ports), [...(byPorts.get(portsKey(slice.ports)) ?? []), slice]);
+    else existingByPorts.set(portsKey(slice.ports), [...(existingByPorts.get(portsKey(slice.ports)) ?? []), slice]);
   }
-  const desired = new Map<string, { ports: SlicePort[]; endpoints: Map<string, Endpoint> }>();
+  const desiredByPorts = new Map<string, { ports: SlicePort[]; endpoints: Map<string, Endpoint> }>();
   for (const pod of input.pods) {
     if (!shouldPodBeInEndpoints(pod, true)) continue;
     const ports = podPorts(service, pod);
     const key = portsKey(ports);
-    let group = desired.get(key);
+    let group = desiredByPorts.get(key);
     if (!group) {
       group = { ports, endpoints: new Map() };
-      desired.set(key, group);
+      desiredByPorts.set(key, group);
     }
     const node = pod.spec?.nodeName ? input.node(pod.spec.nodeName) : undefined;
     if (!node && !service.spec?.publishNotReadyAddresses) {
@@ -154,8 +154,9 @@ function planAddressType(
     const endpoint = podEndpoint(pod, node, service, type);
     if (endpoint.addresses?.length) group.endpoints.set(endpointKey(endpoint), endpoint);
   }
-  for (const [key, group] of desired) placeGroup({ service, type, max }, byPorts.get(key) ?? [], group, changes);
-  for (const [key, slices] of byPorts) if (!desired.has(key)) changes.delete.push(...slices);
+  for (const [key, group] of desiredByPorts)
+    placeGroup({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
+  for (const [key, slices] of existingByPorts) if (!desiredByPorts.has(key)) changes.delete.push(...slices);
 
   // A service always has a slice, even if it is empty.
   if (existing.length === changes.delete.length && changes.create.length === 0) {
@@ -178,7 +179,7 @@ function placeGroup(
   changes: SliceChanges,
 ): void {
   // First keep the wanted endpoints in the slices that already hold them.
-  const left = new Map(group.endpoints);
+  const unplacedByKey = new Map(group.endpoints);
   const updated: EndpointSlice[] = [];
   let unchanged: EndpointSlice[] = [];
   for (const slice of existing) {
@@ -186,31 +187,31 @@ function placeGroup(
     let changed = false;
     for (const endpoint of endpointsOf(slice)) {
       const key = endpointKey(endpoint);
-      const wanted = left.get(key);
+      const wanted = unplacedByKey.get(key);
       if (!wanted) continue;
       if (!sameEndpoint(wanted, endpoint)) changed = true;
       kept.push(wanted);
-      left.delete(key);
+      unplacedByKey.delete(key);
     }
-    const { labels, isOutdated: relabelled } = sliceLabels(slice, service, CONTROLLER_NAME);
+    const { labels, isOutdated: hasOutdatedLabels } = sliceLabels(slice, service, CONTROLLER_NAME);
     if (changed || kept.length !== endpointsOf(slice).length) {
       if (kept.length === 0) changes.delete.push(slice);
       else updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
-    } else if (relabelled) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
+    } else if (hasOutdatedLabels) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
     else unchanged.push(slice);
   }
-  const waiting = [...left.values()];
+  const unplaced = [...unplacedByKey.values()];
   const fillSlice = (slice: EndpointSlice): EndpointSlice => {
     const capacity = max - endpointsOf(slice).length;
-    return capacity <= 0 || waiting.length === 0
+    return capacity <= 0 || unplaced.length === 0
       ? slice
-      : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, capacity)] };
+      : { ...slice, endpoints: [...endpointsOf(slice), ...unplaced.splice(0, capacity)] };
   };
   // Put the remaining endpoints into the slices that need an update anyway, starting with the fullest.
   changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fillSlice));
   // Put the rest into an unchanged slice if they all fit in it, and into new slices otherwise.
-  while (waiting.length > 0) {
-    const target = waiting.length < max ? bestFit(unchanged, waiting.length, max) : undefined;
+  while (unplaced.length > 0) {
+    const target = unplaced.length < max ? bestFit(unchanged, unplaced.length, max) : undefined;
     if (target) {
       unchanged = unchanged.filter((slice) => slice !== target);
       changes.update.push(fillSlice(target));
@@ -221,12 +222,12 @@ function placeGroup(
 /** The slice that is closest to full after `newEndpoints` endpoints are added (getSliceToFill). */
 function bestFit(slices: readonly EndpointSlice[], newEndpoints: number, max: number): EndpointSlice | undefined {
   let best: EndpointSlice | undefined;
-  let minRoom = max;
+  let minSpareCapacity = max;
   for (const slice of slices) {
     const spareCapacity = max - (newEndpoints + endpointsOf(slice).length);
-    if (spareCapacity >= 0 && spareCapacity < minRoom) {
+    if (spareCapacity >= 0 && spareCapacity < minSpareCapacity) {
       best = slice;
-      minRoom = spareCapacity;
+      minSpareCapacity = spareCapacity;
     }
   }
   return best;

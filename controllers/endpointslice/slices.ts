@@ -15,7 +15,7 @@ export interface SliceChanges {
 
 export const SERVICE_NAME = "kubernetes.io/service-name";
 export const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
-const RESERVED = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
+const RESERVED_LABELS = new Set([SERVICE_NAME, MANAGED_BY, HEADLESS_SERVICE_LABEL]);
 
 /** The key of the Service that a slice belongs to. */
 export const serviceOf = ({ metadata: { namespace, labels } }: ApiObject): string =>
@@ -61,8 +61,8 @@ export const sameEndpoint = (a: Endpoint, b: Endpoint): boolean =>
 
 export const sameMap = (a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean =>
   Object.keys(a).length === Object.keys(b).length && Object.keys(a).every((k) => a[k] === b[k]);
-const unreserved = (labels: Readonly<Record<string, string>> | undefined): Record<string, string> =>
-  Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED.has(k)));
+const withoutReservedLabels = (labels: Readonly<Record<string, string>> | undefined): Record<string, string> =>
+  Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED_LABELS.has(k)));
 
 /**
  * Builds the labels for a Service's slices, and reports whether the labels of `slice` are outdated. Source:
@@ -73,14 +73,17 @@ export function sliceLabels(
   service: Service,
   manager: string,
 ): { labels: Record<string, string>; isOutdated: boolean } {
-  const serviceLabels = unreserved(service.metadata.labels);
+  const serviceLabels = withoutReservedLabels(service.metadata.labels);
   const labels = {
     ...serviceLabels,
     ...(isHeadless(service) ? { [HEADLESS_SERVICE_LABEL]: "" } : {}),
     [SERVICE_NAME]: service.metadata.name ?? "",
     [MANAGED_BY]: manager,
   };
-  return { labels, isOutdated: slice === undefined || !sameMap(unreserved(slice.metadata.labels), serviceLabels) };
+  return {
+    labels,
+    isOutdated: slice === undefined || !sameMap(withoutReservedLabels(slice.metadata.labels), serviceLabels),
+  };
 }
 
 /** A new slice of a service, without endpoints. */

@@ -23,15 +23,15 @@ export interface HintEvent {
 }
 
 /** An endpoint may receive at most 20% more traffic than it would with an even distribution. */
-const OVERLOAD = 0.2;
+const MAX_OVERLOAD = 0.2;
 export const zoneOf = ({ metadata }: ApiObject): string | undefined => metadata.labels?.[ZONE];
-const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
+const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"];
 
-const add = (counts: PerZone, zone: string, amount: number): void => {
+const addToZone = (counts: PerZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
 /** The fewest endpoints that can take the traffic of `desired` endpoints without exceeding `MAX_OVERLOAD`. */
-const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
+const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + MAX_OVERLOAD)));
 
 /** The cached topology hints of a Service. */
 export class HintState {
@@ -80,10 +80,10 @@ export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   for (const node of nodes) {
     const zone = zoneOf(node);
     const labels = node.metadata.labels ?? {};
-    if (CONTROL_PLANE.some((label) => labels[label] !== undefined) || !isNodeReady(node)) continue;
+    if (CONTROL_PLANE_LABELS.some((label) => labels[label] !== undefined) || !isNodeReady(node)) continue;
     const cpu = quantityMilliValue(node.status?.allocatable?.cpu ?? 0);
     if (!zone || cpu === 0) return undefined;
-    add(perZone, zone, cpu);
+    addToZone(perZone, zone, cpu);
   }
   const total = [...perZone.values()].reduce((a, b) => a + b, 0);
   return perZone.size < 2 ? undefined : new Map([...perZone].map(([zone, cpu]) => [zone, cpu / total]));
@@ -102,12 +102,12 @@ interface ZoneAllocation {
  */
 function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<string, ZoneAllocation> | string {
   if (!shares) return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";
-  const numbers = `(${count} endpoints, ${shares.size} zones)`;
-  if (shares.size > count) return `Insufficient number of endpoints ${numbers}`;
+  const countsText = `(${count} endpoints, ${shares.size} zones)`;
+  if (shares.size > count) return `Insufficient number of endpoints ${countsText}`;
   const minimums = new Map([...shares].map(([zone, share]) => [zone, minEndpointsFor(share * count)]));
   const spare = count - [...minimums.values()].reduce((a, b) => a + b);
   if (spare < 0)
-    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${numbers}`;
+    return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${countsText}`;
   return new Map(
     [...shares].map(([zone, share]) => [
       zone,
@@ -131,7 +131,7 @@ function countValidHints(
   const counts: PerZone = new Map();
   for (const { hints } of readyEndpoints(slice)) {
     if (!hints?.forZones?.length) return undefined;
-    for (const { name } of hints.forZones) add(counts, name, 1);
+    for (const { name } of hints.forZones) addToZone(counts, name, 1);
   }
   const isWithinMaximum = ([zone, count]: [string, number]): boolean =>
     count + (allocatedByZone.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
@@ -151,7 +151,7 @@ function planTransfers(
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
   /** Finds the zone with the largest surplus (`sign` 1) or deficit (`sign` -1). */
-  const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
+  const largestImbalance = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
     zones.reduce(
       (best, zone) => {
         const count = sign * (surplus.get(zone) ?? 0);
@@ -160,14 +160,14 @@ function planTransfers(
       { zone: "", count: 0 },
     );
   for (;;) {
-    const from = largest(givers, 1);
-    const to = largest(receivers, -1);
+    const from = largestImbalance(givers, 1);
+    const to = largestImbalance(receivers, -1);
     // A transfer requires both zones to be off by at least half an endpoint, and one of them by a whole endpoint.
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
-    add(toGive, from.zone, 1);
-    add(toReceive, to.zone, 1);
-    add(surplus, from.zone, -1);
-    add(surplus, to.zone, 1);
+    addToZone(toGive, from.zone, 1);
+    addToZone(toReceive, to.zone, 1);
+    addToZone(surplus, from.zone, -1);
+    addToZone(surplus, to.zone, 1);
   }
 }
 
@@ -179,44 +179,44 @@ interface TopologyHints {
 
 /** Assigns zone hints to all ready endpoints, or returns the reason why that is impossible. Source: AddHints. */
 export function hintsByTopology(
-  written: readonly EndpointSlice[],
+  slicesToWrite: readonly EndpointSlice[],
   unchanged: readonly EndpointSlice[],
   shares: ZoneShares | undefined,
 ): TopologyHints | { readonly message: string } {
   const allocations = allocate(
-    [...written, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0),
+    [...slicesToWrite, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0),
     shares,
   );
   if (typeof allocations === "string") return { message: allocations };
   const perZone: PerZone = new Map();
-  const slices = [...written];
+  const slices = [...slicesToWrite];
   for (const slice of unchanged) {
     const hints = countValidHints(slice, perZone, allocations);
-    if (hints) for (const [zone, count] of hints) add(perZone, zone, count);
+    if (hints) for (const [zone, count] of hints) addToZone(perZone, zone, count);
     else slices.push(slice);
   }
   for (const endpoint of slices.flatMap(readyEndpoints)) {
     if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
-    add(perZone, endpoint.zone, 1);
+    addToZone(perZone, endpoint.zone, 1);
   }
   const { toGive, toReceive } = planTransfers(allocations, perZone);
   /**
    * Gives a ready endpoint a hint for its own zone, or for a receiving zone while its own has endpoints left to give.
    * Updates the counts.
    */
-  const hint = (endpoint: Endpoint): Endpoint => {
+  const assignHint = (endpoint: Endpoint): Endpoint => {
     const from = endpoint.zone;
     if (!endpoint.conditions?.ready || !from) return endpoint;
     const to = toGive.get(from) ? [...toReceive.keys()].find((zone) => toReceive.get(zone)) : undefined;
     if (to !== undefined) {
-      for (const counts of [toGive, perZone]) add(counts, from, -1);
-      add(toReceive, to, -1);
-      add(perZone, to, 1);
+      for (const counts of [toGive, perZone]) addToZone(counts, from, -1);
+      addToZone(toReceive, to, -1);
+      addToZone(perZone, to, 1);
     }
     return { ...endpoint, hints: { forZones: [{ name: to ?? from }] } };
   };
   return {
-    slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(hint) } : slice)),
+    slices: slices.map((slice) => (slice.endpoints ? { ...slice, endpoints: slice.endpoints.map(assignHint) } : slice)),
     perZone,
   };
 }

@@ -39,7 +39,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const notes = ctx.journal.notes("service-controller", "Service");
     const backoff = exponentialBackoff(RETRY_MS, MAX_RETRY_MS);
     /** The comma-separated names of each load balancer's backend nodes, by Service key. */
-    const hosts = new Map<string, string>();
+    const backendsByService = new Map<string, string>();
     const backendNodeNames = (): string =>
       nodes
         .list()
@@ -66,25 +66,29 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       const backendNodes = backendNodeNames();
       if (backendNodes === "")
         recordEvent("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
-      hosts.set(keyOf(service), backendNodes);
+      backendsByService.set(keyOf(service), backendNodes);
       const region = nodes.list()[0]?.metadata.labels?.[REGION];
       const isTaken = (ip: string): boolean => services.byIndex(BY_ADDRESS, ip).length > 0;
-      const present = addressesOf(service);
-      const ingress = present.length > 0 ? present : balancerAddresses(environment, service, { region, isTaken });
-      if (typeof ingress === "string") throw new Error(`failed to ensure load balancer: ${ingress}`);
+      const existingAddresses = addressesOf(service);
+      const addressesOrError =
+        existingAddresses.length > 0 ? existingAddresses : balancerAddresses(environment, service, { region, isTaken });
+      if (typeof addressesOrError === "string") throw new Error(`failed to ensure load balancer: ${addressesOrError}`);
       recordEvent("EnsuredLoadBalancer", "Ensured load balancer");
-      if (present.length === 0)
+      if (existingAddresses.length === 0)
         await modifyIfSameUid(
           client,
           service,
-          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress } } }),
+          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress: addressesOrError } } }),
           "status",
         );
     };
 
-    const remove = async (service: Service, recordEvent: (reason: string, message: string) => void): Promise<void> => {
+    const deleteLoadBalancer = async (
+      service: Service,
+      recordEvent: (reason: string, message: string) => void,
+    ): Promise<void> => {
       recordEvent("DeletingLoadBalancer", "Deleting load balancer");
-      hosts.delete(keyOf(service));
+      backendsByService.delete(keyOf(service));
       await modifyIfSameUid(client, service, ({ metadata, ...current }) => ({
         ...current,
         metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP_FINALIZER) },
@@ -109,7 +113,9 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         const recordEvent = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
           recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
         try {
-          await (step === "ensure" ? ensureLoadBalancer : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
+          await (step === "ensure" ? ensureLoadBalancer : deleteLoadBalancer)(service, recordEvent).catch(
+            ignoreErrors(isNotFound),
+          );
         } catch (error) {
           notes.record(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
           recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
@@ -122,13 +128,13 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     });
     /** Records an Event for each load balancer whose backend nodes have changed. Source: nodeSyncService. */
     const onNodeChange = (): void => {
-      if (hosts.size === 0) return;
+      if (backendsByService.size === 0) return;
       const current = backendNodeNames();
-      for (const [key, before] of hosts) {
+      for (const [key, before] of backendsByService) {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
         if (!service || current === before) continue;
-        hosts.set(key, current);
+        backendsByService.set(key, current);
         const [type, reason, message] =
           current === ""
             ? (["Warning", "UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer"] as const)
@@ -139,15 +145,15 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const cleanups = [
       services.handle({
         add: (service) => {
-          const isDone =
+          const isProvisioned =
             hasCleanupFinalizer(service) && addressesOf(service).length > 0 && neededStep(service) === "ensure";
-          if (isDone) hosts.set(keyOf(service), backendNodeNames());
+          if (isProvisioned) backendsByService.set(keyOf(service), backendNodeNames());
           else if (neededStep(service)) queue.add(keyOf(service));
         },
         update: (service, old) => {
           if (neededStep(service) === "delete" || needsLoadBalancerUpdate(service, old)) queue.add(keyOf(service));
         },
-        delete: (service) => void hosts.delete(keyOf(service)),
+        delete: (service) => void backendsByService.delete(keyOf(service)),
       }),
       nodes.handle({
         add: onNodeChange,

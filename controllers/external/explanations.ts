@@ -5,7 +5,7 @@ import type { Ingress, IngressBackend } from "../../api/kinds/schema/api/network
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
-const STATE = say`has no external address`;
+const NO_ADDRESS_STATE = say`has no external address`;
 
 /** The command that sets an address manually, for testing programs that read it. */
 const manualAddressAdvice = ({ kind, namespace, name }: NamedObject): Phrase =>
@@ -29,15 +29,15 @@ export function explainLoadBalancer(service: Service, isCloud: boolean): Decisio
   const { loadBalancerClass } = service.spec;
   if (loadBalancerClass !== undefined) {
     const because = say`no controller for its class runs in this cluster`;
-    return [{ about, state: STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, unblocks }];
+    return [{ about, state: NO_ADDRESS_STATE, because, rule: `loadBalancerClass ${loadBalancerClass}`, unblocks }];
   }
   const because = say`a cloud provider creates load balancers, and none runs in this cluster`;
-  return isCloud ? [] : [{ about, state: STATE, because, rule: "type LoadBalancer", unblocks }];
+  return isCloud ? [] : [{ about, state: NO_ADDRESS_STATE, because, rule: "type LoadBalancer", unblocks }];
 }
 
 export const explainFailedLoadBalancer = (service: Service, because: string): DecisionStatement => ({
   about: serviceRef(service),
-  state: STATE,
+  state: NO_ADDRESS_STATE,
   because: verbatim(because),
   rule: "SyncLoadBalancerFailed",
   unblocks: say`the Service is changed`,
@@ -56,12 +56,12 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
     namespace: ingress.metadata.namespace,
     name: ingress.metadata.name ?? "",
   };
-  const missing = [
+  const missingServices = [
     ...new Set(
       backendsOf(ingress).flatMap(({ service }) => (service && !hasService(service.name) ? [service.name] : [])),
     ),
   ];
-  const statements = missing.map((name): DecisionStatement => {
+  const statements = missingServices.map((name): DecisionStatement => {
     return {
       about,
       state: say`has a backend that does not exist`,
@@ -76,6 +76,12 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
   const unblocks = say`mockube up runs with --publish-ingress PORT, or ${manualAddressAdvice(about)}`;
   return [
     ...statements,
-    { about, state: STATE, because, ...(className ? { rule: `ingressClassName ${className}` } : {}), unblocks },
+    {
+      about,
+      state: NO_ADDRESS_STATE,
+      because,
+      ...(className ? { rule: `ingressClassName ${className}` } : {}),
+      unblocks,
+    },
   ];
 }

@@ -7,12 +7,12 @@ import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 
 export const CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
-const AWS = "service.beta.kubernetes.io/aws-load-balancer-";
-const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
+const AWS_ANNOTATION_PREFIX = "service.beta.kubernetes.io/aws-load-balancer-";
+const EXCLUDE_NODE_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers";
 /** The strings that Go parses as the boolean false. */
 const FALSE_VALUES = ["0", "f", "F", "false", "FALSE", "False"];
 /** Matches an AWS region such as `us-east-1`. */
-const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
+const AWS_REGION_PATTERN = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
 /**
  * Whether the cloud provider handles the Service. A Service with a `loadBalancerClass` is left to that class's
@@ -52,16 +52,16 @@ export const needsLoadBalancerUpdate = (current: Service, old: Service): boolean
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
 export const isBackendNode = ({ metadata, spec }: Node): boolean =>
   !metadata.deletionTimestamp &&
-  [...FALSE_VALUES, undefined].includes(metadata.labels?.[EXCLUDED]) &&
+  [...FALSE_VALUES, undefined].includes(metadata.labels?.[EXCLUDE_NODE_LABEL]) &&
   !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
 
 /** Derives the host name from the Service's UID. Source: cloud.go DefaultLoadBalancerName. */
 function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, region: string | undefined): string {
   const id = uid.replaceAll("-", "");
-  const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
-  const awsRegion = region && REGION.test(region) ? region : "us-east-1";
+  const name = `${annotations[`${AWS_ANNOTATION_PREFIX}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
+  const awsRegion = region && AWS_REGION_PATTERN.test(region) ? region : "us-east-1";
   // The suffix is 16 hex digits for a network load balancer (NLB), and 10 decimal digits otherwise.
-  if (annotations[`${AWS}type`] === "nlb")
+  if (annotations[`${AWS_ANNOTATION_PREFIX}type`] === "nlb")
     return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${awsRegion}.amazonaws.com`;
   return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${awsRegion}.elb.amazonaws.com`;
 }
@@ -82,8 +82,8 @@ export function balancerAddresses(
 ): LoadBalancerIngress[] | string {
   const { ports = [], loadBalancerIP } = service.spec ?? {};
   if (environment === "eks") {
-    const isNetwork = service.metadata.annotations?.[`${AWS}type`] === "nlb";
-    if (!isNetwork && ports.some(({ protocol = "TCP" }: { protocol?: string }) => protocol !== "TCP"))
+    const isNlb = service.metadata.annotations?.[`${AWS_ANNOTATION_PREFIX}type`] === "nlb";
+    if (!isNlb && ports.some(({ protocol = "TCP" }: { protocol?: string }) => protocol !== "TCP"))
       return "Only TCP LoadBalancer is supported for AWS ELB";
     if (loadBalancerIP) return "LoadBalancerIP cannot be specified for AWS ELB";
     return [{ hostname: awsHostname(service, region) }];

@@ -11,8 +11,8 @@ import { planUpkeep } from "./plan.js";
 const GROUP = "flowcontrol.apiserver.k8s.io";
 const SCHEMAS = typedResource<FlowSchema>(GROUP, "flowschemas");
 const LEVELS = typedResource<PriorityLevelConfiguration>(GROUP, "prioritylevelconfigurations");
-const PRODUCER = "api-priority-and-fairness-config-producer-v1";
-const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
+const PRODUCER_FIELD_MANAGER = "api-priority-and-fairness-config-producer-v1";
+const CONSUMER_FIELD_MANAGER = "api-priority-and-fairness-config-consumer-v1";
 const RESYNC_MS = 60_000;
 /** The queue key for restoring the default objects. Other keys are FlowSchema names, which are never empty. */
 const RESTORE_KEY = "";
@@ -26,8 +26,8 @@ export const flowControlController: Controller = {
   start(ctx: ControllerContext): RunningController {
     const schemas = ctx.informers.informer(SCHEMAS);
     const levels = ctx.informers.informer(LEVELS);
-    const consumer = ctx.client.as("system:apiserver", CONSUMER).resource(SCHEMAS);
-    const producer = ctx.client.as("system:apiserver", PRODUCER);
+    const statusClient = ctx.client.as("system:apiserver", CONSUMER_FIELD_MANAGER).resource(SCHEMAS);
+    const defaultsClient = ctx.client.as("system:apiserver", PRODUCER_FIELD_MANAGER);
 
     /** Updates a FlowSchema's Dangling condition, which is true if its priority level does not exist. */
     async function syncDangling(name: string): Promise<void> {
@@ -46,7 +46,7 @@ export const flowControlController: Controller = {
         metadata: { name },
         status: { conditions: [condition] },
       };
-      await consumer
+      await statusClient
         .patch("", name, "application/apply-patch+yaml", patch, { subresource: "status", force: true })
         .catch(ignoreErrors(isNotFound));
     }
@@ -68,8 +68,8 @@ export const flowControlController: Controller = {
       name: "api-priority-and-fairness",
       reconcile: async (key) => {
         if (key !== RESTORE_KEY) return syncDangling(key);
-        await ensureDefaults(producer.resource(LEVELS), "PriorityLevelConfiguration", levels.list());
-        await ensureDefaults(producer.resource(SCHEMAS), "FlowSchema", schemas.list());
+        await ensureDefaults(defaultsClient.resource(LEVELS), "PriorityLevelConfiguration", levels.list());
+        await ensureDefaults(defaultsClient.resource(SCHEMAS), "FlowSchema", schemas.list());
         return { requeueAfterMs: RESYNC_MS, periodic: "periodic" };
       },
     });

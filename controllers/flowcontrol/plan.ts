@@ -31,25 +31,30 @@ export function planUpkeep(
   const [mandatory, suggested] =
     kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
   const byName = new Map(existing.map((object) => [object.metadata.name ?? "", object]));
-  const result: FlowControlWrite[] = [];
+  const writes: FlowControlWrite[] = [];
   for (const [name, spec] of Object.entries({ ...suggested, ...mandatory })) {
     const current = byName.get(name);
     if (!current) {
-      result.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
+      writes.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
       continue;
     }
-    const autoUpdate = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
+    const autoUpdateAnnotation = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
     // Without the annotation, a suggested object is updated only if its spec was never edited (generation 1).
-    const keep = Object.hasOwn(mandatory, name) || (autoUpdate ?? current.metadata.generation === 1);
+    const shouldAutoUpdate =
+      Object.hasOwn(mandatory, name) || (autoUpdateAnnotation ?? current.metadata.generation === 1);
     // Preserve the exempt level's settings, which an administrator may change.
-    const wanted =
+    const wantedSpec =
       name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
-    const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);
-    if (!stale && autoUpdate === keep) continue;
-    const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(keep) };
-    result.push({
+    const isSpecStale = shouldAutoUpdate && !internalEqual(`${kind}Spec`, wantedSpec, current.spec);
+    if (!isSpecStale && autoUpdateAnnotation === shouldAutoUpdate) continue;
+    const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(shouldAutoUpdate) };
+    writes.push({
       action: "update",
-      object: { ...current, metadata: { ...current.metadata, annotations }, spec: stale ? wanted : current.spec },
+      object: {
+        ...current,
+        metadata: { ...current.metadata, annotations },
+        spec: isSpecStale ? wantedSpec : current.spec,
+      },
     });
   }
   for (const [name, object] of byName)
@@ -58,6 +63,6 @@ export function planUpkeep(
       !Object.hasOwn(suggested, name) &&
       parseBool(object.metadata.annotations?.[AUTOUPDATE])
     )
-      result.push({ action: "delete", name });
-  return result;
+      writes.push({ action: "delete", name });
+  return writes;
 }

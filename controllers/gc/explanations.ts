@@ -13,7 +13,7 @@ const EXPLAINED_FINALIZERS = new Set([
 const MAX_DEPENDENTS_SHOWN = 3;
 
 /** The command that removes all finalizers of an object. */
-const removal = ({ kind, namespace, name }: NamedObject): string =>
+const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
 /** Explains why a deleted object still exists. `dependents` are the objects that block its deletion. */
@@ -60,7 +60,7 @@ export function explainDeletion(
         state,
         because: say`it has the finalizer ${finalizer}`,
         rule: "metadata.finalizers",
-        unblocks: say`its controller removes the finalizer, or you do: ${removal(about)}`,
+        unblocks: say`its controller removes the finalizer, or you do: ${removeFinalizersCommand(about)}`,
         since,
       };
     });

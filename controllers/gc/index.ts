@@ -27,10 +27,10 @@ import { formatGraphKey, Graph, type GraphKey, parseGraphKey } from "./graph.js"
 import {
   blocks,
   decide,
-  deletingDependents,
   FOREGROUND,
   type GarbageDecision,
   invalidNamespaceMessage,
+  isInForegroundDeletion,
   ORPHAN,
   type OwnerState,
   sameReferences,
@@ -57,9 +57,9 @@ class GarbageCollector implements RunningController {
   private readonly recorder;
   private readonly graph = new Graph();
   private readonly monitors = new Map<string, ResourceMonitor>();
-  private readonly byKind = new Map<string, ResourceMonitor>();
+  private readonly monitorsByKind = new Map<string, ResourceMonitor>();
   /** The queue keys of dependents that name an owner in a version that is not served. */
-  private readonly unmapped = new Set<string>();
+  private readonly dependentsOfUnservedOwners = new Set<string>();
   private readonly queue;
   private readonly unsubscribe: (() => void) | undefined;
   private readonly stopExplaining: () => void;
@@ -78,8 +78,8 @@ class GarbageCollector implements RunningController {
     this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.explain(object));
     this.syncMonitors();
     this.unsubscribe = resources.onChange?.(() => {
-      for (const key of this.unmapped) this.queue.add(key);
-      this.unmapped.clear();
+      for (const key of this.dependentsOfUnservedOwners) this.queue.add(key);
+      this.dependentsOfUnservedOwners.clear();
       const added = new Set(this.syncMonitors().map((monitor) => `${monitor.resource.group}/${monitor.resource.kind}`));
       if (added.size === 0) return;
       // Owners of the newly served kinds can now be resolved.
@@ -109,7 +109,7 @@ class GarbageCollector implements RunningController {
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
       const monitor: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
       this.monitors.set(groupResourceKey(resource), monitor);
-      this.byKind.set(`${resource.group}/${resource.kind}`, monitor);
+      this.monitorsByKind.set(`${resource.group}/${resource.kind}`, monitor);
       return monitor;
     });
     // Register all informers before processing any object, or owners of later kinds would seem absent.
@@ -127,7 +127,7 @@ class GarbageCollector implements RunningController {
       );
       monitor.stop = () => {
         removeHandler();
-        this.byKind.delete(`${monitor.resource.group}/${monitor.resource.kind}`);
+        this.monitorsByKind.delete(`${monitor.resource.group}/${monitor.resource.kind}`);
       };
     }
     return added;
@@ -161,7 +161,7 @@ class GarbageCollector implements RunningController {
 
   /** Looks up the owner of a dependent in `namespace`. `graphKey` is set only if the owner exists. */
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
-    const monitor = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
+    const monitor = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!monitor) return { owner: { is: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
@@ -180,12 +180,12 @@ class GarbageCollector implements RunningController {
     const refs = object.metadata.ownerReferences;
     if (refs?.length) {
       this.graph.link(graphKey, refs);
-      const suspect = refs.some((ref) => {
+      const isOwnerGoneOrDeleting = refs.some((ref) => {
         const { owner } = this.resolveOwner(ref, graphKey.namespace);
-        return owner.is === "absent" || (owner.is === "there" && deletingDependents(owner.object));
+        return owner.is === "absent" || (owner.is === "there" && isInForegroundDeletion(owner.object));
       });
-      if (suspect) this.enqueue(graphKey);
-      if (!graphKey.namespace) this.reportForeignOwners(graphKey, object, refs);
+      if (isOwnerGoneOrDeleting) this.enqueue(graphKey);
+      if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, refs);
     }
     if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object)) this.enqueue(graphKey);
   }
@@ -199,7 +199,7 @@ class GarbageCollector implements RunningController {
       const graphKey = this.graphKey(resource, object);
       this.graph.unlink(graphKey, old.metadata.ownerReferences);
       this.graph.link(graphKey, object.metadata.ownerReferences);
-      if (!graphKey.namespace) this.reportForeignOwners(graphKey, object, object.metadata.ownerReferences);
+      if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, object.metadata.ownerReferences);
       // A former owner may have been waiting for this object, and the new owners may not exist.
       this.enqueueOwners(old);
       this.enqueue(graphKey);
@@ -211,7 +211,7 @@ class GarbageCollector implements RunningController {
   private onDelete(resource: string, object: ApiObject): void {
     const graphKey = this.graphKey(resource, object);
     this.graph.unlink(graphKey, object.metadata.ownerReferences);
-    this.unmapped.delete(formatGraphKey(graphKey));
+    this.dependentsOfUnservedOwners.delete(formatGraphKey(graphKey));
     for (const dependent of this.graph.dependentsOf(object.metadata.uid)) this.enqueue(dependent);
     this.enqueueOwners(object);
   }
@@ -220,7 +220,7 @@ class GarbageCollector implements RunningController {
   private enqueueOwners(object: ApiObject): void {
     for (const ref of object.metadata.ownerReferences ?? []) {
       const { owner, graphKey } = this.resolveOwner(ref, object.metadata.namespace ?? "");
-      if (graphKey && owner.is === "there" && deletingDependents(owner.object)) this.enqueue(graphKey);
+      if (graphKey && owner.is === "there" && isInForegroundDeletion(owner.object)) this.enqueue(graphKey);
     }
   }
 
@@ -235,21 +235,21 @@ class GarbageCollector implements RunningController {
       if (this.resources.serves?.(ref.apiVersion, ref.kind) !== false)
         return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
       // Upstream looks an owner up in the version of the reference (operations.go apiResource).
-      this.unmapped.add(formatGraphKey(graphKey));
+      this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
-    const keys = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = keys
+    const dependentKeys = this.graph.dependentsOf(object.metadata.uid);
+    const dependents = dependentKeys
       .map((key) => this.getObject(key))
       .filter((object): object is ApiObject => object !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
-    this.reportForeignOwners(
+    this.reportCrossNamespaceOwners(
       graphKey,
       object,
       owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
     );
-    await this.applyDecision(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
+    await this.applyDecision(graphKey, object, decision, dependentKeys).catch(ignoreErrors(isNotFound));
   }
 
   /** Records in the journal why an object was collected, unless it is a routine dependent such as a Job's pod. */
@@ -257,7 +257,7 @@ class GarbageCollector implements RunningController {
     const kind = this.monitors.get(resource)?.resource.kind ?? resource;
     const ref = metadata.ownerReferences?.find((owner) => !isRoutineDependent(kind, owner));
     if (!ref) return;
-    const candidates = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`)?.informer.list() ?? [];
+    const candidates = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`)?.informer.list() ?? [];
     this.ctx.journal.collected.add({ kind, namespace, name, ...explainLostOwner(ref, namespace, candidates) });
   }
 
@@ -279,7 +279,7 @@ class GarbageCollector implements RunningController {
       case "drop references":
         return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
       case "delete":
-        if (decision.unblock) await this.unblock(graphKey);
+        if (decision.unblock) await this.unblockOwners(graphKey);
         await this.delete(graphKey, object, decision.policy);
         return this.recordDeletion(graphKey, object);
       default:
@@ -304,9 +304,9 @@ class GarbageCollector implements RunningController {
   }
 
   /** Removes the references to the owners in `ownerUids`. `expectedUid` is the UID of the dependent itself. */
-  private dropReferences(graphKey: GraphKey, uids: readonly string[], expectedUid?: string): Promise<void> {
+  private dropReferences(graphKey: GraphKey, ownerUids: readonly string[], expectedUid?: string): Promise<void> {
     return this.modifyObject(graphKey, expectedUid, (object) => {
-      const kept = (object.metadata.ownerReferences ?? []).filter((owner) => !uids.includes(owner.uid));
+      const kept = (object.metadata.ownerReferences ?? []).filter((owner) => !ownerUids.includes(owner.uid));
       if (kept.length === (object.metadata.ownerReferences ?? []).length) return undefined;
       const { ownerReferences: _, ...metadata } = object.metadata;
       return { ...object, metadata: kept.length > 0 ? { ...metadata, ownerReferences: kept } : metadata };
@@ -323,7 +323,7 @@ class GarbageCollector implements RunningController {
   }
 
   /** Sets `blockOwnerDeletion` to false in the object's owner references. */
-  private unblock(graphKey: GraphKey): Promise<void> {
+  private unblockOwners(graphKey: GraphKey): Promise<void> {
     return this.modifyObject(graphKey, undefined, (object) => {
       const refs = object.metadata.ownerReferences ?? [];
       if (!refs.some((owner) => owner.blockOwnerDeletion)) return undefined;
@@ -368,9 +368,13 @@ class GarbageCollector implements RunningController {
    * Records an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
    */
-  private reportForeignOwners(graphKey: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {
+  private reportCrossNamespaceOwners(
+    graphKey: GraphKey,
+    object: ApiObject,
+    refs: readonly OwnerReference[] = [],
+  ): void {
     for (const ref of refs) {
-      const monitor = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
+      const monitor = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
       if (
         !monitor?.resource.namespaced ||
         !monitor.informer

@@ -28,7 +28,7 @@ const hasFinalizer = (object: ApiObject, finalizer: string): boolean =>
   object.metadata.finalizers?.includes(finalizer) ?? false;
 
 /** Whether the object is being deleted, and waits for its dependents. */
-export const deletingDependents = (object: ApiObject): boolean =>
+export const isInForegroundDeletion = (object: ApiObject): boolean =>
   object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, FOREGROUND);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
@@ -50,15 +50,17 @@ export function decide(
     return dependents.some((d) => blocks(d, object)) ? { do: "wait for dependents" } : { do: "drop finalizer" };
   }
   if (owners.length === 0 || owners.some(([, owner]) => owner.is === "unknown")) return { do: "nothing" };
-  const liveOwners = owners.filter(([, owner]) => owner.is === "there" && !deletingDependents(owner.object));
-  const waiting = owners.filter(([, owner]) => owner.is === "there" && deletingDependents(owner.object));
+  const liveOwners = owners.filter(([, owner]) => owner.is === "there" && !isInForegroundDeletion(owner.object));
+  const deletingOwners = owners.filter(([, owner]) => owner.is === "there" && isInForegroundDeletion(owner.object));
   if (liveOwners.length > 0) {
-    const rest = owners.filter((o) => !liveOwners.includes(o));
-    return rest.length === 0 ? { do: "nothing" } : { do: "drop references", uids: rest.map(([owner]) => owner.uid) };
+    const lostOwners = owners.filter((o) => !liveOwners.includes(o));
+    return lostOwners.length === 0
+      ? { do: "nothing" }
+      : { do: "drop references", uids: lostOwners.map(([owner]) => owner.uid) };
   }
   // A dependent in foreground deletion may form a cycle with its owner, so its references are made non-blocking.
-  if (waiting.length > 0 && dependents.length > 0)
-    return { do: "delete", policy: "Foreground", unblock: dependents.some(deletingDependents) };
+  if (deletingOwners.length > 0 && dependents.length > 0)
+    return { do: "delete", policy: "Foreground", unblock: dependents.some(isInForegroundDeletion) };
   return { do: "delete", policy: policyFromFinalizers(object), unblock: false };
 }
 

@@ -59,13 +59,13 @@ function semanticText(template: unknown): string | undefined {
  * Caches the last template that each revision matched. Reference equality is enough, because informers return frozen
  * objects.
  */
-const matches = new WeakMap<ControllerRevision, PodTemplateSpec>();
+const matchedTemplates = new WeakMap<ControllerRevision, PodTemplateSpec>();
 
 /** Whether restoring the revision would give this template. */
 export function restoresTemplate(revision: ControllerRevision, template: PodTemplateSpec): boolean {
-  if (matches.get(revision) === template) return true;
+  if (matchedTemplates.get(revision) === template) return true;
   const text = semanticText(extractTemplate(revision));
   if (text === undefined || text !== semanticText(template)) return false;
-  matches.set(revision, template);
+  matchedTemplates.set(revision, template);
   return true;
 }

@@ -18,8 +18,8 @@ import { errorMessage } from "../../client/errors.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import type { AdapterResponse, AdapterResponses, MetricReading } from "./custom-metrics.js";
 
-const CUSTOM = "custom.metrics.k8s.io";
-const EXTERNAL = "external.metrics.k8s.io";
+const CUSTOM_GROUP = "custom.metrics.k8s.io";
+const EXTERNAL_GROUP = "external.metrics.k8s.io";
 /** Versions that the client of custom metrics supports, the latest first. */
 const CUSTOM_VERSIONS = ["v1beta2", "v1beta1"];
 const EXTERNAL_VERSION = "v1beta1";
@@ -119,11 +119,11 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
     const isNamespace = resource === "namespaces";
     const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
-    const metricLabel = isNamespace ? `metrics.${CUSTOM} ${metric.name}` : `${resource}.${CUSTOM} ${name}`;
+    const description = isNamespace ? `metrics.${CUSTOM_GROUP} ${metric.name}` : `${resource}.${CUSTOM_GROUP} ${name}`;
     const text = await fetchAggregatedApi({
-      group: CUSTOM,
+      group: CUSTOM_GROUP,
       version,
-      about: metricLabel,
+      about: description,
       path: `namespaces/${namespace}/${subpath}`,
       query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
     });
@@ -140,14 +140,14 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
     namespace: string,
   ): Promise<readonly MetricReading[]> {
     const labelSelector = String(labelSelectorAsSelector(selector));
-    const metricLabel = `${name}.${EXTERNAL}`;
+    const description = `${name}.${EXTERNAL_GROUP}`;
     return parseMetricList(
       await fetchAggregatedApi({
-        group: EXTERNAL,
+        group: EXTERNAL_GROUP,
         version: EXTERNAL_VERSION,
         path: `namespaces/${namespace}/${name}`,
         query: labelSelector ? { labelSelector } : {},
-        about: metricLabel,
+        about: description,
       }),
       false,
     );
@@ -155,8 +155,8 @@ export function createAdapters({ client, served, fetchAggregatedApi }: AdaptersO
 
   return async (metrics, namespace, selector) => {
     const responses = new Map<MetricSpec, AdapterResponse>();
-    const isCustom = metrics.some(({ pods, object }) => pods || object);
-    const versions = isCustom ? await listGroupVersions(CUSTOM) : [];
+    const hasCustomMetrics = metrics.some(({ pods, object }) => pods || object);
+    const versions = hasCustomMetrics ? await listGroupVersions(CUSTOM_GROUP) : [];
     const supportedVersion = versions.find((version) => CUSTOM_VERSIONS.includes(version));
     const fetchMetric = ({
       pods,

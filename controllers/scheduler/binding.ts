@@ -30,7 +30,7 @@ import { DeviceReservations } from "./reservations.js";
 import type { VolumeChoice } from "./volumes.js";
 
 /** The default bind timeout of the VolumeBinding plugin. */
-const VOLUME_LIMIT = { ms: 600_000, message: "binding volumes: context deadline exceeded" };
+const VOLUME_TIMEOUT = { ms: 600_000, message: "binding volumes: context deadline exceeded" };
 
 interface BindingWaiter {
   check(): void;
@@ -132,11 +132,11 @@ export class BindingCycle {
   }
 
   /** Waits until the binding conditions of the devices are met. */
-  private async awaitDevices(pod: Pod, node: string, names: readonly string[]): Promise<void> {
+  private async awaitDevices(pod: Pod, node: string, claimNames: readonly string[]): Promise<void> {
     const { namespace = "", name: podName = "", uid = "" } = pod.metadata;
     const { informers } = this.ctx;
     const claimOf = (name: string) => informers.informer<ResourceClaim>(RESOURCE_CLAIMS).get(namespace, name);
-    const waiting = names.filter((name) => hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }));
+    const waiting = claimNames.filter((name) => hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }));
     if (waiting.length === 0) return;
     this.events(
       pod,
@@ -156,8 +156,8 @@ export class BindingCycle {
         return readiness;
       });
     };
-    const keys = waiting.map((name) => `${namespace}/${name}`);
-    await this.waitUntil(uid, keys, areReady, {
+    const claimKeys = waiting.map((name) => `${namespace}/${name}`);
+    await this.waitUntil(uid, claimKeys, areReady, {
       ms: READY_WITHIN_MS,
       message: "device binding timeout: context deadline exceeded",
     });
@@ -174,8 +174,8 @@ export class BindingCycle {
               metadata: { ...latest.metadata, annotations: { ...latest.metadata.annotations, [SELECTED_NODE]: node } },
             },
       );
-    const keys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
-    await this.waitUntil(pod.metadata.uid ?? "", keys, () => this.allBound(pod, node, choice));
+    const claimKeys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
+    await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.allBound(pod, node, choice));
   }
 
   /** Whether every claim is bound. Throws when that cannot happen any more. */
@@ -231,24 +231,24 @@ export class BindingCycle {
    */
   private waitUntil(
     uid: string,
-    keys: readonly string[],
+    claimKeys: readonly string[],
     condition: () => boolean,
-    limit = VOLUME_LIMIT,
+    timeout = VOLUME_TIMEOUT,
   ): Promise<void> {
     const { activity, clock } = this.ctx;
     return new Promise((resolve, reject) => {
       let timer: Timer;
-      let settled = false;
-      const settle = (finish: () => void): void => {
-        if (settled) return;
-        settled = true;
+      let hasEnded = false;
+      const endWait = (finish: () => void): void => {
+        if (hasEnded) return;
+        hasEnded = true;
         clock.clearTimeout(timer);
         this.timers.delete(timer);
         this.cancels.delete(uid);
-        for (const key of keys) {
-          const set = this.waiters.get(key);
-          set?.delete(waiter);
-          if (set?.size === 0) this.waiters.delete(key);
+        for (const key of claimKeys) {
+          const claimWaiters = this.waiters.get(key);
+          claimWaiters?.delete(waiter);
+          if (claimWaiters?.size === 0) this.waiters.delete(key);
         }
         // Balances the `activity.end()` below.
         activity.begin();
@@ -257,19 +257,19 @@ export class BindingCycle {
       const waiter: BindingWaiter = {
         check() {
           try {
-            if (condition()) settle(resolve);
+            if (condition()) endWait(resolve);
           } catch (error) {
-            settle(() => reject(error));
+            endWait(() => reject(error));
           }
         },
       };
-      for (const key of keys) {
-        const set = this.waiters.get(key) ?? new Set();
-        set.add(waiter);
-        this.waiters.set(key, set);
+      for (const key of claimKeys) {
+        const claimWaiters = this.waiters.get(key) ?? new Set();
+        claimWaiters.add(waiter);
+        this.waiters.set(key, claimWaiters);
       }
-      this.cancels.set(uid, (error) => settle(() => reject(error)));
-      timer = clock.setTimeout(() => settle(() => reject(new Error(limit.message))), limit.ms);
+      this.cancels.set(uid, (error) => endWait(() => reject(error)));
+      timer = clock.setTimeout(() => endWait(() => reject(new Error(timeout.message))), timeout.ms);
       this.timers.add(timer);
       // Waiting does not count as activity, or `cluster.settle()` would hang on a missing provisioner.
       activity.end();

@@ -69,10 +69,10 @@ export function blockedClaims(claims: DeviceClaims, listers: DeviceListers): str
     if (claim.status?.allocation) continue;
     if (listers.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
     for (const { name, exactly, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
-      const wanted = exactly
+      const requestedClasses = exactly
         ? [[name, exactly.deviceClassName]]
         : firstAvailable.map((request) => [`${name}/${request.name}`, request.deviceClassName]);
-      for (const [request, className] of wanted)
+      for (const [request, className] of requestedClasses)
         if (!listers.classes(className)) return `request ${request}: device class ${className} does not exist`;
     }
   }
@@ -94,14 +94,14 @@ export function chooseDevices(
   if (extended?.stale) return "cannot schedule extended resource claim";
   const newClaim = extended && extendedClaim(info.pod, extended, node);
   const claims = newClaim ? [...devices, newClaim.claim] : devices;
-  const waiting = claims.filter((claim) => !claim.status?.allocation);
-  const allocations = waiting.length > 0 ? allocateDevices(waiting, node, listers, budget) : [];
+  const unallocated = claims.filter((claim) => !claim.status?.allocation);
+  const allocations = unallocated.length > 0 ? allocateDevices(unallocated, node, listers, budget) : [];
   if (typeof allocations === "string") return allocations;
   if (claims.some((claim) => isUnavailable(claim, node, listers.now())))
     return "resourceclaim not available on the node";
   return claims.map((claim) => ({
     claim,
-    ...(claim.status?.allocation ? {} : { allocation: allocations[waiting.indexOf(claim)] }),
+    ...(claim.status?.allocation ? {} : { allocation: allocations[unallocated.indexOf(claim)] }),
     ...(claim === newClaim?.claim ? { mappings: newClaim.mappings } : {}),
   }));
 }
@@ -116,11 +116,11 @@ export function claimToFree(
   nodes: Iterable<SelectableNode>,
   now: number,
 ): ResourceClaim | undefined {
-  const free = claims.filter(
+  const unsharedClaims = claims.filter(
     ({ status }) => status?.allocation && (status.reservedFor ?? []).every(({ uid }) => uid === pod.metadata.uid),
   );
-  if (free.length > 0)
-    for (const node of nodes) for (const claim of free) if (isUnavailable(claim, node, now)) return claim;
+  if (unsharedClaims.length > 0)
+    for (const node of nodes) for (const claim of unsharedClaims) if (isUnavailable(claim, node, now)) return claim;
   return undefined;
 }
 

@@ -11,7 +11,7 @@ import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {
   /** Maps the key of each pod whose victims are being deleted to whether the pod must be retried afterwards. */
-  private readonly running = new Map<string, boolean>();
+  private readonly needsRetryByPreemptor = new Map<string, boolean>();
 
   constructor(
     private readonly client: Client,
@@ -24,25 +24,25 @@ export class Evictions {
 
   /** Returns true if the pod's victims are still being deleted, and arranges for `requeue` to be called afterwards. */
   deferRetry(key: string): boolean {
-    if (!this.running.has(key)) return false;
-    this.running.set(key, true);
+    if (!this.needsRetryByPreemptor.has(key)) return false;
+    this.needsRetryByPreemptor.set(key, true);
     return true;
   }
 
   async run(preemptor: PodInfo, node: string, victims: readonly PodInfo[]): Promise<void> {
     const { key } = preemptor;
-    this.running.set(key, false);
+    this.needsRetryByPreemptor.set(key, false);
     try {
       await Promise.all(
         victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.preempt(pod, preemptor.pod, node))),
       );
     } catch (error) {
       // Retry the pod, so that the scheduler selects the remaining victims again.
-      this.running.set(key, true);
+      this.needsRetryByPreemptor.set(key, true);
       throw error;
     } finally {
-      const needsRetry = this.running.get(key);
-      this.running.delete(key);
+      const needsRetry = this.needsRetryByPreemptor.get(key);
+      this.needsRetryByPreemptor.delete(key);
       if (needsRetry) this.requeue(key);
     }
   }
@@ -50,14 +50,14 @@ export class Evictions {
   private async preempt(victim: Pod, preemptor: Pod, node: string): Promise<void> {
     const note = `Preempted by pod ${preemptor.metadata.uid} on node ${node}`;
     // A victim that is still waiting for its volumes is requeued instead of deleted.
-    const kept = this.binding.cancel(victim, "preempted by DefaultPreemption");
-    if (!kept) await this.delete(victim, preemptor);
+    const wasBindingCancelled = this.binding.cancel(victim, "preempted by DefaultPreemption");
+    if (!wasBindingCancelled) await this.delete(victim, preemptor);
     this.events(
       { regarding: victim, related: preemptor },
       "Normal",
       "Preempted",
       "Preempting",
-      kept ? `${note} (in kube-scheduler memory).` : note,
+      wasBindingCancelled ? `${note} (in kube-scheduler memory).` : note,
     );
   }
 

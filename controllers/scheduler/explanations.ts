@@ -20,7 +20,7 @@ import type { PodInfo } from "./node-info.js";
 import { chooseVolumes, podClaims, type VolumeListers } from "./volumes.js";
 
 /** The change that may make a plugin accept the pod. */
-const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
+const REMEDY_BY_PLUGIN: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
   NodeUnschedulable: say`a node is uncordoned`,
   NodeName: say`a node with that name exists`,
   TaintToleration: say`a taint is removed, or the pod tolerates it`,
@@ -37,7 +37,7 @@ const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
   NodeDeclaredFeatures: say`a node declares in its status the features that the pod needs`,
 };
 
-const STATE = say`is not scheduled`;
+const NOT_SCHEDULED = say`is not scheduled`;
 const claimRefs = (keys: readonly string[]): NamedObject[] =>
   keys.map((key) => ({
     kind: "PersistentVolumeClaim",
@@ -52,10 +52,10 @@ export function explainUnschedulable(
   plugins: ReadonlySet<SchedulerPlugin>,
   claims: readonly string[],
 ): DecisionStatement {
-  const remedies = [...plugins].flatMap((plugin) => UNBLOCKS[plugin] ?? []);
+  const remedies = [...plugins].flatMap((plugin) => REMEDY_BY_PLUGIN[plugin] ?? []);
   return {
     about: podRef(pod),
-    state: STATE,
+    state: NOT_SCHEDULED,
     because: verbatim(because),
     // "Claims" is an internal name for a part of the VolumeBinding plugin.
     ...(plugins.size > 0
@@ -77,7 +77,7 @@ function explainUnboundClaim(
   { storageClass, capacities }: VolumeListers,
 ): DecisionStatement {
   const className = claimClass(claim);
-  const found = storageClass(className);
+  const claimStorageClass = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
   const [about] = claimRefs([keyOf(claim)]);
   const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
@@ -88,31 +88,31 @@ function explainUnboundClaim(
     unblocks,
   });
   const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
-  const selected = annotation(claim, SELECTED_NODE);
-  if (selected !== undefined)
+  const selectedNode = annotation(claim, SELECTED_NODE);
+  if (selectedNode !== undefined)
     return blocked(
-      say`its volume is being created for ${selected}, where the pod does not fit any more`,
+      say`its volume is being created for ${selectedNode}, where the pod does not fit any more`,
       "selected-node",
       say`the pod fits there`,
     );
-  if (!found?.provisioner || found.provisioner === NO_PROVISIONER)
+  if (!claimStorageClass?.provisioner || claimStorageClass.provisioner === NO_PROVISIONER)
     return blocked(
       say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
       createVolumeAdvice,
     );
-  if (found.allowedTopologies?.length)
+  if (claimStorageClass.allowedTopologies?.length)
     return blocked(
       say`class ${className} provisions volumes for other nodes only`,
       "allowedTopologies",
       say`a node with that topology exists`,
     );
-  const largest = Math.max(
+  const largestVolumeBytes = Math.max(
     0,
     ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
   );
   return blocked(
-    say`${found.provisioner} has no room for ${size} on any of the nodes (${largest} bytes at most)`,
+    say`${claimStorageClass.provisioner} has no room for ${size} on any of the nodes (${largestVolumeBytes} bytes at most)`,
     "CSIStorageCapacity",
     say`it has more room`,
   );
@@ -134,7 +134,7 @@ export function explainPreemption(pod: Pod, node: string, victims: readonly PodI
   const names = formatNameList(victims.map((victim) => victim.pod.metadata.name));
   return {
     about: podRef(pod),
-    state: STATE,
+    state: NOT_SCHEDULED,
     because: say`it preempts ${names} on ${node}, which ${victims.length === 1 ? "is" : "are"} not gone yet`,
     rule: say`a pod of higher priority preempts others`,
     waitsFor: victims.map((victim) => podRef(victim.pod)),
@@ -147,7 +147,7 @@ export function explainVolumeWait(pod: Pod, node: string, claims: readonly strin
   const names = claims.map((key) => key.slice(key.indexOf("/") + 1)).join(", ");
   return {
     about: podRef(pod),
-    state: STATE,
+    state: NOT_SCHEDULED,
     because: say`${node} is chosen, and its claims are not bound yet: ${names}`,
     rule: "VolumeBinding",
     waitsFor: claimRefs(claims),
@@ -182,7 +182,7 @@ export function explainUnscheduledClaim(
 /** Explains a scheduling or binding error. */
 export const explainSchedulingError = (pod: Pod, error: string): DecisionStatement => ({
   about: podRef(pod),
-  state: STATE,
+  state: NOT_SCHEDULED,
   because: verbatim(error),
   unblocks: say`the cause is fixed; it is retried with backoff`,
 });
@@ -193,12 +193,12 @@ export const explainSchedulingError = (pod: Pod, error: string): DecisionStateme
 export function explainSkippedPod(pod: Pod, schedulerName: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
   const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
-    { about: podRef(pod), state: STATE, because, rule, unblocks },
+    { about: podRef(pod), state: NOT_SCHEDULED, because, rule, unblocks },
   ];
-  const wanted = pod.spec.schedulerName ?? schedulerName;
-  if (wanted !== schedulerName)
+  const requestedScheduler = pod.spec.schedulerName ?? schedulerName;
+  if (requestedScheduler !== schedulerName)
     return blocked(
-      say`no scheduler named ${wanted} is running`,
+      say`no scheduler named ${requestedScheduler} is running`,
       "schedulerName",
       say`that scheduler, or a client, binds it to a node`,
     );

@@ -14,11 +14,11 @@ export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** A placeholder name, which is invalid in the API. */
 const UNNAMED = "<extended-resources>";
 /** Each class is also an extended resource with this prefix. */
-const IMPLICIT = "deviceclass.resource.kubernetes.io/";
+const CLASS_RESOURCE_PREFIX = "deviceclass.resource.kubernetes.io/";
 
 /** The extended resources that a class provides. */
 export const resourcesOfClass = ({ metadata, spec }: DeviceClass): string[] => [
-  `${IMPLICIT}${metadata.name}`,
+  `${CLASS_RESOURCE_PREFIX}${metadata.name}`,
   ...(spec.extendedResourceName ? [spec.extendedResourceName] : []),
 ];
 
@@ -115,25 +115,25 @@ function requestsFor(
       entry,
       request: requestFor(entry, resource, className, requestedCount(entry, resource)),
     }));
-  const reused: ContainerExtendedResourceRequest[] = [];
-  const additional: { entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
+  const reusedMappings: ContainerExtendedResourceRequest[] = [];
+  const shortfalls: { entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
   for (const entry of requesting.filter(isRegularInitContainer)) {
     let missing = requestedCount(entry, resource);
-    for (const { entry: later, request } of longRunning) {
-      if (missing <= 0 || later.index < entry.index) continue;
-      reused.push(mapping(entry, request.name));
+    for (const { entry: lender, request } of longRunning) {
+      if (missing <= 0 || lender.index < entry.index) continue;
+      reusedMappings.push(mapping(entry, request.name));
       missing -= request.exactly?.count ?? 0;
     }
-    if (missing > 0) additional.push({ entry, request: requestFor(entry, resource, className, missing) });
+    if (missing > 0) shortfalls.push({ entry, request: requestFor(entry, resource, className, missing) });
   }
   // Regular init containers run one at a time, so the largest shortfall covers all of them.
-  const [largest] = [...additional].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
+  const [largest] = [...shortfalls].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
   return {
     requests: [...(largest ? [largest.request] : []), ...longRunning.map(({ request }) => request)],
     mappings: [
       ...longRunning.map(({ entry, request }) => mapping(entry, request.name)),
-      ...reused,
-      ...additional.map(({ entry }) => mapping(entry, largest.request.name)),
+      ...reusedMappings,
+      ...shortfalls.map(({ entry }) => mapping(entry, largest.request.name)),
     ],
   };
 }
@@ -150,7 +150,9 @@ export function extendedClaim(
     .filter(([resource]) => comesFromDevices(state, resource, node))
     .sort(([a], [b]) => (a < b ? -1 : 1));
   if (wanted.length === 0) return undefined;
-  const found = wanted.map(([resource, className]) => requestsFor(entries, initContainers.length, resource, className));
+  const requestsPerResource = wanted.map(([resource, className]) =>
+    requestsFor(entries, initContainers.length, resource, className),
+  );
   const { namespace, name = "", uid = "" } = pod.metadata;
   const claim: ResourceClaim = {
     apiVersion: "resource.k8s.io/v1",
@@ -164,8 +166,10 @@ export function extendedClaim(
       ownerReferences: [{ apiVersion: "v1", kind: "Pod", name, uid, controller: true }],
     },
     spec: {
-      devices: { requests: found.flatMap(({ requests }) => requests).sort((a, b) => (a.name < b.name ? -1 : 1)) },
+      devices: {
+        requests: requestsPerResource.flatMap(({ requests }) => requests).sort((a, b) => (a.name < b.name ? -1 : 1)),
+      },
     },
   };
-  return { claim, mappings: found.flatMap(({ mappings }) => mappings) };
+  return { claim, mappings: requestsPerResource.flatMap(({ mappings }) => mappings) };
 }

@@ -122,16 +122,16 @@ export function preFilter(
   const spread = spreadState(pod, context.cluster);
   const affinity = affinityState(info, context.cluster, context.namespaceLabels);
   const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
-  const blocked = blockedClaims(devices, context.devices);
-  if (blocked) return { plugin: "DynamicResources", reason: blocked };
-  const isAttached = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
+  const blockedReason = blockedClaims(devices, context.devices);
+  if (blockedReason) return { plugin: "DynamicResources", reason: blockedReason };
+  const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => attaches(pod, volume));
   return {
     info,
     allowedNodeNames,
     claims,
-    volumes: isAttached ? withCache(context.volumes) : context.volumes,
+    volumes: mayAttachVolumes ? withCache(context.volumes) : context.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
-    attaches: isAttached,
+    attaches: mayAttachVolumes,
     hasDisks: inlineDisks(pod).length > 0,
     spread,
     affinity,
@@ -166,10 +166,10 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
   let unresolvable = false;
   if (node.pods.size + 1 > node.maxPods) reasons.push("Too many pods");
   const { requests } = info;
-  const check = (name: string, wanted: number, used: number, size: number): void => {
-    if (wanted <= 0 || wanted <= size - used) return;
+  const check = (name: string, wanted: number, used: number, allocatable: number): void => {
+    if (wanted <= 0 || wanted <= allocatable - used) return;
     reasons.push(`Insufficient ${name}`);
-    if (wanted > size) unresolvable = true;
+    if (wanted > allocatable) unresolvable = true;
   };
   check("cpu", requests.cpu, node.requested.cpu, node.allocatable.cpu);
   check("memory", requests.memory, node.requested.memory, node.allocatable.memory);

@@ -78,15 +78,16 @@ const taintsAllow = (pod: Pod, node: Node): boolean =>
 /** Whether the node's allocatable resources have grown, and are enough for the pod. */
 function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
-  const size = fromList(now.status?.allocatable);
-  const wanted = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter(
+  const allocatable = fromList(now.status?.allocatable);
+  const requestedResources = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter(
     (name) => amountOf(waiting.requests, name) > 0,
   );
   const maxPods = Number(now.status?.allocatable?.pods ?? 0);
-  if (maxPods < 1 || wanted.some((name) => amountOf(waiting.requests, name) > amountOf(size, name))) return false;
+  if (maxPods < 1 || requestedResources.some((name) => amountOf(waiting.requests, name) > amountOf(allocatable, name)))
+    return false;
   if (!old || maxPods > Number(old.status?.allocatable?.pods ?? 0)) return true;
   const before = fromList(old.status?.allocatable);
-  return wanted.some((name) => amountOf(size, name) > amountOf(before, name));
+  return requestedResources.some((name) => amountOf(allocatable, name) > amountOf(before, name));
 }
 
 /** Whether a pod was deleted, or now requests less of a resource that the waiting pod needs. */
@@ -123,12 +124,12 @@ function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim
   );
 }
 
-const classFits = ({ now, old }: HintChange<StorageClass>): boolean =>
+const classTopologiesChanged = ({ now, old }: HintChange<StorageClass>): boolean =>
   !!now && (!old || !isEqual(now.allowedTopologies, old.allowedTopologies));
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
-const migrated = ({ now, old }: HintChange<CSINode>): boolean =>
+const migratedPluginsChanged = ({ now, old }: HintChange<CSINode>): boolean =>
   !!now && (!old || now.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
 
 const hasNewDriver = ({ now, old }: HintChange<CSINode>): boolean =>
@@ -143,10 +144,10 @@ function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
 /** Whether the changed pod started or stopped matching a spread constraint of the waiting pod. */
 function changesSpread({ waiting, now, old }: HintChange<Pod>): boolean {
   if ((now ?? old)?.metadata.namespace !== waiting.pod.metadata.namespace) return false;
-  const counts = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
+  const selectsPod = (constraint: SpreadConstraint, pod: Pod | undefined): boolean =>
     !!pod && constraint.matches(pod.metadata.labels ?? {});
   return spreadConstraints(waiting.pod, "DoNotSchedule").some(
-    (constraint) => counts(constraint, now) !== counts(constraint, old),
+    (constraint) => selectsPod(constraint, now) !== selectsPod(constraint, old),
   );
 }
 
@@ -170,14 +171,14 @@ function changesDomains({ waiting, now, old }: HintChange<Node>): boolean {
 function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>): boolean {
   const matchesAllTerms = (terms: PodInfo["affinity"], owner: Pod, pod: Pod | undefined): boolean =>
     !!pod && terms.length > 0 && terms.every((term) => affinityTerm(term, owner, namespaceLabels).matches(pod));
-  const gains =
+  const startsMatchingAffinity =
     matchesAllTerms(waiting.affinity, waiting.pod, now) && !matchesAllTerms(waiting.affinity, waiting.pod, old);
-  const frees =
+  const stopsMatchingAntiAffinity =
     matchesAllTerms(waiting.antiAffinity, waiting.pod, old) && !matchesAllTerms(waiting.antiAffinity, waiting.pod, now);
-  const avoided = old?.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
-  if (gains || frees) return true;
+  const oldAntiAffinity = old?.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  if (startsMatchingAffinity || stopsMatchingAntiAffinity) return true;
   // The anti-affinity of a deleted pod may have excluded the waiting pod.
-  return !now && !!old && matchesAllTerms(avoided, old, waiting.pod);
+  return !now && !!old && matchesAllTerms(oldAntiAffinity, old, waiting.pod);
 }
 
 /**
@@ -186,14 +187,14 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
  */
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
-  const value = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
+  const labelOf = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
   const affinityDomainChanged = waiting.affinity.some(
-    ({ topologyKey: key }) => value(now, key) !== undefined && value(now, key) !== value(old, key),
+    ({ topologyKey: key }) => labelOf(now, key) !== undefined && labelOf(now, key) !== labelOf(old, key),
   );
   return (
     affinityDomainChanged ||
     waiting.antiAffinity.some(
-      ({ topologyKey: key }) => !old || (value(old, key) !== undefined && value(now, key) !== value(old, key)),
+      ({ topologyKey: key }) => !old || (labelOf(old, key) !== undefined && labelOf(now, key) !== labelOf(old, key)),
     )
   );
 }
@@ -237,12 +238,12 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Node: relabelled,
     Claim: ownClaimChanged,
     Volume: ({ now }) => !!now,
-    Class: classFits,
-    CSINode: migrated,
+    Class: classTopologiesChanged,
+    CSINode: migratedPluginsChanged,
     Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
   },
   // A new class may switch a claim to WaitForFirstConsumer. A new node only changes the count in the message.
-  Claims: { Node: wasAdded, Claim: ownClaimChanged, Class: classFits },
+  Claims: { Node: wasAdded, Claim: ownClaimChanged, Class: classTopologiesChanged },
   VolumeZone: {
     Node: relabelled,
     Claim: ownClaimChanged,

@@ -84,11 +84,13 @@ export class DeviceInventory implements DeviceListers {
   classes = (name: string): DeviceClass | undefined => this.deviceClasses.get("", name);
   /** The oldest class that provides the extended resource. Source: extendedresourcecache.go. */
   classFor(resource: string): DeviceClass | undefined {
-    const ageOf = ({ metadata }: DeviceClass): string => `${metadata.creationTimestamp} ${metadata.name}`;
-    return [...this.deviceClasses.byIndex(BY_RESOURCE, resource)].sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1))[0];
+    const creationSortKey = ({ metadata }: DeviceClass): string => `${metadata.creationTimestamp} ${metadata.name}`;
+    return [...this.deviceClasses.byIndex(BY_RESOURCE, resource)].sort((a, b) =>
+      creationSortKey(a) < creationSortKey(b) ? -1 : 1,
+    )[0];
   }
-  extendedClaimOf(pod: string): ResourceClaim | undefined {
-    return this.claims.byIndex(BY_POD, pod)[0];
+  extendedClaimOf(podUid: string): ResourceClaim | undefined {
+    return this.claims.byIndex(BY_POD, podUid)[0];
   }
   isPending(claim: ResourceClaim): boolean {
     return this.pending.has(uidOf(claim));

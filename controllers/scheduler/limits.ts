@@ -54,7 +54,7 @@ function inTreeVolume(
 export const attaches = (pod: Pod, volume: core.Volume): boolean =>
   claimNameOf(pod, volume) !== undefined || inTreeVolume(volume) !== undefined;
 
-const handleName = (driver: string, handle: string): string => `${driver}/${handle}`;
+const uniqueVolumeName = (driver: string, handle: string): string => `${driver}/${handle}`;
 
 /** Counts an in-tree volume toward its CSI driver, unless the node has no CSINode. */
 function countInTree(
@@ -64,7 +64,7 @@ function countInTree(
 ): void {
   const inTree = csiNode && inTreeVolume(source);
   const driver = inTree && migratedDriver(inTree[0]);
-  if (inTree && driver) counted.set(handleName(driver, inTree[1]), driver);
+  if (inTree && driver) counted.set(uniqueVolumeName(driver, inTree[1]), driver);
 }
 
 function countClaim(
@@ -75,7 +75,7 @@ function countClaim(
 ): void {
   const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
   if (volume?.spec.csi)
-    counted.set(handleName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
+    counted.set(uniqueVolumeName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
   else if (volume) countInTree(volume.spec, csiNode, counted);
   else {
     // Without a PersistentVolume, count the claim as one volume of its StorageClass's driver.
@@ -117,36 +117,36 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   const csiNode = listers.csiNode(node.name);
   const limits = volumeLimits(csiNode);
   if (limits.size === 0) return false;
-  const wanted: CountedVolumes = new Map();
-  countPod(pod, csiNode, listers, wanted);
-  if (wanted.size === 0) return false;
+  const neededVolumes: CountedVolumes = new Map();
+  countPod(pod, csiNode, listers, neededVolumes);
+  if (neededVolumes.size === 0) return false;
   const attachments = listers.attachments(node.name);
   // Fast path: even an upper bound on the number of volumes is within the lowest limit.
-  if (node.volumes + attachments.length + wanted.size <= Math.min(...limits.values())) return false;
+  if (node.volumes + attachments.length + neededVolumes.size <= Math.min(...limits.values())) return false;
   const attached: CountedVolumes = new Map();
   for (const other of node.pods.values()) countPod(other.pod, csiNode, listers, attached);
-  for (const name of attached.keys()) wanted.delete(name);
+  for (const name of attached.keys()) neededVolumes.delete(name);
   // A volume without a pod counts until it is detached.
   for (const { spec } of attachments) {
     const csi = spec.source.persistentVolumeName
       ? listers.volume(spec.source.persistentVolumeName)?.spec.csi
       : undefined;
-    if (csi && spec.attacher) attached.set(handleName(spec.attacher, csi.volumeHandle), spec.attacher);
+    if (csi && spec.attacher) attached.set(uniqueVolumeName(spec.attacher, csi.volumeHandle), spec.attacher);
   }
   const countForDriver = (volumes: CountedVolumes, driver: string): number =>
     [...volumes.values()].filter((d) => d === driver).length;
-  return [...new Set(wanted.values())].some((driver) => {
+  return [...new Set(neededVolumes.values())].some((driver) => {
     const limit = limits.get(driver);
-    return limit !== undefined && countForDriver(attached, driver) + countForDriver(wanted, driver) > limit;
+    return limit !== undefined && countForDriver(attached, driver) + countForDriver(neededVolumes, driver) > limit;
   });
 }
 
 /** Finds a CSI driver that the pod needs, that the node lacks, and that sets `preventPodSchedulingIfMissing`. */
 export function findMissingDriver(pod: Pod, node: NodeInfo, listers: VolumeListers): string | undefined {
   const csiNode = listers.csiNode(node.name);
-  const wanted: CountedVolumes = new Map();
-  countPod(pod, csiNode, listers, wanted);
-  return [...wanted.values()].find(
+  const neededVolumes: CountedVolumes = new Map();
+  countPod(pod, csiNode, listers, neededVolumes);
+  return [...neededVolumes.values()].find(
     (driver) =>
       listers.driver(driver)?.spec.preventPodSchedulingIfMissing &&
       !csiNode?.spec.drivers?.some(({ name }) => name === driver),

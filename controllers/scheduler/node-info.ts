@@ -48,24 +48,25 @@ export function hostPorts(pod: Pod): HostPort[] {
   return result;
 }
 
-const NONE: readonly never[] = [];
+const SHARED_EMPTY: readonly never[] = [];
 /** Replaces a missing or empty list with one shared empty array. */
-const orNone = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : NONE);
+const orSharedEmpty = <T>(list: readonly T[] | undefined): readonly T[] => (list?.length ? list : SHARED_EMPTY);
 
 const NO_SCALARS: SchedulerResources["scalars"] = new Map();
 /** Recently computed requests. They are immutable, so pods of one template can share them. */
-let recent: readonly SchedulerResources[] = [];
-const RECENT = 16;
+let recentRequests: readonly SchedulerResources[] = [];
+const MAX_RECENT_REQUESTS = 16;
 
 /** Returns a shared object with the same amounts. Requests with scalar resources are not shared. */
 function internRequests(requests: SchedulerResources): SchedulerResources {
   if (requests.scalars.size > 0) return requests;
-  const interned = recent.find(
+  const interned = recentRequests.find(
     ({ cpu, memory, ephemeral }) =>
       cpu === requests.cpu && memory === requests.memory && ephemeral === requests.ephemeral,
   );
-  if (!interned) recent = [{ ...requests, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
-  return interned ?? recent[0];
+  if (!interned)
+    recentRequests = [{ ...requests, scalars: NO_SCALARS }, ...recentRequests.slice(0, MAX_RECENT_REQUESTS - 1)];
+  return interned ?? recentRequests[0];
 }
 
 /** Computes a pod's scheduling data. Reuses the requests of `neighbour` if both pods come from the same template. */
@@ -78,10 +79,10 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     priority: pod.spec.priority ?? 0,
     requests: similar?.requests ?? internRequests(podRequests(pod)),
     nonZero: similar?.nonZero ?? internRequests(podRequests(pod, true)),
-    ports: orNone(hostPorts(pod)),
-    affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
-    antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
-    claims: orNone(claimKeysOf(pod)),
+    ports: orSharedEmpty(hostPorts(pod)),
+    affinity: orSharedEmpty(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    antiAffinity: orSharedEmpty(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
+    claims: orSharedEmpty(claimKeysOf(pod)),
     owner: (pod.metadata.ownerReferences ?? []).find((owner) => owner.controller)?.uid ?? "",
   };
 }
@@ -155,8 +156,8 @@ const NO_PODS: PodsByNode = new Map();
 export class ClusterInfo {
   private readonly byName = new Map<string, NodeInfo>();
   /** The number of non-terminating pods, by owner UID and node. */
-  private readonly owned = new Map<string, Map<NodeInfo, number>>();
-  private listed: NodeInfo[] | undefined;
+  private readonly podCountsByOwner = new Map<string, Map<NodeInfo, number>>();
+  private sortedNodes: NodeInfo[] | undefined;
   /** The node of each counted pod. */
   private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
   /** The number of pods that use each PersistentVolumeClaim, by claim key. */
@@ -168,8 +169,10 @@ export class ClusterInfo {
 
   /** Nodes that exist, in name order. */
   get nodes(): readonly NodeInfo[] {
-    this.listed ??= [...this.byName.values()].filter((node) => node.node).sort((a, b) => (a.name < b.name ? -1 : 1));
-    return this.listed;
+    this.sortedNodes ??= [...this.byName.values()]
+      .filter((node) => node.node)
+      .sort((a, b) => (a.name < b.name ? -1 : 1));
+    return this.sortedNodes;
   }
 
   node(name: string): NodeInfo | undefined {
@@ -188,7 +191,7 @@ export class ClusterInfo {
 
   setNode(node: Node): void {
     const info = this.getOrCreateNode(node.metadata.name ?? "");
-    if (!info.node) this.listed = undefined;
+    if (!info.node) this.sortedNodes = undefined;
     info.setNode(node);
   }
 
@@ -197,7 +200,7 @@ export class ClusterInfo {
     const info = this.byName.get(name);
     if (!info) return;
     info.setNode(undefined);
-    this.listed = undefined;
+    this.sortedNodes = undefined;
     if (info.pods.size === 0) this.byName.delete(name);
   }
 
@@ -210,17 +213,17 @@ export class ClusterInfo {
 
   private countOwned({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!owner || pod.metadata.deletionTimestamp) return;
-    const pods = this.owned.get(owner) ?? new Map<NodeInfo, number>();
+    const pods = this.podCountsByOwner.get(owner) ?? new Map<NodeInfo, number>();
     const sum = (pods.get(node) ?? 0) + sign;
     if (sum === 0) pods.delete(node);
     else pods.set(node, sum);
-    if (pods.size === 0) this.owned.delete(owner);
-    else this.owned.set(owner, pods);
+    if (pods.size === 0) this.podCountsByOwner.delete(owner);
+    else this.podCountsByOwner.set(owner, pods);
   }
 
   /** Counts an owner's pods by node, excluding terminating ones. */
   podsOf(owner: string): PodsByNode {
-    return this.owned.get(owner) ?? NO_PODS;
+    return this.podCountsByOwner.get(owner) ?? NO_PODS;
   }
 
   /** Counts the matching pods of a namespace by node, excluding terminating ones. */

@@ -40,11 +40,11 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       const account = accountInformer.get(namespace, accountOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
       if (!needsUpdate(secret, caCert)) return;
-      const text = token(account, secret);
+      const issuedToken = token(account, secret);
       // if the Secret has changed meanwhile, that change requeues it
       await secrets.modify(namespace, name, (current) =>
         current.metadata.resourceVersion === resourceVersion
-          ? withTokenData(current, account, caCert, text)
+          ? withTokenData(current, account, caCert, issuedToken)
           : undefined,
       );
     }

@@ -61,7 +61,7 @@ export const serviceCIDRController: Controller = {
     });
     const add = (object: ServiceCIDR): void => queue.add(object.metadata.name ?? "");
     // An added or deleted address matters only to ServiceCIDRs that are being deleted.
-    const onAddressDeleted = (address: IPAddress): void => {
+    const onAddressChange = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
       const terminating = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
       for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", terminating))) queue.add(name);
@@ -74,14 +74,14 @@ export const serviceCIDRController: Controller = {
         },
         update: add,
       }),
-      addresses.handle({ canWait: true, add: onAddressDeleted, delete: onAddressDeleted }),
+      addresses.handle({ canWait: true, add: onAddressChange, delete: onAddressChange }),
     ];
     return stoppable(...cleanups, queue.stop);
   },
 };
 
 /** The delay before a deleted default ServiceCIDR is recreated. */
-const INTERVAL_MS = 10_000;
+const RECREATE_DELAY_MS = 10_000;
 const MANAGER = "kubernetes-service-cidr-controller";
 
 /** Creates the first ServiceCIDR of a cluster, and marks it as ready unless it has a condition already. */
@@ -119,7 +119,7 @@ export const createDefaultServiceCIDRController = (options: { readonly cidrs: re
     });
     const stop = ctx.informers.informer(SERVICE_CIDRS).handle({
       delete(object) {
-        if (object.metadata.name === name) queue.addAfter(name, INTERVAL_MS);
+        if (object.metadata.name === name) queue.addAfter(name, RECREATE_DELAY_MS);
       },
     });
     return stoppable(stop, queue.stop);

@@ -31,7 +31,7 @@ interface ServiceCIDRPlan {
 const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 
 /** Whether each network of this ServiceCIDR lies inside another ServiceCIDR. */
-function hasParent(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
+function isCoveredByOthers(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
     const containing = serviceCidrs.flatMap((other) =>
       networksOf(other).flatMap((cidr) =>
@@ -48,7 +48,7 @@ function canDelete(
   serviceCidrs: readonly ServiceCIDR[],
   addresses: readonly IPAddress[],
 ): boolean {
-  if (hasParent(object, serviceCidrs)) return true;
+  if (isCoveredByOthers(object, serviceCidrs)) return true;
   const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
   const isOnlyCoveredHere = (address: IPAddress): boolean => {
     const containing = findServiceCIDRsOf(nameOf(address), serviceCidrs);
@@ -62,7 +62,7 @@ function canDelete(
   );
 }
 
-function differs(object: ServiceCIDR, wanted: Ready): boolean {
+function readyConditionDiffers(object: ServiceCIDR, wanted: Ready): boolean {
   const conditions = object.status?.conditions ?? [];
   const current = conditions.find((condition) => condition.type === "Ready");
   return (
@@ -81,11 +81,11 @@ export function planServiceCIDR(
   const hasFinalizer = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
     if (canDelete(object, serviceCidrs, addresses())) return hasFinalizer ? { finalizer: "remove" } : {};
-    return differs(object, IN_USE) ? { ready: IN_USE } : {};
+    return readyConditionDiffers(object, IN_USE) ? { ready: IN_USE } : {};
   }
   return {
     ...(hasFinalizer ? {} : { finalizer: "add" as const }),
-    ...(differs(object, READY) ? { ready: READY } : {}),
+    ...(readyConditionDiffers(object, READY) ? { ready: READY } : {}),
   };
 }
 

@@ -75,7 +75,7 @@ export const outdatedBelow = (input: BlockerInput, below = Number.POSITIVE_INFIN
   podsToUpdate(input).findLast((pod) => indexOf(input.set, pod) < below);
 
 /** Lists the operations that an OrderedReady set postpones while it waits for the pod `by`. */
-export function blockersForReplica(input: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
+export function blockersForReplica(input: BlockerInput, by: Pod, nextCondemned: Pod | undefined): readonly Blocker[] {
   const { replicas } = input;
   const blockers: Blocker[] = [];
   const index = indexOf(input.set, by);
@@ -85,7 +85,8 @@ export function blockersForReplica(input: BlockerInput, by: Pod, next: Pod | und
   const missing = replicas.find(isMissing);
   const outdated = outdatedBelow(input);
   if (missing) blockers.push({ blocks: "create", ordinal: missing.missing, rule: "OrderedReady", by });
-  else if (next && !isTerminating(next)) blockers.push({ blocks: "scale-in", pod: next, by });
+  else if (nextCondemned && !isTerminating(nextCondemned))
+    blockers.push({ blocks: "scale-in", pod: nextCondemned, by });
   else if (outdated && outdated !== by) blockers.push({ blocks: "update", pod: outdated, rule: "OrderedReady", by });
   return blockers.length > 0 ? blockers : [{ blocks: "nothing", by: [by] }];
 }
@@ -110,16 +111,18 @@ export function remainingBlockers(
 ): readonly Blocker[] {
   const { set, replicas } = input;
   const blockers = rollout ? [rollout] : [];
-  const explained = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
-  const kept = outdatedPods(input).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
-  if (kept.length > 0)
-    blockers.push({ blocks: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
+  const alreadyListed = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
+  const keptAtOldRevision = outdatedPods(input).filter(
+    (pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set),
+  );
+  if (keptAtOldRevision.length > 0)
+    blockers.push({ blocks: "update", pods: keptAtOldRevision, rule: isOnDelete(set) ? "OnDelete" : "partition" });
   const unavailable: Pod[] = [];
   for (const replica of replicas) {
     if (
       unavailable.length < MAX_NAMED_PODS &&
       !isMissing(replica) &&
-      !explained.has(replica) &&
+      !alreadyListed.has(replica) &&
       input.isUnavailable(replica)
     )
       unavailable.push(replica);

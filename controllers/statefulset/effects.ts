@@ -41,11 +41,11 @@ export class Effects {
         return this.deletePod(set, step.pod);
       case "claims":
         await this.createClaims(set, step.pod);
-        return this.withFailureEvent("Update", set, step.pod, () => this.setOwners(set, step.pod));
+        return this.withFailureEvent("Update", set, step.pod, () => this.setClaimOwners(set, step.pod));
       case "correct":
         return this.correctPod(set, step.pod);
       case "retain":
-        return this.setOwners(set, step.pod);
+        return this.setClaimOwners(set, step.pod);
     }
   }
 
@@ -59,8 +59,8 @@ export class Effects {
       if (isAlreadyExists(error)) throw error;
       failure = error;
     }
-    await this.withFailureEvent("Update", set, pod, () => this.setOwners(set, pod));
-    this.record("Create", set, pod, failure);
+    await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
+    this.recordPodEvent("Create", set, pod, failure);
     if (failure) throw failure;
   }
 
@@ -69,12 +69,12 @@ export class Effects {
     await this.withFailureEvent("Delete", set, pod, () =>
       this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""),
     );
-    this.record("Delete", set, pod);
+    this.recordPodEvent("Delete", set, pod);
   }
 
   private async correctPod(set: StatefulSet, pod: Pod): Promise<void> {
     if (!storageMatches(set, pod)) await this.withFailureEvent("Update", set, pod, () => this.createClaims(set, pod));
-    await this.withFailureEvent("Update", set, pod, () => this.setOwners(set, pod));
+    await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
     // The pod is written, with an Event, even when only its claims were wrong.
     await this.withFailureEvent("Update", set, pod, () =>
       this.deps.pods.modify(set.metadata.namespace ?? "", pod.metadata.name ?? "", (current) => {
@@ -84,7 +84,7 @@ export class Effects {
         return next;
       }),
     );
-    this.record("Update", set, pod);
+    this.recordPodEvent("Update", set, pod);
   }
 
   /** Creates the pod's missing claims. Throws when a claim is being deleted, because a new pod must not use it. */
@@ -104,14 +104,14 @@ export class Effects {
         failure = error;
         errors.push(new Error(`failed to create PVC ${name}: ${errorMessage(error)}`));
       }
-      if (!failure || !isAlreadyExists(failure)) this.recordClaim(set, pod, name, failure);
+      if (!failure || !isAlreadyExists(failure)) this.recordClaimEvent(set, pod, name, failure);
     }
     const failure = aggregate(errors);
     if (failure) throw failure;
   }
 
   /** Sets the claims' owner references for the retention policy. */
-  private async setOwners(set: StatefulSet, pod: Pod): Promise<void> {
+  private async setClaimOwners(set: StatefulSet, pod: Pod): Promise<void> {
     const namespace = set.metadata.namespace ?? "";
     for (const name of claimNames(set, ordinalOf(pod))) {
       const claim = this.deps.claimInformer.get(namespace, name);
@@ -142,25 +142,25 @@ export class Effects {
     try {
       await run();
     } catch (error) {
-      this.record(verb, set, pod, error);
+      this.recordPodEvent(verb, set, pod, error);
       throw error;
     }
   }
 
-  private record(verb: WriteVerb, set: StatefulSet, pod: Pod, error?: unknown): void {
+  private recordPodEvent(verb: WriteVerb, set: StatefulSet, pod: Pod, error?: unknown): void {
     const text = `${verb} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
     this.emit(verb, set, error, error ? `${text} failed error: ${errorMessage(error)}` : `${text} successful`);
   }
 
-  private recordClaim(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
-    const where = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
+  private recordClaimEvent(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
+    const podDescription = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
     this.emit(
       "Create",
       set,
       error,
       error
-        ? `Create Claim ${claim} for ${where} failed error: ${errorMessage(error)}`
-        : `Create Claim ${claim} ${where} success`,
+        ? `Create Claim ${claim} for ${podDescription} failed error: ${errorMessage(error)}`
+        : `Create Claim ${claim} ${podDescription} success`,
     );
   }
 

@@ -133,10 +133,13 @@ function explainPartialUpdate(
     about: setRef(set),
     state: say`is only partly updated`,
     because: say`${formatNameList(pods.map((pod) => pod.metadata.name))} ${are} at an old revision`,
-    ...(rule === "OnDelete" ? onDelete(say`they are deleted by hand`) : partitionRule(set)),
+    ...(rule === "OnDelete" ? onDeleteRule(say`they are deleted by hand`) : partitionRule(set)),
   };
 }
-const onDelete = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks"> => ({ rule: "OnDelete", unblocks });
+const onDeleteRule = (unblocks: Phrase): Pick<DecisionStatement, "rule" | "unblocks"> => ({
+  rule: "OnDelete",
+  unblocks,
+});
 const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unblocks"> => ({
   rule: `RollingUpdate with partition ${set.spec.updateStrategy?.rollingUpdate?.partition}`,
   unblocks: say`the partition is lowered`,
@@ -144,11 +147,11 @@ const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unbl
 
 function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
   const causes = blockedBy.map((pod) => explainUnavailability(set, pod));
-  const allCondemned = blockedBy.every(
+  const areAllScaledAway = blockedBy.every(
     (pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set),
   );
   const next = causes.find((cause) => cause.next)?.next;
-  const state = allCondemned
+  const state = areAllScaledAway
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
   if (blockedBy.every(isPodActive))
@@ -251,14 +254,14 @@ export function explainPod(
   const index = ordinal - startOrdinal(set);
   if (index < 0 || index >= replicasOf(set)) return [];
   if (!pod) {
-    const first = statements.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
-    if (!first) return [];
+    const firstBlocked = statements.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
+    if (!firstBlocked) return [];
     return [
       {
-        ...first,
+        ...firstBlocked,
         of: setRef(set),
         about: podRef(set, name),
-        because: say`${first.because}, and ${first.about.name} comes first`,
+        because: say`${firstBlocked.because}, and ${firstBlocked.about.name} comes first`,
       },
     ];
   }
@@ -269,13 +272,19 @@ export function explainPod(
     isTerminating(pod)
   )
     return [];
-  const kept = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
+  const notUpdated = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
   if (set.spec.updateStrategy?.type === "OnDelete")
-    return [{ ...kept, because: say`it is at an old revision`, ...onDelete(say`you delete it`) }];
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
   if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
-    return [{ ...kept, because: say`it is at an old revision`, ...partitionRule(set) }];
-  const first = statements.find(({ state, about }) => state === kept.state && about.kind === "Pod");
-  if (!first) return [];
-  const blocksItself = first.waitsFor?.[0]?.name === first.about.name;
-  return [{ ...first, ...kept, because: blocksItself ? say`${first.about.name} is not Ready` : first.because }];
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...partitionRule(set) }];
+  const firstBlocked = statements.find(({ state, about }) => state === notUpdated.state && about.kind === "Pod");
+  if (!firstBlocked) return [];
+  const blocksItself = firstBlocked.waitsFor?.[0]?.name === firstBlocked.about.name;
+  return [
+    {
+      ...firstBlocked,
+      ...notUpdated,
+      because: blocksItself ? say`${firstBlocked.about.name} is not Ready` : firstBlocked.because,
+    },
+  ];
 }

@@ -88,10 +88,10 @@ function revisionFor(input: PlanInput, ordinal: number): Revision {
   const { set, current, update } = input;
   const strategy = set.spec.updateStrategy;
   const index = ordinal - startOrdinal(set);
-  const old = strategy?.rollingUpdate
+  const usesCurrentRevision = strategy?.rollingUpdate
     ? index < (strategy.rollingUpdate.partition ?? 0)
     : strategy?.type === "RollingUpdate" && index < (set.status?.currentReplicas ?? 0);
-  return old ? current : update;
+  return usesCurrentRevision ? current : update;
 }
 
 /** The delay before a pod that the kubelet rejected is replaced. */
@@ -111,21 +111,21 @@ const isRunningAndReady = (pod: Pod): boolean => pod.status?.phase === "Running"
 /** The most pods that one plan creates, like the burst of a ReplicaSet. Their creation triggers the next plan. */
 const MAX_CREATES = 500;
 
-const replicaAt = (input: PlanInput, members: ReadonlyMap<number, Pod>, ordinal: number): StatefulSetReplica =>
-  members.get(ordinal) ?? { missing: ordinal, revision: revisionFor(input, ordinal) };
+const replicaAt = (input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>, ordinal: number): StatefulSetReplica =>
+  podsByOrdinal.get(ordinal) ?? { missing: ordinal, revision: revisionFor(input, ordinal) };
 
 /**
  * Lists all existing replicas and the lowest missing ones, by ordinal. Missing ones are limited by `MAX_CREATES`,
  * because `spec.replicas` can be 2^31 - 1.
  */
-function listReplicas(input: PlanInput, members: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
+function listReplicas(input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
   const replicas: StatefulSetReplica[] = [];
-  let next = startOrdinal(input.set);
-  for (let creates = 0; creates < MAX_CREATES && inRange(input.set, next); next++) {
-    replicas.push(replicaAt(input, members, next));
-    if (!members.has(next) && !hasStaleClaim(input, next)) creates++;
+  let nextOrdinal = startOrdinal(input.set);
+  for (let creates = 0; creates < MAX_CREATES && inRange(input.set, nextOrdinal); nextOrdinal++) {
+    replicas.push(replicaAt(input, podsByOrdinal, nextOrdinal));
+    if (!podsByOrdinal.has(nextOrdinal) && !hasStaleClaim(input, nextOrdinal)) creates++;
   }
-  const higher = [...members].filter(([ordinal]) => ordinal >= next).sort(([a], [b]) => a - b);
+  const higher = [...podsByOrdinal].filter(([ordinal]) => ordinal >= nextOrdinal).sort(([a], [b]) => a - b);
   return replicas.concat(higher.map(([, pod]) => pod));
 }
 
@@ -142,14 +142,14 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const phases: StatefulSetPhase[] = [];
   if (set.metadata.deletionTimestamp) return { phases, blockers: NO_BLOCKERS, status };
 
-  const members = new Map<number, Pod>();
+  const podsByOrdinal = new Map<number, Pod>();
   const condemned: Pod[] = [];
   for (const pod of pods) {
     const ordinal = ordinalOf(pod);
-    if (inRange(set, ordinal)) members.set(ordinal, pod);
+    if (inRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
     else if (ordinal >= 0) condemned.push(pod);
   }
-  const replicas = listReplicas(input, members);
+  const replicas = listReplicas(input, podsByOrdinal);
   // The highest ordinal first.
   condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
@@ -166,13 +166,15 @@ export function plan(input: PlanInput): StatefulSetPlan {
 
   const replicaPlan = planReplicas(input, replicas, ordered, isAvailable);
   phases.push({ ordered, work: replicaPlan.work });
-  const stale: readonly Blocker[] =
+  const staleClaimBlockers: readonly Blocker[] =
     replicaPlan.stale === undefined
       ? NO_BLOCKERS
       : [{ blocks: "create", ordinal: replicaPlan.stale, rule: "whenScaled" }];
   if (replicaPlan.blocked)
     return finishPlan(
-      isMissing(replicaPlan.blocked) ? stale : blockersForReplica(blockerInput, replicaPlan.blocked, condemned[0]),
+      isMissing(replicaPlan.blocked)
+        ? staleClaimBlockers
+        : blockersForReplica(blockerInput, replicaPlan.blocked, condemned[0]),
     );
 
   // The owners of claims must be right before their pod is deleted.
@@ -191,11 +193,11 @@ export function plan(input: PlanInput): StatefulSetPlan {
 
   const { deletions, blocker } = input.features.MaxUnavailableStatefulSet
     ? planUpdateWithinBudget(blockerInput, input.features)
-    : planUpdateOfOnePod(input, members, blockerInput);
+    : planUpdateOfOnePod(input, podsByOrdinal, blockerInput);
   phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
-  if (stale === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
+  if (staleClaimBlockers === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
     return finishPlan(NO_BLOCKERS);
-  return finishPlan([...stale, ...remainingBlockers(blockerInput, blocker, condemned)]);
+  return finishPlan([...staleClaimBlockers, ...remainingBlockers(blockerInput, blocker, condemned)]);
 }
 
 /** Whether the claims' owners follow the policy; claims that do not exist yet do not matter. */
@@ -240,8 +242,8 @@ function planReplica(
   }
   // Replace a terminated pod regardless of its exit code. The replacement is created after the deletion completes.
   if (isPodTerminal(replica)) {
-    const keep = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
-    return { steps: keep ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };
+    const skipsDeletion = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
+    return { steps: skipsDeletion ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };
   }
   const steps: StatefulSetStep[] = [];
   const syncsClaims = replica.status?.phase === "Pending" && needsClaimSync(input, replica);
@@ -306,14 +308,14 @@ function planCondemned(
 /** Selects the highest outdated replica at or above the partition, unless a higher replica is not available yet. */
 function planUpdateOfOnePod(
   input: PlanInput,
-  members: ReadonlyMap<number, Pod>,
+  podsByOrdinal: ReadonlyMap<number, Pod>,
   blockerInput: BlockerInput,
 ): RollingUpdateStep {
   const { set } = input;
   if (set.spec.updateStrategy?.type === "OnDelete") return { deletions: [] };
   const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
   for (let index = replicasOf(set) - 1; index >= partition; index--) {
-    const replica = replicaAt(input, members, startOrdinal(set) + index);
+    const replica = replicaAt(input, podsByOrdinal, startOrdinal(set) + index);
     if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica))
       return { deletions: [replica] };
     if (!blockerInput.isUnavailable(replica)) continue;

@@ -33,14 +33,14 @@ export async function syncRevisions(
   const sorted = sortRevisions(revisions);
   let collisionCount = set.status?.collisionCount ?? 0;
   const text = patchText(set.spec.template);
-  const equal = sorted.findLast((revision) => dataText(revision) === text);
-  const last = sorted.at(-1);
+  const exactMatch = sorted.findLast((revision) => dataText(revision) === text);
+  const latest = sorted.at(-1);
   // The latest revision may hold the same template in a different serialization.
-  const equivalent = !equal && last && restoresTemplate(last, set.spec.template) ? last : undefined;
+  const semanticMatch = !exactMatch && latest && restoresTemplate(latest, set.spec.template) ? latest : undefined;
   let update: ControllerRevision;
-  if (equal && last && equalRevisions(last, equal)) update = last;
-  else if (equal) update = await history.renumber(equal, nextRevision(sorted));
-  else if (equivalent) update = equivalent;
+  if (exactMatch && latest && equalRevisions(latest, exactMatch)) update = latest;
+  else if (exactMatch) update = await history.renumber(exactMatch, nextRevision(sorted));
+  else if (semanticMatch) update = semanticMatch;
   else {
     const wanted = newRevision(set, STATEFUL_SET, set.spec.template, nextRevision(sorted), collisionCount);
     ({ revision: update, collisionCount } = await history.create(set, wanted, collisionCount));
@@ -48,7 +48,7 @@ export async function syncRevisions(
   const current = sorted.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
   const toRevision = (revision: ControllerRevision): Revision => ({
     name: revision.metadata.name ?? "",
-    template: revision === equivalent ? set.spec.template : templateOf(revision, set),
+    template: revision === semanticMatch ? set.spec.template : templateOf(revision, set),
   });
   return { current: toRevision(current), update: toRevision(update), collisionCount, sorted };
 }

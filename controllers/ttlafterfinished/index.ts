@@ -16,8 +16,8 @@ function expiry(job: Job): number | undefined {
   const finished = job.status?.conditions?.find(
     (condition) => (condition.type === "Complete" || condition.type === "Failed") && condition.status === "True",
   );
-  const timeMs = parseTime(finished?.lastTransitionTime);
-  return timeMs === undefined ? undefined : timeMs + ttl * 1000;
+  const finishedAtMs = parseTime(finished?.lastTransitionTime);
+  return finishedAtMs === undefined ? undefined : finishedAtMs + ttl * 1000;
 }
 
 /**

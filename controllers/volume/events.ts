@@ -79,8 +79,8 @@ export function createVolumeEvents(
       queues.provision.add(key);
     if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
       // The claim has just been bound, so its clones can be provisioned.
-      for (const copy of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
-        queues.provision.add(keyOf(copy));
+      for (const clone of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
+        queues.provision.add(keyOf(clone));
       onCloneFinished(claim);
     }
     if (claim.spec.volumeName) {
@@ -106,8 +106,9 @@ export function createVolumeEvents(
     if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) enqueueWaitingClaims(`volume:${name}`);
     // Resync the bound claim now. Upstream notices the change by polling all bound claims every 15 seconds
     // (syncBoundClaim).
-    const bound = old?.spec.claimRef;
-    if (old && bound?.uid && affectsBoundClaim(volume, old)) queues.claims.add(`${bound.namespace}/${bound.name}`);
+    const oldClaimRef = old?.spec.claimRef;
+    if (old && oldClaimRef?.uid && affectsBoundClaim(volume, old))
+      queues.claims.add(`${oldClaimRef.namespace}/${oldClaimRef.name}`);
     // When a volume becomes available or is pre-bound, retry the claims that could use it.
     if (
       volume.status?.phase === "Available" &&

@@ -57,7 +57,7 @@ export function explainClaim(
   classes: readonly StorageClass[],
 ): DecisionStatement | undefined {
   const about = refOf(claim);
-  const wanted = claim.spec.volumeName;
+  const requestedVolume = claim.spec.volumeName;
   switch (action.do) {
     case "bind":
     case "assign-class":
@@ -82,17 +82,20 @@ export function explainClaim(
         unblocks: say`it is deleted and created again`,
       };
     case "fail":
-      return { ...explainClaimFailure(claim, action.error), ...(wanted ? { waitsFor: [volumeRef(wanted)] } : {}) };
+      return {
+        ...explainClaimFailure(claim, action.error),
+        ...(requestedVolume ? { waitsFor: [volumeRef(requestedVolume)] } : {}),
+      };
     case "pending": {
       const { note } = action;
-      if (wanted) {
-        const because = note ? verbatim(note.message) : say`it names volume ${wanted}, which does not exist`;
+      if (requestedVolume) {
+        const because = note ? verbatim(note.message) : say`it names volume ${requestedVolume}, which does not exist`;
         return {
           about,
           state: NOT_BOUND,
           because,
           rule: "spec.volumeName",
-          waitsFor: [volumeRef(wanted)],
+          waitsFor: [volumeRef(requestedVolume)],
           unblocks: say`that volume exists, is available, and matches`,
         };
       }

@@ -58,14 +58,14 @@ export function explain(
   object: NamedObject,
   getDecisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain[] {
-  const links = getDecisions(object).map((decision) => buildChain(decision, getDecisions));
+  const trees = getDecisions(object).map((decision) => buildChain(decision, getDecisions));
   const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
   // Visit the largest trees first, so that the trees contained in them are skipped.
-  for (const link of [...links].sort((a, b) => chain(b).length - chain(a).length)) {
-    if (seen.has(decisionKey(link))) continue;
-    kept.add(link);
-    for (const below of chain(link)) seen.add(decisionKey(below));
+  for (const tree of [...trees].sort((a, b) => chain(b).length - chain(a).length)) {
+    if (seen.has(decisionKey(tree))) continue;
+    kept.add(tree);
+    for (const below of chain(tree)) seen.add(decisionKey(below));
   }
-  return links.filter((link) => kept.has(link));
+  return trees.filter((tree) => kept.has(tree));
 }

@@ -52,12 +52,12 @@ const FORMS: Readonly<Record<string, readonly [string, string]>> = {
   "과(와)": ["과", "와"],
   "(으)로": ["으로", "로"],
 };
-const NOTATIONS = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&"), "g");
+const PLACEHOLDER_PATTERN = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&"), "g");
 
 /** Resolves particle placeholders: `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
 export const resolveParticles = (text: string): string =>
-  text.replace(NOTATIONS, (notation, index: number) => {
-    const [afterConsonant, afterVowel] = FORMS[notation];
+  text.replace(PLACEHOLDER_PATTERN, (placeholder, index: number) => {
+    const [afterConsonant, afterVowel] = FORMS[placeholder];
     const sound = finalSound(text.slice(0, index));
-    return sound === "vowel" || (sound === "rieul" && notation === "(으)로") ? afterVowel : afterConsonant;
+    return sound === "vowel" || (sound === "rieul" && placeholder === "(으)로") ? afterVowel : afterConsonant;
   });

@@ -26,13 +26,13 @@ export function defaultCorefile({ domain, ttl, pods, upstream }: DefaultCorefile
     `ttl ${ttl}`,
     ...(upstream === undefined ? [] : [`fallthrough ${reverse.join(" ")}`]),
   ];
-  const outside = upstream === undefined ? [] : [`forward . ${upstream}`];
+  const forwardLines = upstream === undefined ? [] : [`forward . ${upstream}`];
   return block(zones, [
     "errors",
     `kubernetes ${zones.join(" ")} {`,
     ...kubernetes.map((line) => `    ${line}`),
     "}",
-    ...outside,
+    ...forwardLines,
     "loadbalance",
   ]);
 }

@@ -17,13 +17,13 @@ export function lex(text: string): CorefileToken[] {
   let word: { text: string; readonly line: number } | undefined;
   let quoted = false;
   let escaped = false;
-  let comment = false;
+  let inComment = false;
   const endToken = (): void => {
     if (word) tokens.push(word);
     word = undefined;
     quoted = false;
     escaped = false;
-    comment = false;
+    inComment = false;
   };
   for (const char of text.replace(/^\u{feff}/u, "")) {
     if (quoted && word) {
@@ -43,11 +43,11 @@ export function lex(text: string): CorefileToken[] {
       if (char === "\r") continue;
       if (char === "\n") {
         line++;
-        comment = false;
+        inComment = false;
       }
       if (word) endToken();
-    } else if (comment || char === "#") {
-      comment = true;
+    } else if (inComment || char === "#") {
+      inComment = true;
     } else if (!word) {
       quoted = char === '"';
       word = { text: quoted ? "" : char, line };

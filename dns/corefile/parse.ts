@@ -14,7 +14,7 @@ const DNS_PORT = 53;
 
 const countLineBreaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
 const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + countLineBreaks(a) === b.line;
-const newLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
+const isOnLaterLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
   a === undefined || a.line + countLineBreaks(a) < b.line;
 
 /**
@@ -49,17 +49,17 @@ class CorefileParser {
 
   /** Substitutes environment variables: first `{%NAME%}`, then `{$NAME}`. Neither pass is recursive. */
   #expand(text: string): string {
-    const value = (_: string, name: string): string => this.options.env[name] ?? "";
-    return text.replace(/\{%(.+?)%\}/gs, value).replace(/\{\$(.+?)\}/gs, value);
+    const lookUpVariable = (_: string, name: string): string => this.options.env[name] ?? "";
+    return text.replace(/\{%(.+?)%\}/gs, lookUpVariable).replace(/\{\$(.+?)\}/gs, lookUpVariable);
   }
 
   /** Replaces `import NAME` with the snippet's tokens. Parsing continues at the first inserted token. */
   #expandImport(): void {
-    const [keyword, name, more] = this.#tokens.slice(this.#position, this.#position + 3);
+    const [keyword, name, extraArg] = this.#tokens.slice(this.#position, this.#position + 3);
     if (!name || !sameLine(keyword, name)) this.#fail("Wrong argument count or unexpected line ending after 'import'");
     const snippet = this.#expand(name.text);
     if (snippet === "") this.#fail("Import requires a non-empty filepath");
-    if (more && sameLine(name, more)) this.#fail("Import takes only one argument (glob pattern or file)");
+    if (extraArg && sameLine(name, extraArg)) this.#fail("Import takes only one argument (glob pattern or file)");
     const tokens = this.#snippets.get(snippet);
     if (!tokens)
       this.#fail(
@@ -80,7 +80,7 @@ class CorefileParser {
       }
       const previous = this.#tokens[this.#position - 1];
       let text = this.#expand(token.text);
-      if (text === "import" && newLine(previous, token)) {
+      if (text === "import" && isOnLaterLine(previous, token)) {
         this.#expandImport();
         continue;
       }
@@ -94,7 +94,7 @@ class CorefileParser {
         keys.push({ text, line: token.line });
       }
       this.#position++;
-      if (!expectsKey && this.#token && newLine(token, this.#token)) return keys;
+      if (!expectsKey && this.#token && isOnLaterLine(token, this.#token)) return keys;
     }
   }
 
@@ -116,9 +116,9 @@ class CorefileParser {
   #defineSnippet(name: string): void {
     if (this.#snippets.has(name)) this.#fail(`redeclaration of previously declared snippet ${name}`);
     const tokens = this.#readSnippet();
-    const imports = (token: CorefileToken, i: number): boolean =>
-      token.text === "import" && newLine(tokens[i - 1], token) && tokens[i + 1]?.text === name;
-    if (tokens.some(imports)) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`, tokens[0]);
+    const isSelfImport = (token: CorefileToken, i: number): boolean =>
+      token.text === "import" && isOnLaterLine(tokens[i - 1], token) && tokens[i + 1]?.text === name;
+    if (tokens.some(isSelfImport)) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`, tokens[0]);
     this.#snippets.set(name, tokens);
   }
 
@@ -132,7 +132,7 @@ class CorefileParser {
         if (depth > 0) this.#fail("Unexpected EOF");
         return words;
       }
-      const startsLine = newLine(this.#tokens[this.#position - 1], token);
+      const startsLine = isOnLaterLine(this.#tokens[this.#position - 1], token);
       if (token.text === "{") depth++;
       else if (startsLine && depth === 0) return words;
       else if (token.text === "}") {
@@ -180,12 +180,12 @@ class CorefileParser {
     }
     const directives: CorefileDirective[] = [];
     // Braces are optional for a single block, which then extends to the end of the file.
-    const braces = this.#token?.text === "{";
-    if (braces) this.#position++;
+    const hasBraces = this.#token?.text === "{";
+    if (hasBraces) this.#position++;
     for (;;) {
       const token = this.#token;
       if (!token) {
-        if (braces) this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
+        if (hasBraces) this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
         return { keys, directives };
       }
       if (token.text === "}") {
@@ -199,16 +199,16 @@ class CorefileParser {
 
   parse(): ServerBlock[] {
     const blocks: ServerBlock[] = [];
-    const taken = new Set<string>();
+    const definedZones = new Set<string>();
     while (this.#token) {
       const block = this.#parseBlock();
       // braces without a name before them are not a block
       if (!block || block.keys.length === 0) continue;
       const zones = block.keys.flatMap((key) => this.#parseZones(key));
       for (const zone of zones) {
-        if (taken.has(zone))
+        if (definedZones.has(zone))
           throw this.error(block.keys[0].line, `cannot serve dns://${zone}.:${DNS_PORT} - it is already defined`);
-        taken.add(zone);
+        definedZones.add(zone);
       }
       blocks.push({ zones, line: block.keys[0].line, directives: block.directives });
     }

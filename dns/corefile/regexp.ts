@@ -31,8 +31,8 @@ export function compileGoRegexp(text: string, line: number): RegExp {
   // Translate Go's named groups, POSIX classes such as `[:alpha:]`, and the start and end anchors.
   const source = rest
     .replace(/\(\?P</g, "(?<")
-    .replace(/\[:(\^?)(\w+):\]/g, (match, not: string, name: string) => {
-      if (not || !Object.hasOwn(POSIX, name)) throw parseError(`invalid character class range ${match}`);
+    .replace(/\[:(\^?)(\w+):\]/g, (match, negation: string, name: string) => {
+      if (negation || !Object.hasOwn(POSIX, name)) throw parseError(`invalid character class range ${match}`);
       return formatCharClass(POSIX[name]);
     })
     .replace(/\\A/g, "^")

@@ -39,23 +39,23 @@ function parseCidr(text: string): { readonly address: DnsAddress; readonly bits:
 
 /** The reverse zones of a network: one, or several if the mask ends inside a label. */
 function reverseZones(address: DnsAddress, bits: number): string[] {
-  const size = LABEL_BITS[address.family];
+  const bitsPerLabel = LABEL_BITS[address.family];
   // One value per label: a byte for IPv4, or a nibble for IPv6.
-  const digits = [...address.bytes].flatMap((b) => (size === 8 ? [b] : [b >> 4, b & 15]));
-  const fullLabels = Math.floor(bits / size);
+  const labelValues = [...address.bytes].flatMap((b) => (bitsPerLabel === 8 ? [b] : [b >> 4, b & 15]));
+  const fullLabels = Math.floor(bits / bitsPerLabel);
   const reverseZoneName = (labels: readonly number[]): string =>
     [
-      ...labels.toReversed().map((d) => d.toString(size === 8 ? 10 : 16)),
-      size === 8 ? "in-addr" : "ip6",
+      ...labels.toReversed().map((d) => d.toString(bitsPerLabel === 8 ? 10 : 16)),
+      bitsPerLabel === 8 ? "in-addr" : "ip6",
       "arpa",
       "",
     ].join(".");
-  const remainingBits = bits % size;
-  if (remainingBits === 0) return [reverseZoneName(digits.slice(0, fullLabels))];
+  const remainingBits = bits % bitsPerLabel;
+  if (remainingBits === 0) return [reverseZoneName(labelValues.slice(0, fullLabels))];
   // List every value that the partly masked label can take.
-  const count = 2 ** (size - remainingBits);
-  const first = digits[fullLabels] - (digits[fullLabels] % count);
-  return Array.from({ length: count }, (_, i) => reverseZoneName([...digits.slice(0, fullLabels), first + i]));
+  const count = 2 ** (bitsPerLabel - remainingBits);
+  const first = labelValues[fullLabels] - (labelValues[fullLabels] % count);
+  return Array.from({ length: count }, (_, i) => reverseZoneName([...labelValues.slice(0, fullLabels), first + i]));
 }
 
 /**

@@ -38,11 +38,12 @@ function explainServiceName(labels: readonly string[], answer: DnsAnswer, zone: 
   if (!zoneService) return { rule: `there is no service ${namespace}/${service}`, target };
   if (zoneService.kind === "ExternalName")
     return { rule: `an ExternalName service is an alias for another name: ${zoneService.externalName}`, target };
-  const ready = zone.endpoints(namespace, service).length;
+  const endpointCount = zone.endpoints(namespace, service).length;
   const description = zoneService.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
   if (prefixLabels.length === 1) {
     const exists = zone.endpoints(namespace, service, prefixLabels[0]).length > 0;
-    if (!exists) return { rule: `none of the ${ready} published endpoints is named ${prefixLabels[0]}`, target };
+    if (!exists)
+      return { rule: `none of the ${endpointCount} published endpoints is named ${prefixLabels[0]}`, target };
     const rule = "one endpoint by its hostname, or by its address with dashes";
     return {
       rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
@@ -50,7 +51,7 @@ function explainServiceName(labels: readonly string[], answer: DnsAnswer, zone: 
     };
   }
   if (answer.rcode === RCODE.NXDOMAIN) {
-    if (zoneService.kind === "Headless" && ready === 0)
+    if (zoneService.kind === "Headless" && endpointCount === 0)
       return { rule: "a headless service without published endpoints: its name does not exist", target };
     return { rule: `${description}, which has no such port`, target };
   }

@@ -6,9 +6,9 @@
 import { type DnsReader, MalformedMessage } from "./reader.js";
 import { layoutOf } from "./types.js";
 
-const MAX_WINDOW = 32;
+const MAX_WINDOW_BYTES = 32;
 /** Sizes of a byte, a word, a long, 48-bit and 64-bit values, and IPv4 and IPv6 addresses. */
-const SIZES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, a: 4, q: 16 };
+const FIELD_BYTES: Readonly<Record<string, number>> = { b: 1, w: 2, l: 4, 6: 6, 8: 8, a: 4, q: 16 };
 
 /**
  * Skips a bitmap of types. Its windows have a number and a length; the numbers must rise, and no window may be empty.
@@ -17,7 +17,7 @@ function skipTypeBitmap(reader: DnsReader, end: number): void {
   for (let last = -1; reader.offset < end; ) {
     const window = reader.octet();
     const length = reader.octet();
-    if (window <= last || length === 0 || length > MAX_WINDOW) throw new MalformedMessage();
+    if (window <= last || length === 0 || length > MAX_WINDOW_BYTES) throw new MalformedMessage();
     reader.skip(length);
     last = window;
   }
@@ -47,7 +47,7 @@ function skipField(reader: DnsReader, field: string, end: number): void {
       reader.offset = end;
       break;
     default:
-      reader.skip(SIZES[field]);
+      reader.skip(FIELD_BYTES[field]);
   }
 }
 

@@ -7,18 +7,18 @@ export type { Edns } from "./read.js";
 /** How a query arrived, which limits the size of the answer. */
 export type Transport = "udp4" | "udp6" | "tcp";
 
-const QUERY = 0;
-const NOTIFY = 4;
+const OPCODE_QUERY = 0;
+const OPCODE_NOTIFY = 4;
 /** The bit position of the opcode in the header's flags. */
 const OPCODE_SHIFT = 11;
-const MIN_SIZE = 512;
+const MIN_UDP_BYTES = 512;
 /** Longer answers get compressed names, so that they may fit into a single packet. */
 const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
 /**
  * An EDNS record's TTL field holds the high bits of the response code (1 byte), the version (1 byte) and flags (2
  * bytes).
  */
-const EDNS_VERSION = 0x00ff0000;
+const EDNS_VERSION_MASK = 0x00ff0000;
 /** The TTL field for response code 16, an unsupported EDNS version. */
 const BADVERS = 0x01000000;
 
@@ -27,14 +27,14 @@ const BADVERS = 0x01000000;
  * DefaultMsgAcceptFunc, SetRcodeFormatError.
  */
 function encodeRejection(header: DnsHeader, rcode: number, question?: DnsQuestion): Buffer {
-  const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : QUERY;
+  const opcode = rcode === RCODE.NOTIMP ? opcodeOf(header) : OPCODE_QUERY;
   const echoedFlags = header.flags & (FLAG.tc | FLAG.rd | FLAG.ra | FLAG.ad | FLAG.cd);
   return encode({ id: header.id, flags: FLAG.qr | (opcode << OPCODE_SHIFT) | echoedFlags | rcode, question });
 }
 
 function buildReply(header: DnsHeader, body: QueryBody, rcode: number, rest: Partial<DnsMessage> = {}): DnsMessage {
   const opcode = opcodeOf(header);
-  const echoedFlags = opcode === QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
+  const echoedFlags = opcode === OPCODE_QUERY ? header.flags & (FLAG.rd | FLAG.cd) : 0;
   // Echo the UDP size and the flags byte that holds the DNSSEC OK bit, but no options.
   const edns: Edns | undefined = body.edns && { size: body.edns.size, ttl: body.edns.ttl & 0xff00 };
   return {
@@ -68,20 +68,20 @@ export function parseQuery(bytes: Buffer, transport: Transport, anyClass = false
   const header = readHeader(bytes);
   if (!header || header.flags & FLAG.qr) return undefined;
   const opcode = opcodeOf(header);
-  if (opcode !== QUERY && opcode !== NOTIFY) return { reply: encodeRejection(header, RCODE.NOTIMP) };
+  if (opcode !== OPCODE_QUERY && opcode !== OPCODE_NOTIFY) return { reply: encodeRejection(header, RCODE.NOTIMP) };
   const [questions, answers, authorities, additionals] = header.counts;
   if (questions !== 1 || answers > 1 || authorities > 1 || additionals > 2)
     return { reply: encodeRejection(header, RCODE.FORMERR) };
   const body = readBody(bytes, header);
   if (body.malformed) return { reply: encodeRejection(header, RCODE.FORMERR, body.question) };
-  const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_SIZE, body.edns?.size ?? 0);
+  const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_UDP_BYTES, body.edns?.size ?? 0);
   const compressAbove = COMPRESSION_THRESHOLD[transport];
-  const send = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, compressAbove) });
+  const replyWith = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, compressAbove) });
   const { question, edns } = body;
-  if (!question) return send(buildReply(header, body, RCODE.SERVFAIL));
-  if (question.class !== CLASS_IN && !anyClass) return send(buildReply(header, body, RCODE.REFUSED));
-  if (edns && edns.ttl & EDNS_VERSION)
-    return send(buildReply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
+  if (!question) return replyWith(buildReply(header, body, RCODE.SERVFAIL));
+  if (question.class !== CLASS_IN && !anyClass) return replyWith(buildReply(header, body, RCODE.REFUSED));
+  if (edns && edns.ttl & EDNS_VERSION_MASK)
+    return replyWith(buildReply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
   return { query: { header, question, edns, limit, compressAbove } };
 }
 

@@ -30,7 +30,7 @@ interface RecordPosition {
   readonly section: number;
   readonly at: number;
   /** The offset just past the record's name, where its type, class, TTL, length and data begin. */
-  readonly fields: number;
+  readonly fieldsStart: number;
   readonly type: number;
   readonly end: number;
   /** Whether the record's name has a compression pointer into another record. */
@@ -55,9 +55,9 @@ function recordPositions(bytes: Buffer): readonly RecordPosition[] {
   let offset = skipName(bytes, HEADER_SIZE)[0] + TYPE_AND_CLASS_BYTES;
   for (let section = 0; section < 3; section++) {
     for (let i = bytes.readUInt16BE(RECORD_COUNTS_OFFSET + 2 * section); i > 0; i--) {
-      const [fields, pointsToRecord] = skipName(bytes, offset);
-      const end = fields + FIELD_OFFSET.data + bytes.readUInt16BE(fields + FIELD_OFFSET.dataLength);
-      positions.push({ section, at: offset, fields, type: bytes.readUInt16BE(fields), end, pointsToRecord });
+      const [fieldsStart, pointsToRecord] = skipName(bytes, offset);
+      const end = fieldsStart + FIELD_OFFSET.data + bytes.readUInt16BE(fieldsStart + FIELD_OFFSET.dataLength);
+      positions.push({ section, at: offset, fieldsStart, type: bytes.readUInt16BE(fieldsStart), end, pointsToRecord });
       offset = end;
     }
   }
@@ -100,7 +100,7 @@ export function prepare(
   const positions = shuffle || ages ? recordPositions(answer) : [];
   const runs = shuffle ? findAddressRuns(positions) : [];
   const ttls = ages
-    ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fields }) => fields + FIELD_OFFSET.ttl)
+    ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fieldsStart }) => fieldsStart + FIELD_OFFSET.ttl)
     : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
@@ -122,12 +122,12 @@ export function reuseAnswer(
   answer[1] = query[1];
   // Rewrite each run in random order (Fisher-Yates).
   for (const run of runs) {
-    const order = Array.from({ length: run.length - 1 }, (_, i) => i);
+    const unpicked = Array.from({ length: run.length - 1 }, (_, i) => i);
     let offset = run[0];
-    for (let left = order.length; left > 0; left--) {
-      const pick = left === 1 ? 0 : Math.floor(random() * left);
-      const index = order[pick];
-      order[pick] = order[left - 1];
+    for (let remaining = unpicked.length; remaining > 0; remaining--) {
+      const pick = remaining === 1 ? 0 : Math.floor(random() * remaining);
+      const index = unpicked[pick];
+      unpicked[pick] = unpicked[remaining - 1];
       bytes.copy(answer, offset, run[index], run[index + 1]);
       offset += run[index + 1] - run[index];
     }

@@ -9,13 +9,13 @@ import type { ContainerGPU } from "../../containers/container.js";
 
 export const GPU_DRIVER = "gpu.mockube.dev";
 /** The Node annotation that sets the number of GPUs and optionally their model, such as `8 NVIDIA H100 80GB HBM3`. */
-const GPUS = "simulate.mockube.dev/gpus";
-const MODEL = "NVIDIA A100-SXM4-80GB";
+const GPUS_ANNOTATION = "simulate.mockube.dev/gpus";
+const DEFAULT_MODEL = "NVIDIA A100-SXM4-80GB";
 /** The maximum number of devices in a ResourceSlice. */
 export const MAX_GPUS = 128;
 
 /** A GPU with an id that depends only on `seed`. */
-export function makeGPU(seed: string, model = MODEL): ContainerGPU {
+export function makeGPU(seed: string, model = DEFAULT_MODEL): ContainerGPU {
   const hex = createHash("sha256").update(seed).digest("hex");
   const uuid = `GPU-${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20, 32)}`;
   const [, gigabytes = "80"] = /(\d+) ?Gi?B/i.exec(model) ?? [];
@@ -25,7 +25,7 @@ export function makeGPU(seed: string, model = MODEL): ContainerGPU {
 /** Reads a node's GPUs from its annotation. An invalid annotation means none. */
 export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metadata">): readonly ContainerGPU[] {
   // A count, optionally followed by a model name of 2 to 64 characters.
-  const [, count, model] = /^\s*(\d{1,3})(?:\s+(\S.{0,62}\S))?\s*$/.exec(annotations?.[GPUS] ?? "") ?? [];
+  const [, count, model] = /^\s*(\d{1,3})(?:\s+(\S.{0,62}\S))?\s*$/.exec(annotations?.[GPUS_ANNOTATION] ?? "") ?? [];
   if (count === undefined || Number(count) > MAX_GPUS) return [];
   return Array.from({ length: Number(count) }, (_, i) => makeGPU(`${name}/gpu-${i}`, model));
 }

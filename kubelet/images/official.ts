@@ -11,15 +11,15 @@ const UBUNTU =
 lunar mantic noble oracular plucky questing resolute stonking";
 const WINDOWS = "nanoserver windowsservercore";
 /** Tag suffixes for a specific Windows release, as in `-nanoserver-ltsc2022` and `-nanoserver-1809`. */
-const ON_WINDOWS = `${WINDOWS} ltsc sac 0`;
+const WINDOWS_SUFFIXES = `${WINDOWS} ltsc sac 0`;
 const SYSTEMS = `${ALPINE} ${DEBIAN}`;
 const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;
 /** Tag suffixes of Java images: JDK vendors and operating systems. */
 const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
 /** The named tags that images of programming languages have in common. */
-const LANGUAGE = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
-const AFTER_LANGUAGE = `${SYSTEMS} ${ON_WINDOWS} slim rc onbuild`;
-const WEB = [80] as const;
+const LANGUAGE_TAGS = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
+const LANGUAGE_SUFFIXES = `${SYSTEMS} ${WINDOWS_SUFFIXES} slim rc onbuild`;
+const HTTP_PORTS = [80] as const;
 const SHELL = { exitCode: "shell" } as const;
 /** The JVM's exit code after SIGTERM. */
 const JAVA = { stopCode: 143 } as const;
@@ -85,7 +85,7 @@ export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
   caddy: {
     versions: "2.0-40",
     namedTags: `${ALPINE} ${WINDOWS} builder`,
-    suffixes: `${ALPINE} ${ON_WINDOWS} builder rc beta`,
+    suffixes: `${ALPINE} ${WINDOWS_SUFFIXES} builder rc beta`,
     ports: [80, 443, 2019],
   },
   haproxy: {
@@ -94,12 +94,12 @@ export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
     user: "haproxy",
     suffixes: `${SYSTEMS} dev rc`,
   },
-  httpd: { versions: "2.2 2.4 2.6", namedTags: SYSTEMS, suffixes: SYSTEMS, ports: WEB },
+  httpd: { versions: "2.2 2.4 2.6", namedTags: SYSTEMS, suffixes: SYSTEMS, ports: HTTP_PORTS },
   nginx: {
     versions: "1.7-50",
     namedTags: `${SYSTEMS} mainline stable otel perl`,
     suffixes: `${SYSTEMS} otel perl slim`,
-    ports: WEB,
+    ports: HTTP_PORTS,
   },
   tomcat: {
     ...JAVA,
@@ -112,11 +112,11 @@ export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
   traefik: {
     versions: "1.1-7 2.0-11 3.0-40 v1.0-7 v2.0-11 v3.0-40 v4",
     hasEntrypoint: true,
-    ports: WEB,
+    ports: HTTP_PORTS,
     namedTags: `${ALPINE} ${WINDOWS} \
 banon beaufort brie camembert cancoillotte cantal chabichou chaource chevrotin comte epoisses faisselle langres livarot maroilles mimolette montdor morbier \
 munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin saintnectaire tetedemoine vacherin`,
-    suffixes: `${ALPINE} ${ON_WINDOWS} rc ea beta alpha`,
+    suffixes: `${ALPINE} ${WINDOWS_SUFFIXES} rc ea beta alpha`,
   },
 
   // databases, queues and caches
@@ -153,7 +153,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   mongo: {
     versions: "2.2 2.4 2.6-8 3.0-7 4.0-2 4.4 4.9 5.0 6.0 7.0 8-12",
     namedTags: `${UBUNTU} ${DEBIAN} ${WINDOWS} rc unstable`,
-    suffixes: `${UBUNTU} ${DEBIAN} ${ON_WINDOWS} rc`,
+    suffixes: `${UBUNTU} ${DEBIAN} ${WINDOWS_SUFFIXES} rc`,
     ports: [27017],
   },
   mysql: {
@@ -166,7 +166,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   nats: {
     versions: "0.6-9 1.0-4 2-4",
     namedTags: `${ALPINE} ${WINDOWS} linux scratch`,
-    suffixes: `${ALPINE} ${ON_WINDOWS} linux scratch binary`,
+    suffixes: `${ALPINE} ${WINDOWS_SUFFIXES} linux scratch binary`,
     ports: [4222, 6222, 8222],
   },
   neo4j: {
@@ -203,15 +203,15 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     ...SHELL,
     versions: "8 11 16-60",
     versionSuffixes: "u# _#",
-    suffixes: `${JAVA_VENDORS} ${ON_WINDOWS} centos b`,
+    suffixes: `${JAVA_VENDORS} ${WINDOWS_SUFFIXES} centos b`,
   },
   gcc: { ...SHELL, versions: "4-25", namedTags: DEBIAN, suffixes: DEBIAN },
   golang: {
     ...SHELL,
     versions: "1.2-60",
-    namedTags: `${LANGUAGE} cross tip`,
+    namedTags: `${LANGUAGE_TAGS} cross tip`,
     versionSuffixes: "rc# beta#",
-    suffixes: `${AFTER_LANGUAGE} cross`,
+    suffixes: `${LANGUAGE_SUFFIXES} cross`,
   },
   gradle: {
     exitCode: 0,
@@ -228,7 +228,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   node: {
     ...SHELL,
     versions: "0.8 0.10-12 4-50",
-    namedTags: `${LANGUAGE} current docs lts chakracore argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium`,
+    namedTags: `${LANGUAGE_TAGS} current docs lts chakracore argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium`,
     suffixes: `${SYSTEMS} slim onbuild argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium 0`,
   },
   openjdk: {
@@ -236,36 +236,36 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     versions: "6-60",
     namedTags: `${JAVA_VENDORS} ${WINDOWS} sid`,
     versionSuffixes: "u# b#",
-    suffixes: `${JAVA_VENDORS} ${ON_WINDOWS} ea rc b sid experimental`,
+    suffixes: `${JAVA_VENDORS} ${WINDOWS_SUFFIXES} ea rc b sid experimental`,
   },
   perl: {
     ...SHELL,
     versions: "5.8-70",
-    namedTags: `${LANGUAGE} devel stable threaded`,
+    namedTags: `${LANGUAGE_TAGS} devel stable threaded`,
     suffixes: `${DEBIAN} slim threaded`,
   },
   php: {
     ...SHELL,
     versions: "5.3-6 7.0-4 8-10",
-    namedTags: `${LANGUAGE} apache cli fpm zts`,
-    variants: { apache: { exitCode: undefined, ports: WEB }, fpm: { exitCode: undefined, ports: [9000] } },
+    namedTags: `${LANGUAGE_TAGS} apache cli fpm zts`,
+    variants: { apache: { exitCode: undefined, ports: HTTP_PORTS }, fpm: { exitCode: undefined, ports: [9000] } },
     versionSuffixes: "alpha# beta# RC# rc#",
     suffixes: `${SYSTEMS} apache cli fpm zts rc`,
   },
   python: {
     ...SHELL,
     versions: "2.7 3.2-40",
-    namedTags: LANGUAGE,
+    namedTags: LANGUAGE_TAGS,
     versionSuffixes: "a# b# rc#",
-    suffixes: AFTER_LANGUAGE,
+    suffixes: LANGUAGE_SUFFIXES,
   },
   ruby: {
     ...SHELL,
     versions: "1.9 2.0-7 3.0-5 4-6",
-    namedTags: LANGUAGE,
+    namedTags: LANGUAGE_TAGS,
     suffixes: `${SYSTEMS} slim preview rc onbuild p`,
   },
-  rust: { ...SHELL, versions: "1.19-150", namedTags: LANGUAGE, suffixes: `${SYSTEMS} slim` },
+  rust: { ...SHELL, versions: "1.19-150", namedTags: LANGUAGE_TAGS, suffixes: `${SYSTEMS} slim` },
 
   // applications
   adminer: {
@@ -279,14 +279,14 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     ...SHELL,
     versions: "1.0-13 17-60",
     namedTags: `${WINDOWS} cli dind git stable test edge experimental rc`,
-    suffixes: `${ALPINE} ${ON_WINDOWS} cli dind git rootless experimental ce tp rc beta`,
+    suffixes: `${ALPINE} ${WINDOWS_SUFFIXES} cli dind git rootless experimental ce tp rc beta`,
     variants: { dind: { exitCode: undefined } },
   },
   drupal: {
     versions: "7-30",
     namedTags: "php apache fpm rc",
     suffixes: PHP,
-    ports: WEB,
+    ports: HTTP_PORTS,
     variants: { fpm: { ports: [9000] } },
   },
   "eclipse-mosquitto": {
@@ -301,7 +301,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     versions: "3-20",
     namedTags: "php apache fpm",
     versionSuffixes: ".rc .beta .alpha",
-    ports: WEB,
+    ports: HTTP_PORTS,
     suffixes: PHP,
     variants: { fpm: { ports: [9000] } },
   },
@@ -310,7 +310,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     versions: "9-90",
     namedTags: "apache fpm stable production rc beta",
     versionSuffixes: "RC# rc# beta# alpha#",
-    ports: WEB,
+    ports: HTTP_PORTS,
     suffixes: PHP,
     variants: { fpm: { ports: [9000] } },
   },
@@ -318,7 +318,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     versions: "4-8",
     namedTags: "apache fpm",
     suffixes: `${ALPINE} apache fpm`,
-    ports: WEB,
+    ports: HTTP_PORTS,
     variants: { fpm: { ports: [9000] } },
   },
   registry: { versions: "0.5-9 2-4", hasEntrypoint: true, suffixes: "rc beta alpha", ports: [5000] },
@@ -326,7 +326,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   wordpress: {
     versions: "3.9 4.0-9 5.0-9 6.0-9 7-9",
     namedTags: "apache beta cli fpm php",
-    ports: WEB,
+    ports: HTTP_PORTS,
     variants: { cli: { exitCode: 1, user: "www-data", ports: [] }, fpm: { ports: [9000] } },
     suffixes: `${ALPINE} php apache fpm RC beta 0`,
   },

@@ -54,7 +54,7 @@ interface LogsOptions {
 const MAX_BUFFERED_BYTES = 256 * 1024;
 
 /** Output is backdated to the container's start for at most this long, even if the program never becomes idle. */
-const START_MS = 200;
+const MAX_BACKDATE_MS = 200;
 
 /** A log that is being written. */
 class OpenLog implements LogWriter {
@@ -87,7 +87,8 @@ class OpenLog implements LogWriter {
   }
 
   private now(): number {
-    if (this.backdateTo !== undefined && performance.now() - this.openedAt > START_MS) this.backdateTo = undefined;
+    if (this.backdateTo !== undefined && performance.now() - this.openedAt > MAX_BACKDATE_MS)
+      this.backdateTo = undefined;
     return this.backdateTo ?? this.options.now();
   }
 
@@ -203,7 +204,7 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       const log = openLogs.get(logFolder);
       log?.flush();
       const since = sinceSeconds === undefined ? sinceTime && Date.parse(sinceTime) : now() - sinceSeconds * 1000;
-      const reading = {
+      const readOptions = {
         timestamps,
         tail: tailLines,
         limitBytes,
@@ -217,7 +218,7 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       async function* readChunks(): AsyncGenerator<Uint8Array> {
         try {
           yield* readLog(logFolder, {
-            ...reading,
+            ...readOptions,
             waitForMore: follower?.waitForOutput,
             onSegment: follower?.setSegment,
           });
@@ -247,11 +248,11 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       if (newest === undefined) return "";
       const text = createFilter({ timestamps: false })(readFileSync(segmentPath(logFolder, newest))).toString();
       // Split after each newline, so that the lines keep their terminators.
-      const last = text
+      const lastLines = text
         .split(/(?<=\n)/)
         .slice(-lines)
         .join("");
-      return Buffer.from(last).subarray(-bytes).toString();
+      return Buffer.from(lastLines).subarray(-bytes).toString();
     },
     flush() {
       for (const log of openLogs.values()) log.flush();

@@ -9,14 +9,14 @@ export type OutputName = "stdout" | "stderr";
 export const formatLogTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, -1)}000000Z`;
 const STAMP_LENGTH = 30;
 /** The offset of the message in a log line, after the timestamp, stream name and partial/full tag. */
-const TEXT_AT = STAMP_LENGTH + " stdout F ".length;
-const TAG_AT = TEXT_AT - 2;
+const TEXT_OFFSET = STAMP_LENGTH + " stdout F ".length;
+const TAG_OFFSET = TEXT_OFFSET - 2;
 
 const NEWLINE = 10;
 const RETURN = 13;
 /** containerd's max_container_log_line_size. */
 const MAX_LINE_BYTES = 16_384;
-const END = Buffer.from("\n");
+const LINE_END = Buffer.from("\n");
 
 /** Prepends `prefix` to each line without allocating per line. Returns undefined if a line is too long. */
 function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined {
@@ -26,29 +26,29 @@ function prefixLines(bytes: Uint8Array, prefix: string): Uint8Array | undefined 
     if (end - from > MAX_LINE_BYTES) return undefined;
     from = end + 1;
   }
-  const start = Buffer.from(prefix);
-  const output = Buffer.allocUnsafe(bytes.length + count * start.length);
+  const prefixBytes = Buffer.from(prefix);
+  const output = Buffer.allocUnsafe(bytes.length + count * prefixBytes.length);
   // Copy the input to the end of the buffer and move each line towards the start, so that no unread line is
   // overwritten.
-  let from = count * start.length;
+  let from = count * prefixBytes.length;
   output.set(bytes, from);
-  let offset = 0;
+  let writeOffset = 0;
   while (from < output.length) {
     const end = output.indexOf(NEWLINE, from);
     const last = end > from && output[end - 1] === RETURN ? end - 1 : end;
-    output.copyWithin(offset + start.length, from, last);
-    output.set(start, offset);
-    offset += start.length + last - from;
-    output[offset++] = NEWLINE;
+    output.copyWithin(writeOffset + prefixBytes.length, from, last);
+    output.set(prefixBytes, writeOffset);
+    writeOffset += prefixBytes.length + last - from;
+    output[writeOffset++] = NEWLINE;
     from = end + 1;
   }
-  return output.subarray(0, offset);
+  return output.subarray(0, writeOffset);
 }
 
 /** Splits the output of one stream into log lines, buffering an unfinished line until its newline arrives. */
 export class Splitter {
   private partial: Uint8Array[] = [];
-  private size = 0;
+  private partialBytes = 0;
 
   constructor(private readonly stream: OutputName) {}
 
@@ -56,14 +56,14 @@ export class Splitter {
   split(bytes: Uint8Array, now: number): Uint8Array[] {
     // Find the range of complete lines. It excludes the rest of a previously unfinished line, and any new unfinished
     // line.
-    const from = this.size > 0 ? bytes.indexOf(NEWLINE) + 1 : 0;
-    const to = this.size > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
-    const whole =
+    const from = this.partialBytes > 0 ? bytes.indexOf(NEWLINE) + 1 : 0;
+    const to = this.partialBytes > 0 && from === 0 ? 0 : bytes.lastIndexOf(NEWLINE) + 1;
+    const completeLines =
       to > from ? prefixLines(bytes.subarray(from, to), `${formatLogTime(now)} ${this.stream} F `) : undefined;
-    const parts = whole
+    const parts = completeLines
       ? [
           Buffer.concat(this.splitEachLine(bytes.subarray(0, from), now)),
-          whole,
+          completeLines,
           Buffer.concat(this.splitEachLine(bytes.subarray(to), now)),
         ]
       : [Buffer.concat(this.splitEachLine(bytes, now))];
@@ -75,15 +75,15 @@ export class Splitter {
     if (bytes.length === 0) return [];
     const lines: Uint8Array[] = [];
     const stamp = formatLogTime(now);
-    const whole = Buffer.from(`${stamp} ${this.stream} F `);
+    const fullLinePrefix = Buffer.from(`${stamp} ${this.stream} F `);
     let from = 0;
     for (let end = bytes.indexOf(NEWLINE); end >= 0; end = bytes.indexOf(NEWLINE, from)) {
       const hasCarriageReturn = end > from && bytes[end - 1] === RETURN;
       if (end === from) this.dropReturn();
       this.appendPartial(bytes.subarray(from, hasCarriageReturn ? end - 1 : end), stamp, lines);
-      lines.push(whole, ...this.partial, END);
+      lines.push(fullLinePrefix, ...this.partial, LINE_END);
       this.partial = [];
-      this.size = 0;
+      this.partialBytes = 0;
       from = end + 1;
     }
     // Copy the bytes, because the program may reuse its buffer.
@@ -93,7 +93,7 @@ export class Splitter {
 
   /** Emits the buffered unfinished line, if any, with the `P` tag. */
   flushPartial(now: number): Uint8Array[] {
-    return this.size > 0 ? [this.partialPrefix(formatLogTime(now)), ...this.partial.splice(0), END] : [];
+    return this.partialBytes > 0 ? [this.partialPrefix(formatLogTime(now)), ...this.partial.splice(0), LINE_END] : [];
   }
 
   /** Removes the carriage return of a CRLF that was split across two writes. */
@@ -101,7 +101,7 @@ export class Splitter {
     const last = this.partial.at(-1);
     if (last?.at(-1) !== RETURN) return;
     this.partial[this.partial.length - 1] = last.subarray(0, -1);
-    this.size--;
+    this.partialBytes--;
   }
 
   private partialPrefix(stamp: string): Uint8Array {
@@ -113,15 +113,15 @@ export class Splitter {
    */
   private appendPartial(text: Uint8Array, stamp: string, lines: Uint8Array[]): void {
     let rest = text;
-    while (this.size + rest.length > MAX_LINE_BYTES) {
-      const remainingBytes = MAX_LINE_BYTES - this.size;
-      lines.push(this.partialPrefix(stamp), ...this.partial, rest.subarray(0, remainingBytes), END);
+    while (this.partialBytes + rest.length > MAX_LINE_BYTES) {
+      const remainingBytes = MAX_LINE_BYTES - this.partialBytes;
+      lines.push(this.partialPrefix(stamp), ...this.partial, rest.subarray(0, remainingBytes), LINE_END);
       this.partial = [];
-      this.size = 0;
+      this.partialBytes = 0;
       rest = rest.subarray(remainingBytes);
     }
     if (rest.length > 0) this.partial.push(rest);
-    this.size += rest.length;
+    this.partialBytes += rest.length;
   }
 }
 
@@ -136,7 +136,7 @@ export interface LogLineOptions {
 
 const PARTIAL_TAG = "P".charCodeAt(0);
 /** The position of the letter in which `stderr` and `stdout` differ. */
-const STREAM_AT = STAMP_LENGTH + " std".length;
+const STREAM_LETTER_OFFSET = STAMP_LENGTH + " std".length;
 const STDERR_LETTER = "e".charCodeAt(0);
 
 /**
@@ -153,14 +153,14 @@ export function createFilter({ since, stream, timestamps, isRaw }: LogLineOption
       size += to - from;
     };
     for (let from = 0, end = bytes.indexOf(NEWLINE); end >= 0; from = end + 1, end = bytes.indexOf(NEWLINE, from)) {
-      if (end - from < TEXT_AT) continue;
+      if (end - from < TEXT_OFFSET) continue;
       if (since !== undefined && bytes.toString("latin1", from, from + STAMP_LENGTH) < since) continue;
-      if (stream && (bytes[from + STREAM_AT] === STDERR_LETTER) !== (stream === "stderr")) continue;
-      const isPartial = bytes[from + TAG_AT] === PARTIAL_TAG;
+      if (stream && (bytes[from + STREAM_LETTER_OFFSET] === STDERR_LETTER) !== (stream === "stderr")) continue;
+      const isPartial = bytes[from + TAG_OFFSET] === PARTIAL_TAG;
       // A line that was split into parts shows only the timestamp of its first part.
       if (timestamps && !isContinuation) emit(from, from + STAMP_LENGTH + 1);
       isContinuation = isPartial;
-      emit(from + TEXT_AT, isPartial ? end : end + 1);
+      emit(from + TEXT_OFFSET, isPartial ? end : end + 1);
     }
     return bytes.subarray(0, size);
   };

@@ -104,8 +104,8 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
       : await findTailStart(folder, initialSegments, tail);
   let remainingBytes = limitBytes;
   // Without `follow`, stop after `tail` lines even if the container writes more. Source: logs.go ReadLogs limitedMode
-  let lines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
-  if (lines === 0) return;
+  let remainingLines = waitForMore || tail === undefined ? Number.POSITIVE_INFINITY : tail;
+  if (remainingLines === 0) return;
   let stopAt: LogPosition | undefined;
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (;;) {
@@ -121,16 +121,16 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
         // Consume only complete lines. The rest is read again with the next chunk.
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {
-          if (Number.isFinite(lines)) {
-            const taken = findEndOfLines(chunk.subarray(0, end), lines);
+          if (Number.isFinite(remainingLines)) {
+            const taken = findEndOfLines(chunk.subarray(0, end), remainingLines);
             end = taken.end;
-            lines -= taken.count;
+            remainingLines -= taken.count;
           }
           position += end;
           const text = filter(chunk.subarray(0, end)).subarray(0, remainingBytes);
           if (text.length > 0) yield text;
           remainingBytes -= text.length;
-          if (remainingBytes <= 0 || lines === 0) return;
+          if (remainingBytes <= 0 || remainingLines === 0) return;
           continue;
         }
         // This segment is exhausted: move on to a newer one, or wait for more output.

@@ -65,11 +65,11 @@ export class Segments {
 
   /** Deletes all but the newest segments. Those that a follower still needs are kept, up to `KEPT_FOR_READERS`. */
   prune(): void {
-    const oldest = Math.max(
+    const lastToDelete = Math.max(
       this.newest - KEPT_FOR_READERS,
       Math.min(this.newest - KEPT_SEGMENTS, this.oldestRead() - 1),
     );
     for (const segment of listSegments(this.folder))
-      if (segment <= oldest) rmSync(segmentPath(this.folder, segment), { force: true });
+      if (segment <= lastToDelete) rmSync(segmentPath(this.folder, segment), { force: true });
   }
 }

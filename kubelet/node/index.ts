@@ -80,7 +80,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     if (nodeIP) network.adoptNode(name, nodeIP);
   };
 
-  const report = async (node: Node): Promise<void> => {
+  const reportStatus = async (node: Node): Promise<void> => {
     const name = node.metadata.name ?? "";
     adoptAddresses(node);
     await syncAllocatable(node);
@@ -110,15 +110,15 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     if (!reach || !isNodeReady(node)) recordStartEvents(node);
   };
 
-  const statuses = createWorkQueue(ctx, {
+  const statusQueue = createWorkQueue(ctx, {
     name: "kubelet-nodes",
     workers: 64,
     reconcile: async (name) => {
       const node = nodes.get("", name);
-      if (node && !node.metadata.deletionTimestamp) await report(node).catch(ignoreGone);
+      if (node && !node.metadata.deletionTimestamp) await reportStatus(node).catch(ignoreGone);
     },
   });
-  const stopReporting = nodes.handle({ canWait: true, add: (node) => statuses.add(node.metadata.name ?? "") });
+  const stopReporting = nodes.handle({ canWait: true, add: (node) => statusQueue.add(node.metadata.name ?? "") });
   const stop = nodes.handle({
     add: (node) => {
       // Do this before any pod starts, or the node could be given addresses that belong to another node.
@@ -143,7 +143,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
         !node.status?.conditions?.length ||
         isUnreachable(node) ||
         starting.has(name);
-      if (isDue || changedAllocatable(node)) statuses.add(name);
+      if (isDue || changedAllocatable(node)) statusQueue.add(name);
     },
     delete: (node) => {
       const name = node.metadata.name ?? "";
@@ -158,7 +158,7 @@ export function runNodes(ctx: ControllerContext, options: NodesOptions): Running
     stop() {
       stopReporting();
       stop();
-      statuses.stop();
+      statusQueue.stop();
       leases.stop();
     },
   };

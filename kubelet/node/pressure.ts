@@ -21,7 +21,7 @@ interface Pressure extends RunningController {
 export function runPressure(ctx: ControllerContext): Pressure {
   const nodes = ctx.informers.informer<Node>(NODES);
   /** The time at which each node's memory pressure ends, in epoch milliseconds. */
-  const until = new Map<string, number>();
+  const pressureEndByNode = new Map<string, number>();
 
   const report = async (name: string, hasMemoryPressure: boolean): Promise<void> => {
     const differs = (node: Node): boolean => isUnderPressure(node) !== hasMemoryPressure;
@@ -46,27 +46,27 @@ export function runPressure(ctx: ControllerContext): Pressure {
     name: "kubelet-pressure",
     workers: 8,
     reconcile: async (name) => {
-      const end = until.get(name);
+      const end = pressureEndByNode.get(name);
       const node = nodes.get("", name);
       if (end === undefined || !node) return undefined;
       // A restarted kubelet has no memory of the pressure, and reports a healthy node.
       if (isStopped(node)) {
-        until.delete(name);
+        pressureEndByNode.delete(name);
         return undefined;
       }
       const remainingMs = end - ctx.clock.now();
       await report(name, remainingMs > 0).catch(ignoreGone);
       if (remainingMs > 0) return { requeueAfterMs: remainingMs };
-      until.delete(name);
+      pressureEndByNode.delete(name);
       return undefined;
     },
   });
   const stop = nodes.handle({
     update: (node) => {
       const name = node.metadata.name ?? "";
-      if (until.has(name) && isStopped(node)) queue.add(name);
+      if (pressureEndByNode.has(name) && isStopped(node)) queue.add(name);
     },
-    delete: (node) => until.delete(node.metadata.name ?? ""),
+    delete: (node) => pressureEndByNode.delete(node.metadata.name ?? ""),
   });
 
   return {
@@ -74,10 +74,10 @@ export function runPressure(ctx: ControllerContext): Pressure {
       ctx
         .recorder("kubelet", node)
         .event(nodeRef(node), "Warning", "EvictionThresholdMet", "Attempting to reclaim memory");
-      until.set(node, ctx.clock.now() + TRANSITION_MS);
+      pressureEndByNode.set(node, ctx.clock.now() + TRANSITION_MS);
       queue.add(node);
     },
-    hasMemoryPressure: (node) => (until.get(node) ?? 0) > ctx.clock.now(),
+    hasMemoryPressure: (node) => (pressureEndByNode.get(node) ?? 0) > ctx.clock.now(),
     stop() {
       stop();
       queue.stop();

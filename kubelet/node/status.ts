@@ -88,13 +88,16 @@ export function changedAllocatable({
 }
 
 export const KUBELET_PORT = 10250;
-const internal = (address: string): NodeAddress => ({ type: "InternalIP", address });
+const internalIP = (address: string): NodeAddress => ({ type: "InternalIP", address });
 
 /**
  * The addresses of a remote cluster's node, the reachable one first. There is no Hostname, because the API server would
  * prefer it and fail to resolve it.
  */
-const remoteAddresses = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [internal(address), internal(ip)];
+const remoteAddresses = ({ address }: KubeletEndpoint, ip: string): NodeAddress[] => [
+  internalIP(address),
+  internalIP(ip),
+];
 
 /**
  * Whether the node's kubelet has a different endpoint than in its status, for example after a move to another process.
@@ -112,10 +115,10 @@ export function nodeStatus(
   machine: MachineInfo,
 ): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
   const old = node.status ?? {};
-  const before: NodeCondition[] = old.conditions ?? [];
+  const oldConditions: NodeCondition[] = old.conditions ?? [];
   const kubeletTypes = new Set(HEALTHY.map(([type]) => type));
   const conditions = HEALTHY.map(([type, status, reason, message]) => {
-    const previous = before.find((condition) => condition.type === type);
+    const previous = oldConditions.find((condition) => condition.type === type);
     return {
       type,
       status,
@@ -129,12 +132,12 @@ export function nodeStatus(
   const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
   const localAddresses = isNonEmpty(old.addresses)
     ? old.addresses
-    : [internal(machine.ip), { type: "Hostname", address: hostname ?? "" }];
+    : [internalIP(machine.ip), { type: "Hostname", address: hostname ?? "" }];
   return {
     ...old,
     capacity,
     allocatable: allocatableOf(node),
-    conditions: [...before.filter((condition) => !kubeletTypes.has(condition.type)), ...conditions],
+    conditions: [...oldConditions.filter((condition) => !kubeletTypes.has(condition.type)), ...conditions],
     addresses: machine.reach ? remoteAddresses(machine.reach, machine.ip) : localAddresses,
     daemonEndpoints: { kubeletEndpoint: { Port: machine.reach?.port ?? KUBELET_PORT } },
     nodeInfo: {

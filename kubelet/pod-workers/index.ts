@@ -75,7 +75,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
   } = options;
   const { runner } = runtimes;
   const waiting = new WaitingPods();
-  const repeated = createEventRepeater();
+  const nextRepeatedEvents = createEventRepeater();
 
   const createView = (pod: Pod, runtime: PodRuntime): PodView => {
     const behaviour = options.behaviourOn(runtime.node);
@@ -116,7 +116,7 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
       const next = nextStep(
         view,
         sooner(nextInterrupt(view), resizing.next(pod, runtime, view.runner)),
-        repeated(view),
+        nextRepeatedEvents(view),
       );
       if (!next || next.at > view.now) return next;
       const events = next.apply();
@@ -143,9 +143,9 @@ export function createPodWorkers(ctx: ControllerContext, options: PodWorkersOpti
     const needsAdmission = !runtime.startTime && !isPodTerminal(pod) && !pod.metadata.deletionTimestamp;
     const rejection = needsAdmission ? allocations.admit(pod, node) : undefined;
     if (rejection) return reject(pod, runtime, rejection);
-    const current = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
-    recordEvents(pod, current.events);
-    applySpec(current.pod, runtime);
+    const resized = resizing.isDue(pod, runtime) ? resizing.sync(pod, runtime) : { pod, events: [] };
+    recordEvents(pod, resized.events);
+    applySpec(resized.pod, runtime);
     const next = await advance(pod, runtime);
     waiting.add(keyOf(pod), runtime);
     if (next || !(isPodTerminal(pod) && runtime.terminated)) await statuses.sync(pod, runtime);

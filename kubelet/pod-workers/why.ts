@@ -76,24 +76,24 @@ function explainContainer(
   { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
 ): FaultRemedy | undefined {
   const name = containerPhrase(container, runtime);
-  const soon = due === undefined ? {} : { next: { what: say`done`, at: due } };
+  const stageEnd = due === undefined ? {} : { next: { what: say`done`, at: due } };
   if (container.state.kind === "waiting") {
     const reason = container.state.reason ?? "ContainerCreating";
     const because = say`${name} is in ${reason}`;
     if (container.pull) {
       const next = { what: say`next try`, at: container.pull.retryAt };
-      const wanted = container.pull.needed.image;
-      const image =
+      const imageName = container.pull.needed.image;
+      const imageRemedy =
         reason === "ErrImageNeverPull"
-          ? say`the node has the image ${wanted} (mockube image load ${wanted})`
-          : say`the image ${wanted} can be pulled (${container.pull.message})`;
-      if (pullSecrets.length === 0) return { because, unblocks: image, next };
+          ? say`the node has the image ${imageName} (mockube image load ${imageName})`
+          : say`the image ${imageName} can be pulled (${container.pull.message})`;
+      if (pullSecrets.length === 0) return { because, unblocks: imageRemedy, next };
       const isSingular = pullSecrets.length === 1;
       const names = isSingular ? say`secret ${pullSecrets[0]}` : say`secrets ${pullSecrets.join(", ")}`;
       return {
         because: say`${because}, and ${names} for pulling it ${isSingular ? "does" : "do"} not exist`,
         rule: "imagePullSecrets",
-        unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${image}`,
+        unblocks: say`${names} ${isSingular ? "exists" : "exist"}, and ${imageRemedy}`,
         next,
       };
     }
@@ -112,11 +112,11 @@ function explainContainer(
         next: { what: say`next try`, at: container.retryAt },
       };
     }
-    return { because, ...soon };
+    return { because, ...stageEnd };
   }
   if (container.state.kind === "terminated") {
     if (container.role === "init" && container.ready) return undefined;
-    const next = container.retryAt === undefined ? soon : { next: { what: say`next try`, at: container.retryAt } };
+    const next = container.retryAt === undefined ? stageEnd : { next: { what: say`next try`, at: container.retryAt } };
     return { because: exitPhrase(name, container.state), rule: describeRestartPolicy(pod), ...next };
   }
   if (container.role === "init")
@@ -124,13 +124,13 @@ function explainContainer(
       because: say`${name} is still running`,
       rule: say`init containers finish before other containers start`,
       unblocks: say`it succeeds`,
-      ...soon,
+      ...stageEnd,
     };
   const explainProbe = (probeName: Phrase, field: string): FaultRemedy => ({
     because: say`${name} has not passed its ${probeName} probe`,
     rule: field,
     unblocks: say`the probe passes`,
-    ...soon,
+    ...stageEnd,
   });
   if (!container.started) return explainProbe(say`startup`, "startupProbe");
   return container.ready ? undefined : explainProbe(say`readiness`, "readinessProbe");

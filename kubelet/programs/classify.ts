@@ -75,7 +75,7 @@ export const hasMountBelowReadOnly = (
 
 /**
  * Decides when a container's program starts: "acts" means immediately, "waits" means when a client or probe needs it,
- * and "none" means that there is no program to run.
+ * and "none" means that the program is not simulated.
  */
 export function classifyContainer(
   containers: Pick<Containers, "classifyCommand">,
@@ -86,8 +86,8 @@ export function classifyContainer(
   const { spec } = container;
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? launchConfig() : spec;
-  const where = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
-  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, where);
+  const commandContext = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
+  const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, commandContext);
   if (activity === "none") return activity;
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
   if (needsRealProbe(spec, isSilent)) return "acts";

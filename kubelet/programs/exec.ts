@@ -34,9 +34,9 @@ export async function run(
   skipped: OnSkipped,
   timeoutMs = Number.POSITIVE_INFINITY,
 ): Promise<ExecOutcome | undefined> {
-  const result = createOutputCollector();
-  const error = createOutputCollector();
-  const execution = container.exec(command, { stdout: result.stream, stderr: error.stream }, undefined, skipped);
+  const stdout = createOutputCollector();
+  const stderr = createOutputCollector();
+  const execution = container.exec(command, { stdout: stdout.stream, stderr: stderr.stream }, undefined, skipped);
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {
     if (Number.isFinite(timeoutMs)) timer = clock.setTimeout(() => resolve(undefined), timeoutMs, "periodic");
@@ -50,7 +50,7 @@ export async function run(
   }
   return {
     exitCode,
-    output: Buffer.concat([...result.chunks, ...error.chunks])
+    output: Buffer.concat([...stdout.chunks, ...stderr.chunks])
       .subarray(0, MAX_OUTPUT_BYTES)
       .toString(),
   };

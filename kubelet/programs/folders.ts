@@ -58,13 +58,13 @@ const removeInBackground = (path: string): void => void rm(path, { recursive: tr
  * Manages the pod and node directories in the state folder. The `volumes` directory is managed by the provisioners
  * (controllers/volume/provisioner/directory.ts).
  */
-export function createFolders(state: string, hostPath: HostPathOf = join): Folders {
+export function createFolders(stateFolder: string, hostPath: HostPathOf = join): Folders {
   const path = (owner: FolderOwner, name: string): string => {
     if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
-    return join(state, `${owner}s`, name);
+    return join(stateFolder, `${owner}s`, name);
   };
   for (const group of ["pods", "nodes", "volumes"]) {
-    const folder = join(state, group);
+    const folder = join(stateFolder, group);
     if (existsSync(folder))
       for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) removeInBackground(join(folder, name));
   }
@@ -78,9 +78,9 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
     }
     return kind;
   };
-  const disks = createDiskFolders(join(state, "volumes"));
+  const disks = createDiskFolders(join(stateFolder, "volumes"));
   const locate = ({ folder, path }: DiskLocation): VolumeFolder => {
-    const disk = join(state, "volumes", folder);
+    const disk = join(stateFolder, "volumes", folder);
     return { disk, folder: path ? hostPath(disk, path) : disk };
   };
   return {
@@ -102,24 +102,24 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
     },
     read(folder, file) {
       const segments = file.split("/").filter((word) => word !== "" && word !== ".");
-      const last = segments.pop();
+      const fileName = segments.pop();
       const prefixPath = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
       // Every ancestor must be a real directory, so that no symlink is followed.
-      const isFolder = (place: string): boolean => kindOf(place) === "directory";
+      const isFolder = (ancestor: string): boolean => kindOf(ancestor) === "directory";
       if (
-        last === undefined ||
-        [...segments, last].includes("..") ||
+        fileName === undefined ||
+        [...segments, fileName].includes("..") ||
         ![folder, ...segments.map((_, i) => prefixPath(i + 1))].every(isFolder)
       )
         return undefined;
-      const fullPath = hostPath(prefixPath(segments.length), last);
+      const fullPath = hostPath(prefixPath(segments.length), fileName);
       const stats = lstatSync(fullPath, { throwIfNoEntry: false });
       return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
     },
-    contains: (folder, path) => isWithinFolder(state, folder, path, hostPath),
+    contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),
     onNode,
     pods() {
-      const folder = join(state, "pods");
+      const folder = join(stateFolder, "pods");
       return existsSync(folder) ? readdirSync(folder).filter(isPodFolder) : [];
     },
     remove(owner, name) {
@@ -127,12 +127,12 @@ export function createFolders(state: string, hostPath: HostPathOf = join): Folde
       if (!existsSync(folder)) return;
       // Rename the directory first, so that nothing can write to it during removal. Volumes are removed the same way
       // (controllers/volume/provisioner/directory.ts).
-      const trash = join(state, `${owner}s`, `.${name}.gone`);
+      const trash = join(stateFolder, `${owner}s`, `.${name}.gone`);
       rmSync(trash, { recursive: true, force: true });
       renameSync(folder, trash);
       removeInBackground(trash);
       // Also remove the record of file ownership (containers/files/disk.ts).
-      rmSync(join(state, `${owner}s`, `.${name}.owners`), { force: true });
+      rmSync(join(stateFolder, `${owner}s`, `.${name}.owners`), { force: true });
     },
   };
 }

@@ -13,7 +13,7 @@ interface HookContext {
   readonly kubernetesVersion: string;
   readonly containers: Containers;
   readonly clock: Clock;
-  readonly c: ContainerRuntime;
+  readonly container: ContainerRuntime;
   readonly ip: string;
   /** The pod has `hostNetwork`. */
   readonly usesHostNetwork: boolean;
@@ -30,13 +30,13 @@ const isLoopback = (host: string): boolean => host === "localhost" || host === "
  * The request comes from the node, so it can reach pod and Service IPs but does not use cluster DNS.
  */
 async function runHttpHook(
-  { containers, c, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
+  { containers, container, ip, usesHostNetwork, recordEvent, skipped, kubernetesVersion }: HookContext,
   { httpGet }: LifecycleHandler,
 ): Promise<boolean> {
   const { host: explicitHost, path = "/", scheme, httpHeaders: headers = [] } = httpGet ?? {};
   if (explicitHost && isLoopback(explicitHost) && !usesHostNetwork) return false;
   const host = !explicitHost || isLoopback(explicitHost) ? ip : explicitHost;
-  const port = resolveProbePort(c.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
+  const port = resolveProbePort(container.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   // Source: resolvePort. The hook names a port that the container does not declare.
   if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";
@@ -55,15 +55,15 @@ async function runHttpHook(
     });
     return true;
   } catch {
-    const isUnknown = host === ip && (!containers.listens(host) || c.program?.hasSkippedProgram === true);
-    if (isUnknown) skipped(undefined);
-    return isUnknown;
+    const isResultUnknown = host === ip && (!containers.listens(host) || container.program?.hasSkippedProgram === true);
+    if (isResultUnknown) skipped(undefined);
+    return isResultUnknown;
   }
 }
 
 /** Runs a lifecycle hook and resolves to whether it succeeded. */
 export async function runHook(context: HookContext, handler: LifecycleHandler): Promise<boolean> {
-  const { clock, c, skipped } = context;
+  const { clock, container, skipped } = context;
   if (handler.sleep) {
     const ms = handler.sleep.seconds * 1000;
     await new Promise<void>((resolve) => clock.setTimeout(resolve, ms));
@@ -72,9 +72,9 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
   if (handler.httpGet) return runHttpHook(context, handler);
   const command = handler.exec?.command ?? [];
   try {
-    const running = c.program?.ensureStarted();
-    const ended = running && handler.exec && (await run(running, command, clock, skipped));
-    return !ended || ended.exitCode === 0;
+    const running = container.program?.ensureStarted();
+    const outcome = running && handler.exec && (await run(running, command, clock, skipped));
+    return !outcome || outcome.exitCode === 0;
   } catch {
     return false;
   }

@@ -7,7 +7,7 @@ import { basename, join, relative, sep } from "node:path";
 
 export type FileKind = "directory" | "file" | "link";
 
-/** The machine's path for a container's path below a folder. The machine may store a file under another name. */
+/** Converts a container's path below `folder` to a host path, escaping names that the host cannot store. */
 export type HostPathOf = (folder: string, path: string) => string;
 
 /**
@@ -26,6 +26,10 @@ export function kindOf(path: string): FileKind | undefined {
 
 const MAX_SYMLINKS = 40;
 
+/**
+ * Splits a path into a stack, with the first segment on top. `isOfLink` marks segments of a link's target, and
+ * `isStored` marks names that are already in their escaped host form.
+ */
 const toSegmentStack = (path: string, isFromLink = false) =>
   path
     .split("/")

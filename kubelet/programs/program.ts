@@ -1,4 +1,8 @@
-/** The program of one container. It starts lazily, so that thousands of idle containers need little memory. */
+/**
+ * The program of one container. It starts lazily, so that thousands of idle containers need little memory. A
+ * "placeholder" runs instead of a command that is not simulated, and a "skip" is the record of such a command. A
+ * "stand-in" is a program that the cluster supplies in place of the image's own.
+ */
 import type { OnSkipped, RunningContainer, StandIn } from "../../containers/container.js";
 import type { Skip, SkipSource } from "../logs/skipped.js";
 import { type ContainerRuntime, NOT_STARTED, type PodRuntime, START_ERROR } from "../runtime-manager/runtime.js";
@@ -13,7 +17,7 @@ const LOG_LINES = 80;
 const LOG_BYTES = 2048;
 const MAX_RECORDED = 100;
 
-/** What programs need from the runner. */
+/** The runner's services and callbacks for a program. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
   /** Called when the program exits without being stopped. */
   ended(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
@@ -26,8 +30,9 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
 interface ProgramStart {
   readonly snapshot: StartSnapshot;
   readonly startedAt: number;
+  /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
   readonly isRoutine: boolean;
-  /** Why the container is a placeholder from its start. */
+  /** Set if the container starts as a placeholder. Says what was skipped. */
   readonly placeholder: Skip | undefined;
   /** See `ContainerConfig.mustEnd`. */
   readonly mustEnd: boolean;
@@ -102,7 +107,10 @@ export class ContainerProgram {
     return !this.runsCommand || this.container?.hasSkippedProgram === true;
   }
 
-  /** Records what a command, probe or hook skips. Nothing needs to be added for a placeholder. */
+  /**
+   * Returns a callback that records the programs that a command, probe or hook skips. It does nothing for a
+   * placeholder.
+   */
   onSkipped(source: SkipSource): OnSkipped {
     return (missing) => {
       const key = `${source} ${missing}`;
@@ -156,6 +164,7 @@ export class ContainerProgram {
       const launchConfig = host.launchConfigOf(runtime, c, this.spec, this.snapshot);
       // with an open standard input, a shell waits for a client instead of ending
       const stdin = launchConfig.stdin || c.prediction?.outlivesProgram;
+      const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
       this.container = host.containers.start({
         ...launchConfig,
         stdin,
@@ -163,7 +172,7 @@ export class ContainerProgram {
         isRoutine,
         standIn,
         mustEnd,
-        placeholder: this.isReleased ? "resumed" : this.placeholder?.source === "opaque" ? "new" : undefined,
+        placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
         isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, host.logs.skipped),
         hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, c, mountPath),
         skipped: this.onSkipped("command"),
@@ -171,8 +180,8 @@ export class ContainerProgram {
           if (!this.runsCommand) return;
           this.runsCommand = false;
           host.abandoned(runtime, c);
-          if (isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod)
-            void this.whenIdle().then(() => this.release());
+          const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod;
+          if (canRelease) void this.whenIdle().then(() => this.release());
         },
         stdout: log.stdout,
         stderr: log.stderr,
@@ -192,7 +201,10 @@ export class ContainerProgram {
     return this.container;
   }
 
-  /** Frees the process and files of a placeholder that has nothing to keep. It starts again when a client needs it. */
+  /**
+   * Frees the process and files of a placeholder that has written no files and has had no clients. It restarts on
+   * demand.
+   */
   private release(): void {
     const { container, log } = this;
     if (!container || container.hasWritten || this.hasClients || this.hasExited || this.stopping) return;

@@ -105,6 +105,7 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number):
     const message = timeout.signal.aborted
       ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
       : cause;
+    // Keep the `Get "<url>": ` prefix, and replace the dial error with the actual cause.
     return failed(refused.replace(/dial tcp .*$/, message));
   } finally {
     probed.clock.clearTimeout(timer);

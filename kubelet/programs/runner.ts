@@ -1,4 +1,9 @@
-/** Runs the programs of the containers on all nodes. Idle programs start lazily, when a client first needs them. */
+/**
+ * Runs the programs of the containers on all nodes. A program starts immediately if its activity is "acts", and is
+ * deferred until a client needs it if it is "waits". With "none", the command is not simulated and a placeholder runs
+ * instead, as in every container in opaque mode. A "stand-in" is a program that the cluster supplies in place of the
+ * image's own. Throughout, `c` is the kubelet's state of one container.
+ */
 
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -89,6 +94,11 @@ const SKIPPED: Readonly<Record<"image" | "opaque" | "command", Skip>> = {
   command: { source: "command" },
 };
 
+function placeholderSkip({ spec }: ContainerRuntime, opaque: boolean): Skip {
+  if (opaque) return SKIPPED.opaque;
+  return spec.command ? SKIPPED.command : SKIPPED.image;
+}
+
 function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onChange"]): ProgramHost {
   const { containers, logs, clock, helper, find } = options;
   return {
@@ -113,6 +123,7 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
     },
     ended(runtime, c, exitCode, reason) {
       if (find(runtime.uid) !== runtime || c.state.kind !== "running" || c.prediction?.outlivesProgram) return;
+      // The lifecycle stages read exits from the prediction, so overwrite it with the actual result.
       const { ignoresSigterm: _, ...prediction } = c.prediction ?? { stopCode: exitCode };
       c.prediction = {
         ...prediction,
@@ -140,7 +151,7 @@ function canProbe(
   if (!program?.runsCommand || !program.isRunning || (program.stopping && !runtime.killed)) return false;
   if (probe.exec) return true;
   const hasPort = probe.grpc !== undefined || resolveProbePort(spec, probe) !== undefined;
-  // a program that mockube lacks might listen on the port
+  // A failed connection proves nothing if a skipped program might have listened on the port.
   const isKnown =
     program.standIn !== undefined ||
     runtime.containers.every((c) => c.state.kind !== "running" || c.program?.hasSkippedProgram === false);
@@ -177,7 +188,7 @@ export function createRunner(options: RunnerOptions): Runner {
           kubernetesVersion,
           containers,
           clock,
-          c,
+          container: c,
           ip: runtime.ip ?? "",
           usesHostNetwork: usesHostNetwork.has(runtime),
           recordEvent,
@@ -216,15 +227,11 @@ export function createRunner(options: RunnerOptions): Runner {
       const isAwaited = c.role === "main" && isBatchPod(pod);
       if (opaque) c.prediction = predictPlaceholder(c.prediction, isAwaited);
       if (c.prediction?.fault !== undefined) return c.prediction.fault;
-      const activity = standIn
-        ? "acts"
-        : opaque
-          ? "none"
-          : classifyContainer(containers, c, pod.spec ?? {}, launchConfig);
+      let activity: ReturnType<typeof classifyContainer> = "acts";
+      if (!standIn) activity = opaque ? "none" : classifyContainer(containers, c, pod.spec ?? {}, launchConfig);
       if (c.state.kind !== "running") return undefined;
       if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
-      const placeholder =
-        activity === "none" ? SKIPPED[opaque ? "opaque" : c.spec.command ? "command" : "image"] : undefined;
+      const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
       // Record the skip on disk only for containers that exit. Running placeholders, of which there can be thousands,
       // keep it in memory.
       if (placeholder && (c.role === "init" || runsToCompletion(c, policy))) host.record(runtime, c, placeholder);

@@ -1,4 +1,4 @@
-/** What a pod's containers can learn about the cluster, read from the kubelet's informers. */
+/** Validates containers and builds their launch configs from the kubelet's informers. */
 
 import {
   CLAIMS,
@@ -28,13 +28,13 @@ import type { KubeletEnvironment, LaunchConfig, PodEnvironment } from "./types.j
 
 export interface RuntimeHelper {
   podOf(runtime: PodRuntime): Pod;
-  /** Why a container cannot be created, apart from missing ConfigMaps and Secrets. */
+  /** Returns an error message if a `subPath` or `fileKeyRef` of the container is invalid. */
   validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Why a mount does not fit the files of the container's image. */
+  /** Returns an error message if a file is mounted over a directory of the image, or the reverse. */
   validateMounts(pod: Pod, container: ContainerRuntime, containers: Pick<Containers, "kindAt">): string | undefined;
   /** The error for a container whose mount point cannot be created. */
   mountPointErrorMessage(pod: Pod, container: ContainerRuntime, mountPath: string, cause: string): string;
-  /** Saves what is fixed at a container's start, and may change in the API later. */
+  /** Captures the API objects that a container reads only once, at its start. */
   takeSnapshot(pod: Pod, container: ContainerRuntime): StartSnapshot;
   /**
    * Builds a container's launch config, possibly long after it started. `spec` is the container's spec at its start.

@@ -17,7 +17,10 @@ interface StopperOptions {
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
-/** Whether the container has a preStop hook that must really run. */
+/**
+ * Whether the container's preStop hook must be executed. For a deferred program, a hook whose success is predictable is
+ * skipped.
+ */
 function hasHook({ program, spec }: ContainerRuntime): boolean {
   const handler = spec.lifecycle?.preStop;
   if (!program?.runsCommand || !handler) return false;

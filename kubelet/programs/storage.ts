@@ -1,5 +1,5 @@
 /**
- * How much of its node's disk a pod uses, and its limits. Source: pkg/kubelet/eviction/eviction_manager.go
+ * Checks a pod's disk usage against its ephemeral storage limits. Source: pkg/kubelet/eviction/eviction_manager.go
  * localStorageEviction.
  */
 

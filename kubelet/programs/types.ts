@@ -15,7 +15,7 @@ import type { IssueToken } from "./tokens.js";
 /** All settings with which a container starts, except the time and its output. */
 export type LaunchConfig = Omit<ContainerConfig, "stdout" | "stderr" | "startedAt">;
 
-/** What the containers of a pod can learn about the cluster. Each call returns the current state. */
+/** The cluster state from which a pod's containers are configured. Each call returns the current value. */
 export interface PodEnvironment {
   /** The pod with its current status. */
   pod(): Pod;
@@ -39,7 +39,7 @@ export interface PodEnvironment {
   readonly certificates?: Pick<CertificateProjections, "resolve"> | undefined;
 }
 
-/** What the cluster provides for the pods' programs. */
+/** The DNS settings, folders and tokens that the cluster provides to all pods. */
 export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
   /** Issues service account tokens. If absent, pods get no tokens. */
@@ -88,7 +88,7 @@ export interface SimulationOptions {
   readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
 }
 
-/** What the kubelet needs to run programs in containers. */
+/** The container runtime and log storage with which the kubelet runs programs. */
 export interface ProgramOptions extends SimulationOptions {
   readonly containers: Containers;
   readonly logs: LogStorage;

@@ -43,11 +43,11 @@ export interface RuntimeManager extends RunningController {
   /** The runtime of a pod, which is created on the first call. */
   getOrCreate(pod: Pod): PodRuntime;
   find(uid: string): PodRuntime | undefined;
-  /** Why the pod's sandbox cannot be configured; undefined when it can. */
+  /** Returns an error message if the pod's host name is invalid. */
   checkSandbox(pod: Pod): string | undefined;
   /** Returns an error message if the container's environment variables cannot be resolved. */
   checkEnvironment(pod: Pod, container: ContainerRuntime): string | undefined;
-  /** Why the container runtime cannot create the container; undefined when it can. */
+  /** Returns an error message if the container's seccomp profile cannot be loaded. */
   checkCreation(pod: Pod, container: ContainerRuntime): string | undefined;
   /** Returns an error message if a volume mount conflicts with the image's files. */
   checkMounts(pod: Pod, container: ContainerRuntime): string | undefined;
@@ -84,8 +84,8 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     for (const container of allContainers(runtime)) {
       if (container.state.kind !== "running") continue;
       const prediction = behaviour.predict(pod, container.spec, container.role);
-      // a container from an earlier version of mockube keeps running without a program, although its command would now
-      // end at once
+      // Only containers that an earlier version of mockube started have a prediction here (see recover.ts). They must
+      // keep running, so do not start a program that would exit at once.
       if (container.prediction && prediction.run?.seconds === 0) continue;
       container.prediction = container.prediction ? { ...prediction, run: FOREVER } : prediction;
       start(pod, runtime, container);

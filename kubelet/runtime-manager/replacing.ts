@@ -60,6 +60,7 @@ export const REPLACING: readonly PodStage[] = [
       const changed = view.runtime.containers.filter(hasNewImage);
       const slowestStopMs = (pace: Pace, ms: number): number =>
         changed.reduce((max, container) => Math.max(max, stopMs(view, container, grace, pace, ms)), 0);
+      // The time to stop the old containers, plus the time to start the new ones.
       return {
         instant: slowestStopMs("instant", 0),
         brisk: slowestStopMs("brisk", 300) + 400,

@@ -53,7 +53,7 @@ const backOffMs = ({ crashes = 1 }: ContainerRuntime): number =>
 const podName = ({ pod: { metadata }, runtime }: PodView): string =>
   `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
 
-/** Decides when a container that has ended starts again. */
+/** Counts a container's exit as a crash and schedules its restart. Returns a BackOff Event from the second crash on. */
 export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] {
   container.ready = false;
   if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
@@ -70,10 +70,11 @@ export function backOff(view: PodView, container: ContainerRuntime): PodEvent[] 
 export function crashLoopsAt({ pace }: Pick<PodView, "pace">, container: ContainerRuntime): number | undefined {
   const wait = backOffMs(container);
   if (container.state.kind !== "terminated" || container.retryAt === undefined || wait === 0) return undefined;
-  return container.retryAt - wait + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
+  const backOffStart = container.retryAt - wait;
+  return backOffStart + atPace({ brisk: 1000, real: Math.min(wait - 1000, 60_000) }, pace);
 }
 
-/** Keeps how the container has ended, for `lastState`. */
+/** Saves a terminated container's exit as its `lastState`. */
 export function rememberExit(container: ContainerRuntime): void {
   if (container.state.kind !== "terminated") return;
   const { kind: _, ...exit } = container.state;

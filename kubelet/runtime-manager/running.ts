@@ -1,4 +1,7 @@
-/** State transitions of running containers: becoming ready, and exiting on their own. */
+/**
+ * The lifecycle stages of running containers: starting up, becoming ready and exiting. See `PodStage` for the fields of
+ * a stage. Durations are in milliseconds for each simulation speed ("pace").
+ */
 import { timestamp } from "../../client/helpers/time.js";
 import { hookFailedEvent, killingEvent } from "../events.js";
 import { longest, NO_DELAY, type PacedDuration } from "../pace.js";
@@ -17,7 +20,10 @@ const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readin
   return hasLongInitialDelay(probeSpec) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
 
-/** Whether the container ends before the probe's first round, which faster paces would otherwise bring forward. */
+/**
+ * Whether the container exits within the probe's initial delay. Faster paces skip that delay, but must not let such a
+ * container pass the probe.
+ */
 function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "startupProbe" | "readinessProbe"): boolean {
   const probe = container.spec[type];
   if (!probe) return false;
@@ -30,6 +36,7 @@ function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "star
   return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
 }
 
+/** Whether the container is waiting to be marked as started, with no startup probe that must really run. */
 const isStarting = (view: PodView, container: ContainerRuntime): boolean =>
   container.state.kind === "running" &&
   !container.started &&
@@ -170,6 +177,8 @@ export const RUNNING: readonly PodStage[] = [
     isRoutine: (view) => {
       const next = nextEnd(view);
       const restartsAlways = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
+      // Exits recur forever if the pod always restarts, and each container that is due exits by itself rather than by
+      // an annotation.
       return (
         restartsAlways &&
         allContainers(view.runtime).every(

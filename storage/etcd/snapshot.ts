@@ -59,14 +59,14 @@ export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
     throw new Error("the snapshot is damaged: its checksum does not match");
-  const last = new Map<string, SnapshotKeyValue>();
+  const latestByKey = new Map<string, SnapshotKeyValue>();
   for (const { key: revision, value } of readBolt(data, "key")) {
     const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);
     const key = Buffer.from(bytes).toString();
-    last.delete(key);
+    latestByKey.delete(key);
     // Skip tombstones, which have a marker byte after the 17-byte revision. Also skip entries with an empty key, which
     // only advance the revision.
-    if (revision.length === 17 && key !== "") last.set(key, { key, value: Buffer.from(content) });
+    if (revision.length === 17 && key !== "") latestByKey.set(key, { key, value: Buffer.from(content) });
   }
-  return [...last.values()];
+  return [...latestByKey.values()];
 }

@@ -91,16 +91,17 @@ export class EntryShrinker {
   }
 
   #scanWhenIdle(live: () => readonly KeyValue[]): void {
-    const since = this.#newestRevision;
-    const before = performance.eventLoopUtilization();
+    const revisionAtStart = this.#newestRevision;
+    const utilizationAtStart = performance.eventLoopUtilization();
     this.#idleTimer = setTimeout(() => {
       this.#idleTimer = undefined;
-      const isNew = this.#newestRevision > this.#scannedRevision;
+      const hasUnscannedWrites = this.#newestRevision > this.#scannedRevision;
       const isQuiet =
-        this.#newestRevision === since && performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION;
+        this.#newestRevision === revisionAtStart &&
+        performance.eventLoopUtilization(utilizationAtStart).utilization < IDLE_UTILIZATION;
       if (isQuiet) this.#scan(live());
       // Recently written entries can only be shrunk by another scan.
-      if (isNew || !isQuiet) this.#scanWhenIdle(live);
+      if (hasUnscannedWrites || !isQuiet) this.#scanWhenIdle(live);
     }, IDLE_MS).unref();
   }
 

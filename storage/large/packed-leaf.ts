@@ -61,24 +61,24 @@ export class PackedLeaf {
     this.last = packedEntries[packedEntries.length - 1].entry.key;
     this.#numbers = new Uint32Array(packedEntries.length * WORDS_PER_ENTRY);
     const packs = new Map<EntryBytes, number>();
-    let text = "";
+    let suffixes = "";
     let previousKey = "";
     for (let i = 0; i < packedEntries.length; i++) {
       const { entry, packed } = packedEntries[i];
       const { key, revision } = entry;
-      const shared = commonPrefixLength(previousKey, key);
+      const sharedLength = commonPrefixLength(previousKey, key);
       const pack = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, pack);
       this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD] = revision;
       this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD] = packed.pack.createRevisionAt ? 0 : entry.created;
       this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD] = pack * UINT16_RANGE + packed.index;
-      this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD] = shared * UINT16_RANGE + key.length - shared;
-      text += key.slice(shared);
+      this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD] = sharedLength * UINT16_RANGE + key.length - sharedLength;
+      suffixes += key.slice(sharedLength);
       previousKey = key;
     }
     this.#packs = [...packs.keys()];
     // Flatten the string, or V8 would retain every concatenated part.
-    this.#keySuffixes = Buffer.from(text).toString();
+    this.#keySuffixes = Buffer.from(suffixes).toString();
   }
 
   get(key: string): StoredEntry | undefined {
@@ -129,21 +129,24 @@ export class PackedLeaf {
   /** Searches for a key by comparing the stored suffixes, without reconstructing full keys. */
   #search(key: string): { readonly offset: number; readonly found: boolean } {
     /** The length of the prefix that the previous key shares with the search key. */
-    let common = 0;
+    let matchedLength = 0;
     for (let i = 0, cursor = 0; i < this.length; i++) {
       const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
-      const shared = Math.floor(keyLengths / UINT16_RANGE);
+      const sharedLength = Math.floor(keyLengths / UINT16_RANGE);
       const end = cursor + (keyLengths % UINT16_RANGE);
       // Keys are sorted. A key that diverges from its predecessor within the matched prefix is greater than the search
       // key. One that diverges later is still smaller, and is skipped.
-      if (shared < common) return { offset: i, found: false };
-      if (shared === common) {
-        while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(common)) {
+      if (sharedLength < matchedLength) return { offset: i, found: false };
+      if (sharedLength === matchedLength) {
+        while (cursor < end && this.#keySuffixes.charCodeAt(cursor) === key.charCodeAt(matchedLength)) {
           cursor++;
-          common++;
+          matchedLength++;
         }
-        if (common === key.length) return { offset: i, found: cursor === end };
-        if (cursor < end && utf8SortRank(this.#keySuffixes.charCodeAt(cursor)) > utf8SortRank(key.charCodeAt(common)))
+        if (matchedLength === key.length) return { offset: i, found: cursor === end };
+        if (
+          cursor < end &&
+          utf8SortRank(this.#keySuffixes.charCodeAt(cursor)) > utf8SortRank(key.charCodeAt(matchedLength))
+        )
           return { offset: i, found: false };
       }
       cursor = end;

@@ -108,15 +108,15 @@ export class Wal {
   #rotate(mode: CheckpointMode): void {
     this.#isSealed = false;
     const id = newSealId();
-    const old = readSeal(this.db)?.id ?? id;
+    const storedSealId = readSeal(this.db)?.id ?? id;
     // The checkpoint copies this seal into the database file, which marks the file as incomplete without its WAL.
-    writeSeal(this.db, { id, before: this.#sealId ?? old, isWhole: false });
+    writeSeal(this.db, { id, before: this.#sealId ?? storedSealId, isWhole: false });
     this.#sealId ??= id;
-    const isDone = this.#checkpoint(mode);
-    if (isDone) this.#sealId = id;
+    const isCheckpointComplete = this.#checkpoint(mode);
+    if (isCheckpointComplete) this.#sealId = id;
     // This seal reaches the database file only with the next checkpoint, at which point the file is complete.
     writeSeal(this.db, { id: this.#sealId, before: this.#sealId, isWhole: true });
-    this.#isSealed = isDone;
+    this.#isSealed = isCheckpointComplete;
     this.#bytes = 0;
   }
 

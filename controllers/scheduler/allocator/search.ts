@@ -75,7 +75,7 @@ export class DeviceSearch {
   private readonly allModeDevices = new Map<RequestOption, readonly DeviceCandidate[]>();
   private readonly counters = new Map<DevicePool, PoolCounters>();
   /** Maps each device that this search has allocated to the indexes of the claims that use it. */
-  private readonly taken = new Map<string, number[]>();
+  private readonly holdersByDevice = new Map<string, number[]>();
   private readonly shared = new SharedDevices();
 
   constructor(
@@ -98,7 +98,7 @@ export class DeviceSearch {
   run(): boolean {
     for (const { claim, requests } of this.claims) {
       const minDevices = requests.reduce(
-        (sum, options) => sum + Math.min(...options.map((option) => this.countFor(claim, option))),
+        (sum, options) => sum + Math.min(...options.map((option) => this.resolveDeviceCount(claim, option))),
         0,
       );
       if (minDevices > MAX_DEVICES)
@@ -106,11 +106,11 @@ export class DeviceSearch {
           `claim ${nameOfClaim(claim)}: number of requested devices ${minDevices} exceeds the claim limit of ${MAX_DEVICES}`,
         );
     }
-    return this.nextRequest(0, 0) === "found";
+    return this.searchRequest(0, 0) === "found";
   }
 
   /** Returns how many devices an option needs. For `allocationMode: All`, also stores them in `allModeDevices`. */
-  private countFor(claim: ResourceClaim, option: RequestOption): number {
+  private resolveDeviceCount(claim: ResourceClaim, option: RequestOption): number {
     if (option.request.allocationMode !== "All") return option.request.count ?? 1;
     const unusable = this.pools.find(({ state }) => state !== "usable");
     if (unusable) {
@@ -128,38 +128,40 @@ export class DeviceSearch {
   }
 
   /** Allocates the request at these indexes, then all later requests and claims. */
-  private nextRequest(claim: number, request: number): SearchOutcome {
+  private searchRequest(claim: number, request: number): SearchOutcome {
     if (claim === this.claims.length) return "found";
     const options = this.claims[claim].requests[request];
     // This claim is complete. The device limit is per claim, so a later claim's "full" becomes "none".
-    if (!options) return this.nextRequest(claim + 1, 0) === "found" ? "found" : "none";
-    let isFull = true;
+    if (!options) return this.searchRequest(claim + 1, 0) === "found" ? "found" : "none";
+    let areAllOptionsFull = true;
     for (const option of options) {
-      const outcome = this.nextDevice({ claim, request, option }, 0, 0);
+      const outcome = this.searchDevices({ claim, request, option }, 0, 0);
       if (outcome === "found") return outcome;
-      if (outcome === "none") isFull = false;
+      if (outcome === "none") areAllOptionsFull = false;
     }
-    return isFull ? "full" : "none";
+    return areAllOptionsFull ? "full" : "none";
   }
 
   /** Allocates the remaining devices of a request, then all later requests. */
-  private nextDevice(position: SearchPosition, count: number, from: number): SearchOutcome {
+  private searchDevices(position: SearchPosition, allocatedCount: number, firstUntriedIndex: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
     const { option } = position;
     const { claim, chosen } = this.claims[position.claim];
     const allModeDevices = this.allModeDevices.get(option);
-    const wanted = allModeDevices?.length ?? option.request.count ?? 1;
-    if (wanted === 0) return "none";
-    if (count >= wanted) return this.nextRequest(position.claim, position.request + 1);
-    if (chosen.length + wanted - count > MAX_DEVICES) return "full";
+    const wantedCount = allModeDevices?.length ?? option.request.count ?? 1;
+    if (wantedCount === 0) return "none";
+    if (allocatedCount >= wantedCount) return this.searchRequest(position.claim, position.request + 1);
+    if (chosen.length + wantedCount - allocatedCount > MAX_DEVICES) return "full";
     // With `allocationMode: All`, order does not matter, so only one permutation is tried.
-    const [first, end] = allModeDevices ? [count, count + 1] : [from, this.candidates.length];
+    const [first, end] = allModeDevices
+      ? [allocatedCount, allocatedCount + 1]
+      : [firstUntriedIndex, this.candidates.length];
     for (let i = first; i < end; i++) {
       const candidate = (allModeDevices ?? this.candidates)[i];
       if (!this.isFree(position, candidate) || !this.selects(claim, option, candidate)) continue;
       const rollBack = this.tryAllocate(position, candidate);
       if (!rollBack) continue;
-      const outcome = this.nextDevice(position, count + 1, i + 1);
+      const outcome = this.searchDevices(position, allocatedCount + 1, i + 1);
       if (outcome === "found") return outcome;
       rollBack();
       if (outcome === "full") return outcome;
@@ -169,7 +171,7 @@ export class DeviceSearch {
 
   /** Whether the device is unused. With admin access, only a use by the same claim counts. */
   private isFree({ claim, option }: SearchPosition, { id }: DeviceCandidate): boolean {
-    const holders = this.taken.get(id);
+    const holders = this.holdersByDevice.get(id);
     return option.adminAccess ? !holders?.includes(claim) : !holders?.length && !this.input.allocated.isTaken(id);
   }
 
@@ -212,26 +214,29 @@ export class DeviceSearch {
   }
 
   /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
-  private tryAllocate({ claim: index, option }: SearchPosition, candidate: DeviceCandidate): (() => void) | undefined {
+  private tryAllocate(
+    { claim: claimIndex, option }: SearchPosition,
+    candidate: DeviceCandidate,
+  ): (() => void) | undefined {
     const { id, device, pool } = candidate;
-    const { claim, constraints, chosen } = this.claims[index];
+    const { claim, constraints, chosen } = this.claims[claimIndex];
     const consumed = this.capacityConsumedBy(option, candidate);
-    if (!consumed || isTainted(candidate, option)) return undefined;
-    const undo: (() => void)[] = [];
+    if (!consumed || hasUntoleratedTaint(candidate, option)) return undefined;
+    const undoSteps: (() => void)[] = [];
     const rollBack = (): void => {
-      for (const step of undo.reverse()) step();
+      for (const step of undoSteps.reverse()) step();
     };
     const isShared = device.allowMultipleAllocations === true;
     // A shared device consumes its pool's counters only once, on its first allocation.
-    const isCounted = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
-    if (!isCounted && device.consumesCounters?.length) {
+    const hasConsumedCounters = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
+    if (!hasConsumedCounters && device.consumesCounters?.length) {
       const counters = this.countersOf(pool);
       if (!counters.tryConsume(device)) return undefined;
-      undo.push(() => counters.release(device));
+      undoSteps.push(() => counters.release(device));
     }
     for (const constraint of constraints) {
       if (constraint.add(option, candidate)) {
-        undo.push(() => constraint.remove(option));
+        undoSteps.push(() => constraint.remove(option));
         continue;
       }
       rollBack();
@@ -243,20 +248,20 @@ export class DeviceSearch {
     }
     if (isShared) {
       this.shared.add(id, consumed);
-      undo.push(() => this.shared.remove(id, consumed));
+      undoSteps.push(() => this.shared.remove(id, consumed));
     } else {
-      const holders = this.taken.get(id) ?? [];
-      holders.push(index);
-      this.taken.set(id, holders);
-      undo.push(() => holders.pop());
+      const holders = this.holdersByDevice.get(id) ?? [];
+      holders.push(claimIndex);
+      this.holdersByDevice.set(id, holders);
+      undoSteps.push(() => holders.pop());
     }
     chosen.push({ option, candidate, ...(isShared ? { share: consumed } : {}) });
-    undo.push(() => chosen.pop());
+    undoSteps.push(() => chosen.pop());
     return rollBack;
   }
 }
 
-const isTainted = ({ device }: DeviceCandidate, { request }: RequestOption): boolean =>
+const hasUntoleratedTaint = ({ device }: DeviceCandidate, { request }: RequestOption): boolean =>
   (device.taints ?? []).some(
     (taint) =>
       (taint.effect === "NoSchedule" || taint.effect === "NoExecute") &&

@@ -62,7 +62,11 @@ const findLabel = (node: Node | undefined, ...keys: string[]): { key: string; va
   }
   return undefined;
 };
-const requires = (key: string, value: string): NodeSelectorRequirement => ({ key, operator: "In", values: [value] });
+const labelRequirement = (key: string, value: string): NodeSelectorRequirement => ({
+  key,
+  operator: "In",
+  values: [value],
+});
 const zoneOf = (node: Node | undefined): string => findLabel(node, ZONE)?.value ?? "";
 
 /** Throws for an unsupported size. `disk` is the name of a new volume, or the handle of an existing one. */
@@ -125,7 +129,7 @@ interface CsiOptions {
  */
 function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
-  const rounded = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
+  const roundSize = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
   const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
   return {
     name,
@@ -133,7 +137,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
     finalizer: true,
     expand({ volume, size, parameters = {} }) {
       options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(amount(size)), parameters);
-      const capacity = rounded(size);
+      const capacity = roundSize(size);
       // Normalize the capacity, because drivers report it in bytes. A raw block volume needs no expansion on the node.
       return {
         capacity: quantityOf(Math.ceil(amount(capacity))),
@@ -160,17 +164,17 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
         Object.fromEntries(Object.entries(parameters).filter(([key]) => !(inTree && /^zones?$/i.test(key)))),
       );
       if (mutableParameters) checkParameters(mutable ?? {}, mutableParameters);
-      const refused = options.access && validateAccessModes(options.access, request);
-      if (refused !== undefined) throw new DriverError("InvalidArgument", refused);
+      const accessError = options.access && validateAccessModes(options.access, request);
+      if (accessError !== undefined) throw new DriverError("InvalidArgument", accessError);
       options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
         ...parameters,
         ...mutableParameters,
       });
       const handle = options.handle?.(request) ?? provisionedHandle(name, request.name);
-      const block = claim.spec.volumeMode === "Block";
-      const fsType = block || options.fsType === "" ? undefined : (request.fsType ?? options.fsType ?? "ext4");
+      const isRawBlock = claim.spec.volumeMode === "Block";
+      const fsType = isRawBlock || options.fsType === "" ? undefined : (request.fsType ?? options.fsType ?? "ext4");
       const format = options.isDirectory ? undefined : fsType;
-      const capacity = rounded(requestedSize(claim));
+      const capacity = roundSize(requestedSize(claim));
       const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
       if (inTree) {
         // Like csi-translation-lib, put the standard zone and region keys in both the labels and the node affinity.
@@ -182,7 +186,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
           capacity,
           ...(zone && {
             labels: { ...(region && { [REGION]: region.value }), [ZONE]: zone.value },
-            topology: [requires(ZONE, zone.value), ...(region ? [requires(REGION, region.value)] : [])],
+            topology: [labelRequirement(ZONE, zone.value), ...(region ? [labelRequirement(REGION, region.value)] : [])],
           }),
         };
       }
@@ -201,7 +205,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
         },
         format,
         capacity,
-        ...(topologyLabel && { topology: [requires(topologyLabel.key, topologyLabel.value)] }),
+        ...(topologyLabel && { topology: [labelRequirement(topologyLabel.key, topologyLabel.value)] }),
       };
     },
   };
@@ -253,7 +257,7 @@ const LOCAL_PATH: DriverModel = {
       source: local ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
       capacity: requestedSize(claim),
       annotations: { "local.path.provisioner/selected-node": host },
-      ...(hostname && { topology: [requires(HOSTNAME, hostname.value)] }),
+      ...(hostname && { topology: [labelRequirement(HOSTNAME, hostname.value)] }),
     };
   },
 };

@@ -47,25 +47,25 @@ export function planResize(
   volume: PersistentVolume,
   retryState: ResizeRetryState,
 ): ResizePlan {
-  const wanted = requestedStorage(claim);
+  const requestedSize = requestedStorage(claim);
   // The size that the last resize attempt requested from the driver.
   const allocated = claim.status?.allocatedResources?.storage;
   const state = resizeState(claim);
-  let size = wanted;
-  if (amount(volumeCapacity(volume)) < amount(wanted)) {
-    if (state === "NodeResizeInfeasible") size = allocated ?? wanted;
+  let size = requestedSize;
+  if (amount(volumeCapacity(volume)) < amount(requestedSize)) {
+    if (state === "NodeResizeInfeasible") size = allocated ?? requestedSize;
     else if (state === "NodeResizePending" || state === "NodeResizeInProgress") {
-      size = allocated ?? wanted;
+      size = allocated ?? requestedSize;
       if (amount(volumeCapacity(volume)) >= amount(size)) return { do: "nothing" };
-    } else if (state === "ControllerResizeInProgress" && !retryState.finalError) size = allocated ?? wanted;
+    } else if (state === "ControllerResizeInProgress" && !retryState.finalError) size = allocated ?? requestedSize;
   } else {
     // The volume is already large enough, so only the node expansion or the status update remains.
     if (state === "NodeResizePending" || state === "NodeResizeInProgress") return { do: "nothing" };
     if (!state && allocated === undefined && isFileSystemPending(claim)) return { do: "nothing" };
-    size = allocated ?? wanted;
+    size = allocated ?? requestedSize;
   }
-  const fresh = allocated === undefined || amount(allocated) !== amount(size);
-  return !fresh && retryState.slow ? { do: "wait" } : { do: "resize", size, fresh };
+  const isNewSize = allocated === undefined || amount(allocated) !== amount(size);
+  return !isNewSize && retryState.slow ? { do: "wait" } : { do: "resize", size, fresh: isNewSize };
 }
 
 const isFileSystemPending = (claim: PersistentVolumeClaim): boolean =>
@@ -149,14 +149,14 @@ export function markResizeFailed(
 export function expandedVolume(
   volume: PersistentVolume,
   size: string,
-  before: string,
+  oldCapacity: string,
   nodeExpansion: boolean,
 ): PersistentVolume {
   const grown = { ...volume, spec: { ...volume.spec, capacity: { ...volume.spec.capacity, storage: size } } };
   if (!nodeExpansion || hasAnnotation(volume, PRE_RESIZE_CAPACITY)) return grown;
   return {
     ...grown,
-    metadata: { ...grown.metadata, annotations: { ...grown.metadata.annotations, [PRE_RESIZE_CAPACITY]: before } },
+    metadata: { ...grown.metadata, annotations: { ...grown.metadata.annotations, [PRE_RESIZE_CAPACITY]: oldCapacity } },
   };
 }
 

@@ -57,13 +57,13 @@ export class ExpandController {
     const volume = claim?.spec.volumeName ? this.volumes.get("", claim.spec.volumeName) : undefined;
     if (!claim || !volume || !wantsExpansion(claim, volume)) return;
     this.events.event(asClaim(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
-    const migrated = annotation(volume, MIGRATED_TO);
-    if (migrated && annotation(claim, STORAGE_RESIZER) !== migrated)
+    const csiDriverName = annotation(volume, MIGRATED_TO);
+    if (csiDriverName && annotation(claim, STORAGE_RESIZER) !== csiDriverName)
       await this.write.updateClaimStatus(claim, (current) => ({
         ...current,
         metadata: {
           ...current.metadata,
-          annotations: { ...current.metadata.annotations, [STORAGE_RESIZER]: migrated },
+          annotations: { ...current.metadata.annotations, [STORAGE_RESIZER]: csiDriverName },
         },
       }));
   }

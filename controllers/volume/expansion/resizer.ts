@@ -86,16 +86,16 @@ export class Resizer {
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   /** The keys of claims whose last error was final, meaning that the driver is no longer working on the request. */
   private readonly finalErrors = new Set<string>();
-  private readonly slowSet: SlowSet;
+  private readonly infeasibleDelays: SlowSet;
   /** The keys of claims that the driver refused to expand while a pod uses them. */
-  private readonly inUse = new Set<string>();
+  private readonly offlineOnlyClaims = new Set<string>();
 
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ResizerInformers,
     private readonly drivers: Drivers,
   ) {
-    this.slowSet = new SlowSet(ctx.clock);
+    this.infeasibleDelays = new SlowSet(ctx.clock);
     this.client = ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer");
     this.write = createWriter(this.client);
   }
@@ -104,8 +104,8 @@ export class Resizer {
   forget(key: string): void {
     this.backoff.forget(key);
     this.finalErrors.delete(key);
-    this.slowSet.end(key);
-    this.inUse.delete(key);
+    this.infeasibleDelays.end(key);
+    this.offlineOnlyClaims.delete(key);
   }
 
   async syncClaim(key: string): Promise<ReconcileResult> {
@@ -117,8 +117,8 @@ export class Resizer {
     if (clearPreResizeCapacity(volume, claim))
       await this.write.volume(volume, (current) => clearPreResizeCapacity(current, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
-    const delayMs = this.slowSet.remainingMs(key);
-    if (resizeState(claim) === "ControllerResizeInfeasible") this.slowSet.begin(key);
+    const delayMs = this.infeasibleDelays.remainingMs(key);
+    if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
     const plan = planResize(claim, volume, { finalError: this.finalErrors.has(key), slow: delayMs > 0 });
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
@@ -133,22 +133,22 @@ export class Resizer {
   /** Resizes the claim's volume. Returns true if the resize failed. */
   private async resize(
     key: string,
-    planned: PersistentVolumeClaim,
+    originalClaim: PersistentVolumeClaim,
     volume: PersistentVolume,
     driver: Expander,
     plan: ResizePlan & { do: "resize" },
   ): Promise<boolean> {
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
-    const claim = await this.write.updateClaimStatus(planned, (current) =>
+    const claim = await this.write.updateClaimStatus(originalClaim, (current) =>
       markResizeStarted(current, plan, this.currentTimestamp()),
     );
-    if (this.inUse.has(key) && this.isInUse(key)) {
+    if (this.offlineOnlyClaims.has(key) && this.isInUse(key)) {
       const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
       events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
       return true;
     }
     events.event(asClaim(claim), "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
-    this.inUse.delete(key);
+    this.offlineOnlyClaims.delete(key);
     let expanded: Expanded;
     try {
       await requireSecret(this.client, volume.spec.csi?.controllerExpandSecretRef);
@@ -160,10 +160,10 @@ export class Resizer {
       return true;
     }
     this.finalErrors.delete(key);
-    this.slowSet.end(key);
+    this.infeasibleDelays.end(key);
     // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
     await this.write.volume(volume, (current) =>
-      expandedVolume(current, expanded.capacity, claimCapacity(planned), expanded.nodeExpansion),
+      expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.nodeExpansion),
     );
     if (expanded.nodeExpansion) {
       await this.write.updateClaimStatus(claim, (current) => nodeResizePending(current, this.currentTimestamp()));
@@ -181,15 +181,15 @@ export class Resizer {
   }
 
   private async recordFailure(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {
-    if (error instanceof DriverError && error.code === "FailedPrecondition") this.inUse.add(key);
+    if (error instanceof DriverError && error.code === "FailedPrecondition") this.offlineOnlyClaims.add(key);
     if (!DriverError.isFinal(error)) {
-      this.slowSet.end(key);
+      this.infeasibleDelays.end(key);
       this.finalErrors.delete(key);
       return;
     }
     this.finalErrors.add(key);
     const infeasible = DriverError.isInfeasible(error);
-    if (!infeasible) this.slowSet.end(key);
+    if (!infeasible) this.infeasibleDelays.end(key);
     await this.write.updateClaimStatus(claim, (current) =>
       markResizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
     );

@@ -82,7 +82,7 @@ function mergeConditions(
   ];
 }
 
-const modifying = (time: string, message: string): PersistentVolumeClaimCondition => ({
+const modifyingCondition = (time: string, message: string): PersistentVolumeClaimCondition => ({
   type: "ModifyingVolume",
   status: "True",
   lastProbeTime: time,
@@ -98,7 +98,7 @@ export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: 
   withClaimStatus(claim, {
     modifyVolumeStatus: { targetVolumeAttributesClassName: target, status: "InProgress" },
     conditions: mergeConditions(claim.status?.conditions, [
-      modifying(time, `Modifying volume to "${target}" is in progress.`),
+      modifyingCondition(time, `Modifying volume to "${target}" is in progress.`),
     ]),
   });
 
@@ -112,7 +112,7 @@ export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, t
       status: error.code === "InvalidArgument" ? "Infeasible" : "InProgress",
     },
     conditions: mergeConditions(claim.status?.conditions, [
-      modifying(time, `Modifying volume to "${target}" ${outcome}`),
+      modifyingCondition(time, `Modifying volume to "${target}" ${outcome}`),
       {
         type: "ModifyVolumeError",
         status: "True",

@@ -51,14 +51,14 @@ export class VolumeModifier {
   private readonly write: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   #uncertain: Set<string> | undefined;
-  private readonly slowSet: SlowSet;
+  private readonly infeasibleDelays: SlowSet;
 
   constructor(
     private readonly ctx: ControllerContext,
     private readonly informers: ModifierInformers,
     private readonly drivers: Drivers,
   ) {
-    this.slowSet = new SlowSet(ctx.clock);
+    this.infeasibleDelays = new SlowSet(ctx.clock);
     this.write = createWriter(ctx.client.as("system:serviceaccount:kube-system:csi-resizer", "csi-resizer"));
   }
 
@@ -76,7 +76,7 @@ export class VolumeModifier {
   forget(key: string): void {
     this.backoff.forget(key);
     this.#uncertain?.delete(key);
-    this.slowSet.end(key);
+    this.infeasibleDelays.end(key);
   }
 
   async syncClaim(key: string): Promise<ReconcileResult> {
@@ -85,8 +85,8 @@ export class VolumeModifier {
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
     const driver = this.drivers(volume?.spec.csi?.driver);
     if (!claim || !volume || !canModify(driver)) return undefined;
-    if (!isSameClassRequested(claim)) this.slowSet.end(key);
-    const delayMs = this.slowSet.remainingMs(key);
+    if (!isSameClassRequested(claim)) this.infeasibleDelays.end(key);
+    const delayMs = this.infeasibleDelays.remainingMs(key);
     const plan = planModify(claim, { uncertain: this.uncertain.has(key), slow: delayMs > 0 });
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     switch (plan.do) {
@@ -107,19 +107,19 @@ export class VolumeModifier {
           await this.write.updateClaimStatus(claim, modifyPending);
           return undefined;
         }
-        let planned = claim;
+        let latestClaim = claim;
         if (plan.do === "begin") {
-          planned = await this.write.updateClaimStatus(claim, (current) =>
+          latestClaim = await this.write.updateClaimStatus(claim, (current) =>
             modifyBegun(current, plan.target, this.currentTimestamp()),
           );
           events.event(
-            asClaim(planned),
+            asClaim(latestClaim),
             "Normal",
             "VolumeModify",
             `external resizer is modifying volume ${name} with vac ${plan.target}`,
           );
         }
-        return this.modify(key, planned, { volume, driver, attributes }, events);
+        return this.modify(key, latestClaim, { volume, driver, attributes }, events);
       }
     }
   }
@@ -142,12 +142,12 @@ export class VolumeModifier {
       const final = DriverError.isFinal(error);
       if (final) this.uncertain.delete(key);
       else this.uncertain.add(key);
-      const failed = await this.write.updateClaimStatus(claim, (current) =>
+      const failedClaim = await this.write.updateClaimStatus(claim, (current) =>
         modifyFailed(current, error, this.currentTimestamp()),
       );
-      if (failed.status?.modifyVolumeStatus?.status === "Infeasible") this.slowSet.begin(key);
+      if (failedClaim.status?.modifyVolumeStatus?.status === "Infeasible") this.infeasibleDelays.begin(key);
       events.event(
-        asClaim(failed),
+        asClaim(failedClaim),
         "Warning",
         "VolumeModifyFailed",
         final ? error.message : `${error.message}. Still modifying to VAC ${target}`,

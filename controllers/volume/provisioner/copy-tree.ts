@@ -31,8 +31,8 @@ export function copyTree(source: string, target: string): void {
   const copies = new Map<string, Buffer>();
 
   function copyFile(from: Buffer, to: Buffer, { dev, ino, nlink }: BigIntStats): void {
-    const first = copies.get(`${dev} ${ino}`);
-    if (first) linkSync(first, to);
+    const existingCopy = copies.get(`${dev} ${ino}`);
+    if (existingCopy) linkSync(existingCopy, to);
     else copyFileSync(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
     if (nlink > 1) copies.set(`${dev} ${ino}`, to);
   }

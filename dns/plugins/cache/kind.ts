@@ -19,8 +19,8 @@ export type ResponseKind = "success" | "delegation" | "nxdomain" | "nodata" | "f
 const RRSIG = 46;
 const ANY = 255;
 /** The offset of a signature's times in its record (RFC 4034, section 3.1). */
-const EXPIRATION = 8;
-const INCEPTION = 12;
+const EXPIRATION_OFFSET = 8;
+const INCEPTION_OFFSET = 12;
 /** The TTL in seconds for answers without one. Source: CoreDNS plugin/pkg/dnsutil MinimalDefaultTTL. */
 const MIN_TTL = 5;
 
@@ -29,11 +29,11 @@ const MIN_TTL = 5;
  * numbers (RFC 1982).
  */
 function isExpired({ data }: ResourceRecord, now: number): boolean {
-  if (data.type !== OPAQUE || data.actualType !== RRSIG || data.bytes.length < INCEPTION + 4) return false;
+  if (data.type !== OPAQUE || data.actualType !== RRSIG || data.bytes.length < INCEPTION_OFFSET + 4) return false;
   const view = Buffer.from(data.bytes);
   // Truncating the difference to a signed 32-bit integer handles wraparound.
-  const after = (from: number, to: number): boolean => ((to - from) | 0) >= 0;
-  return !(after(view.readUInt32BE(INCEPTION), now) && after(now, view.readUInt32BE(EXPIRATION)));
+  const isInOrder = (from: number, to: number): boolean => ((to - from) | 0) >= 0;
+  return !(isInOrder(view.readUInt32BE(INCEPTION_OFFSET), now) && isInOrder(now, view.readUInt32BE(EXPIRATION_OFFSET)));
 }
 
 const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
@@ -87,11 +87,11 @@ export function classifyResponse(
   const { rcode, answers, authorities, additionals } = answer;
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return "other";
   if (signed && [...answers, ...authorities, ...additionals].some((record) => isExpired(record, now))) return "other";
-  const soa = hasType(authorities, TYPE.SOA);
+  const hasSoa = hasType(authorities, TYPE.SOA);
   switch (rcode) {
     case RCODE.NOERROR:
-      if (answers.length > 0) return soa && !answersQuestion(answer, name, question) ? "nodata" : "success";
-      if (soa) return "nodata";
+      if (answers.length > 0) return hasSoa && !answersQuestion(answer, name, question) ? "nodata" : "success";
+      if (hasSoa) return "nodata";
       return hasType(authorities, TYPE.NS) ? "delegation" : "success";
     case RCODE.NXDOMAIN:
       return answers.length > 0 ? "other" : "nxdomain";

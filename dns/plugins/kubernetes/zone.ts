@@ -284,12 +284,12 @@ export class ClusterZone implements ZoneView {
     const key = keyOf(object);
     const slice = toSlice(object);
     const old = this.#slices.get(key);
-    const isUnchanged = old?.service === slice.service && old.fingerprint === slice.fingerprint;
-    if (isUnchanged && sameLabels(old.labels, slice.labels)) return;
+    const hasSameRecords = old?.service === slice.service && old.fingerprint === slice.fingerprint;
+    if (hasSameRecords && sameLabels(old.labels, slice.labels)) return;
     this.#slices.put(key, slice);
     this.#invalidateHosts(old);
     this.#invalidateHosts(slice);
-    if (isUnchanged) this.generation++;
+    if (hasSameRecords) this.generation++;
     else this.#touch();
   }
 
@@ -317,10 +317,10 @@ export class ClusterZone implements ZoneView {
     const addresses = ips.flatMap(({ ip }) => (ip ? [`${object.metadata.namespace}/${ip}`] : []));
     const labels: ZoneLabels = object.metadata.labels ?? {};
     const old = this.#pods.get(key);
-    const isUnchanged = old?.addresses.join() === addresses.join();
-    if (isUnchanged && sameLabels(old.labels, labels)) return;
+    const hasSameRecords = old?.addresses.join() === addresses.join();
+    if (hasSameRecords && sameLabels(old.labels, labels)) return;
     this.#pods.put(key, { addresses, labels });
-    if (isUnchanged) this.generation++;
+    if (hasSameRecords) this.generation++;
     else this.#touch();
   }
 

@@ -21,7 +21,7 @@ export const setup: PluginSetup = (directive, { cluster, block }, directives) =>
   requireOnce(directives);
   const [text = ADDRESS] = expectArgs(directive, 0, 1);
   for (const line of blockProperties(directive)) checkMonitor(line);
-  const waitsFor = block.directives.some(({ name }) => name === "kubernetes");
-  const respond = () => (waitsFor && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });
+  const hasKubernetesPlugin = block.directives.some(({ name }) => name === "kubernetes");
+  const respond = () => (hasKubernetesPlugin && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });
   return pagePlugin("ready", cluster, webAddress(text, directive.line), { path: "/ready", respond });
 };

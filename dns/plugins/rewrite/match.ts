@@ -60,7 +60,7 @@ export const bySuffix =
   (name) =>
     name.endsWith(from) ? name.slice(0, name.length - from.length) + to : undefined;
 
-const REPLACING = {
+const REPLACER_FACTORIES = {
   exact: (from: string, to: string) => (name: string) => (name === from ? to : undefined),
   prefix: (from: string, to: string) => (name: string) =>
     name.startsWith(from) ? to + name.slice(from.length) : undefined,
@@ -69,12 +69,13 @@ const REPLACING = {
     name.includes(from) ? name.replaceAll(from, to) : undefined,
 };
 
-export type NameMatch = keyof typeof REPLACING | "regex";
+export type NameMatch = keyof typeof REPLACER_FACTORIES | "regex";
 
-export const isMatch = (word: string): word is NameMatch => word === "regex" || Object.hasOwn(REPLACING, word);
+export const isMatchType = (word: string): word is NameMatch =>
+  word === "regex" || Object.hasOwn(REPLACER_FACTORIES, word);
 
 /** Creates the function that rewrites names for a match type. Throws CorefileError for an invalid regex. */
 export const createReplacer = (match: NameMatch, from: string, to: string, line: number): Replace =>
   match === "regex"
     ? byPattern(parsePattern(from, to, line), normalized(to))
-    : REPLACING[match](normalized(from), normalized(to));
+    : REPLACER_FACTORIES[match](normalized(from), normalized(to));

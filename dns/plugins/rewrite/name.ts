@@ -4,7 +4,7 @@ import {
   bySuffix,
   byZone,
   createReplacer,
-  isMatch,
+  isMatchType,
   normalized,
   parsePattern,
   type Replace,
@@ -14,7 +14,7 @@ import type { ResponseRule, RewriteRule } from "./rules.js";
 interface AnswerRewrites {
   /** The original name is restored in the answer. */
   readonly auto: boolean;
-  readonly undo: readonly ResponseRule[];
+  readonly responseRules: readonly ResponseRule[];
 }
 
 /**
@@ -23,9 +23,9 @@ interface AnswerRewrites {
  */
 function parseAnswerRules(match: string, args: readonly string[], line: number): AnswerRewrites {
   if (args.length < 2) throw new CorefileError(line, `invalid arguments for ${match} rule`);
-  const undo: ResponseRule[] = [];
+  const responseRules: ResponseRule[] = [];
   let auto = false;
-  let names = 0;
+  let nameRuleCount = 0;
   for (let i = 0; i < args.length; ) {
     if (i === 0 && args[i] !== "answer")
       throw new CorefileError(
@@ -43,13 +43,13 @@ function parseAnswerRules(match: string, args: readonly string[], line: number):
       throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
     const [from, to] = args.slice(i, i + 2);
     if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
-    undo.push({ kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) });
-    if (kind === "name") names++;
+    responseRules.push({ kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) });
+    if (kind === "name") nameRuleCount++;
     i += 2;
   }
-  if (auto && names > 0)
+  if (auto && nameRuleCount > 0)
     throw new CorefileError(line, "auto name answer rule cannot be combined with explicit name anwer rules");
-  return { auto, undo };
+  return { auto, responseRules };
 }
 
 const nameAndValueRules = (replace: Replace): ResponseRule[] => [
@@ -65,8 +65,8 @@ export function parseNameRule(stop: boolean, args: readonly string[], line: numb
   if (args.length < 2) throw new CorefileError(line, "too few arguments for a name rule");
   const [match, from, to] = args.length === 2 ? ["exact", ...args] : [args[0].toLowerCase(), args[1], args[2]];
   if (args[3] === "metadata") throw new CorefileError(line, "metadata is not supported");
-  const answers = args.length > 3 ? parseAnswerRules(match, args.slice(3), line) : { auto: false, undo: [] };
-  if (!isMatch(match)) {
+  const answers = args.length > 3 ? parseAnswerRules(match, args.slice(3), line) : { auto: false, responseRules: [] };
+  if (!isMatchType(match)) {
     throw new CorefileError(
       line,
       `name rule supports only exact, prefix, suffix, substring, and regex name matching, received: ${match}`,
@@ -75,7 +75,7 @@ export function parseNameRule(stop: boolean, args: readonly string[], line: numb
   const replace = createReplacer(match, from, to, line);
   // An exact match always restores the original name in the answer. With `answer auto`, a suffix match restores it with
   // the inverse rule, which does not depend on the query.
-  const suffix =
+  const inverseSuffixRules =
     match === "suffix" && answers.auto ? nameAndValueRules(bySuffix(normalized(to), normalized(from))) : [];
   const restoresName = match === "exact" || (answers.auto && match !== "suffix");
   return {
@@ -83,8 +83,8 @@ export function parseNameRule(stop: boolean, args: readonly string[], line: numb
     rewrite(question) {
       const name = replace(question.name);
       if (name === undefined) return undefined;
-      const restoreRules = restoresName ? nameAndValueRules(byZone(name, question.name)) : suffix;
-      return { name, undo: [...restoreRules, ...answers.undo] };
+      const restoreRules = restoresName ? nameAndValueRules(byZone(name, question.name)) : inverseSuffixRules;
+      return { name, responseRules: [...restoreRules, ...answers.responseRules] };
     },
   };
 }

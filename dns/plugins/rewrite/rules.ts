@@ -15,7 +15,7 @@ export type ResponseRule =
 
 /** The rewritten question, and the rules to apply to its answer. */
 interface Rewritten extends Partial<RewriteQuestion> {
-  readonly undo: readonly ResponseRule[];
+  readonly responseRules: readonly ResponseRule[];
 }
 
 /**
@@ -39,22 +39,22 @@ function withValue(data: RecordData, replace: Replace): RecordData {
   return data.type === TYPE.SOA ? { ...data, primary: rewriteName(data.primary, replace) } : data;
 }
 
-function rewriteRecord(record: ResourceRecord, undo: ResponseRule): ResourceRecord {
-  switch (undo.kind) {
+function rewriteRecord(record: ResourceRecord, rule: ResponseRule): ResourceRecord {
+  switch (rule.kind) {
     case "name":
-      return { ...record, name: rewriteName(record.name, undo.replace) };
+      return { ...record, name: rewriteName(record.name, rule.replace) };
     case "value":
-      return { ...record, data: withValue(record.data, undo.replace) };
+      return { ...record, data: withValue(record.data, rule.replace) };
     case "ttl":
-      return { ...record, ttl: Math.min(Math.max(record.ttl, undo.min), undo.max) };
+      return { ...record, ttl: Math.min(Math.max(record.ttl, rule.min), rule.max) };
     default:
       return record;
   }
 }
 
 /** Applies response rules to an answer, in reverse order. */
-export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]): DnsAnswer {
-  const backwards = undo.toReversed();
+export function rewriteAnswer(answer: DnsAnswer, responseRules: readonly ResponseRule[]): DnsAnswer {
+  const backwards = responseRules.toReversed();
   const rewriteRecords = (records: readonly ResourceRecord[]): ResourceRecord[] =>
     records.map((record) => backwards.reduce(rewriteRecord, record));
   const rcode = backwards.reduce(
@@ -62,7 +62,7 @@ export function rewriteAnswer(answer: DnsAnswer, undo: readonly ResponseRule[]):
     answer.rcode,
   );
   // a cache cannot count down a TTL that the rule has limited
-  const aging = undo.some(({ kind }) => kind === "ttl") ? undefined : answer.aging;
+  const aging = responseRules.some(({ kind }) => kind === "ttl") ? undefined : answer.aging;
   return {
     ...answer,
     rcode,

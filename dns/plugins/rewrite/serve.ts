@@ -8,7 +8,7 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
   name: "rewrite",
   serve(request, next) {
     let current = { name: `${request.name}.`, type: request.question.type };
-    const undo: ResponseRule[] = [];
+    const responseRules: ResponseRule[] = [];
     let renamed = false;
     for (const rule of rules) {
       const rewritten = rule.rewrite(current);
@@ -17,10 +17,10 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
         return emptyAnswer(RCODE.SERVFAIL, { error: `invalid name after rewrite: ${rewritten.name}`, by: "rewrite" });
       renamed ||= rewritten.name !== undefined;
       current = { name: rewritten.name ?? current.name, type: rewritten.type ?? current.type };
-      undo.push(...rewritten.undo);
+      responseRules.push(...rewritten.responseRules);
       if (rule.stop) break;
     }
-    if (!renamed && current.type === request.question.type && undo.length === 0) return next(request);
+    if (!renamed && current.type === request.question.type && responseRules.length === 0) return next(request);
     const name = withoutTrailingDot(current.name);
     // an unchanged name keeps its upper and lower case
     const question = {
@@ -29,6 +29,8 @@ export const rewrite = (rules: readonly RewriteRule[]): DnsPlugin => ({
       type: current.type,
     };
     const nextRequest: DnsRequest = { ...request, name: name.toLowerCase(), question };
-    return mapAnswer(next(nextRequest), (answer) => (undo.length > 0 ? rewriteAnswer(answer, undo) : answer));
+    return mapAnswer(next(nextRequest), (answer) =>
+      responseRules.length > 0 ? rewriteAnswer(answer, responseRules) : answer,
+    );
   },
 });

@@ -3,7 +3,7 @@ import { blockProperties } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { rcodeNumber } from "../../wire/rcodes.js";
 import { typeNumber } from "../../wire/types.js";
-import { createReplacer, isMatch } from "./match.js";
+import { createReplacer, isMatchType } from "./match.js";
 import { parseNameRule } from "./name.js";
 import type { ResponseRule, RewriteRule } from "./rules.js";
 import { rewrite } from "./serve.js";
@@ -23,7 +23,7 @@ const typeRule: RuleReader = (stop, args, line) => {
     if (type === undefined) throw new CorefileError(line, `invalid type ${JSON.stringify(name.toUpperCase())}`);
     return type;
   });
-  return { stop, rewrite: (question) => (question.type === from ? { type: to, undo: [] } : undefined) };
+  return { stop, rewrite: (question) => (question.type === from ? { type: to, responseRules: [] } : undefined) };
 };
 
 /** Parses a TTL or TTL range: `30`, `30-`, `-30`, `30-60`. */
@@ -52,7 +52,7 @@ const answerRule =
     if (args.length > argCount + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
     const [match, name] = args.length === argCount + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
     const responseRule = parseResponseRule(args.slice(-argCount), line);
-    if (!isMatch(match))
+    if (!isMatchType(match))
       throw new CorefileError(
         line,
         `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
@@ -60,7 +60,7 @@ const answerRule =
     const replace = createReplacer(match, name, "", line);
     return {
       stop,
-      rewrite: (question) => (replace(question.name) === undefined ? undefined : { undo: [responseRule] }),
+      rewrite: (question) => (replace(question.name) === undefined ? undefined : { responseRules: [responseRule] }),
     };
   };
 

@@ -60,13 +60,13 @@ export function parseTemplate(template: string): AnswerTemplate {
     if (end < 0) throw new Error("unclosed action");
     const inner = rest.slice(start + 2, end);
     // `{{- ` and ` -}}` remove the adjacent whitespace.
-    const left = /^-\s/.test(inner);
-    const right = /\s-$/.test(inner);
+    const trimsBefore = /^-\s/.test(inner);
+    const trimsAfter = /\s-$/.test(inner);
     const before = rest.slice(0, start);
-    const literal = left ? before.trimEnd() : before;
+    const literal = trimsBefore ? before.trimEnd() : before;
     parts.push(() => literal);
-    rest = right ? rest.slice(end + 2).trimStart() : rest.slice(end + 2);
-    const action = inner.slice(left ? 1 : 0, right ? -1 : undefined).trim();
+    rest = trimsAfter ? rest.slice(end + 2).trimStart() : rest.slice(end + 2);
+    const action = inner.slice(trimsBefore ? 1 : 0, trimsAfter ? -1 : undefined).trim();
     const isComment = /^\/\*.*\*\/$/s.test(action);
     if (isComment) continue;
     actions.push(action);

@@ -23,15 +23,16 @@ const milliCpuToQuota = (millis: number): number => Math.max(1000, millis * 100)
 const milliCpuToShares = (millis: number): number => Math.min(262_144, Math.max(2, Math.floor((millis * 1024) / 1000)));
 
 /** The OOM score, from -1000 (never killed) to 1000 (killed first). Source: GetContainerOOMScoreAdjust. */
-function oomScoreAdjust({ spec, status }: Pod, container: Container, capacity: number): number {
+function oomScoreAdjust({ spec, status }: Pod, container: Container, nodeMemoryBytes: number): number {
   if (spec.priorityClassName === "system-node-critical" || status?.qosClass === "Guaranteed") return -997;
-  if (status?.qosClass === "BestEffort" || capacity === 0) return 1000;
+  if (status?.qosClass === "BestEffort" || nodeMemoryBytes === 0) return 1000;
   const longRunning = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
   // pod-level requests beyond those of the containers are shared equally
   const podLevelShare =
     Math.max(0, memoryRequest(spec) - longRunning.reduce((sum, container) => sum + memoryRequest(container), 0)) /
     longRunning.length;
-  const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / capacity);
+  const score = (bytes: number): number =>
+    1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / nodeMemoryBytes);
   const containerScore = score(memoryRequest(container));
   // A sidecar must not score higher than the main container with the smallest request.
   const adjusted =

@@ -67,14 +67,16 @@ export function mountPointErrorMessage(
   pod: Pod,
   container: Container,
   podEnv: PodEnvironment,
-  place: string,
+  destination: string,
   cause: string,
 ): string {
-  const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
+  const index = (container.volumeMounts ?? []).findIndex(
+    ({ mountPath = "" }) => normalizePath(mountPath) === destination,
+  );
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
-  const source = volume ? mountSourcePath(pod, container, index, volume, podEnv) : place;
+  const source = volume ? mountSourcePath(pod, container, index, volume, podEnv) : destination;
   return createErrorMessage(
-    `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${cause.toLowerCase()}`,
+    `error mounting "${source}" to rootfs at "${destination}": create mountpoint for ${destination} mount: make mountpoint "${destination}": ${cause.toLowerCase()}`,
   );
 }
 

@@ -23,7 +23,7 @@ const FOLDERS = [
   "var",
 ];
 /** Folders that only root may read, or that all users may write to. */
-const SPECIAL: Readonly<Record<string, number>> = { root: 0o700, tmp: 0o1777, "var/tmp": 0o1777 };
+const SPECIAL_FOLDER_MODES: Readonly<Record<string, number>> = { root: 0o700, tmp: 0o1777, "var/tmp": 0o1777 };
 const SUBFOLDERS = [
   "usr/bin",
   "usr/lib",
@@ -37,7 +37,7 @@ const SUBFOLDERS = [
 ];
 
 /** The content of `/etc/localtime` for UTC. Source: RFC 8536. */
-function utc(): Uint8Array {
+function utcZoneFile(): Uint8Array {
   // Six big-endian 32-bit counts. The last two declare one time type and four bytes of zone names.
   const counts = [0, 0, 0, 0, 1, 4].flatMap((count) => [0, 0, 0, count]);
   // The magic and version, 15 reserved bytes, the counts, a time type with offset 0, and its name.
@@ -70,7 +70,7 @@ export function nodeDisk(
     group: "root:x:0:\n",
     hostname: `${name}\n`,
     hosts: nodeHosts(name, address),
-    localtime: utc(),
+    localtime: utcZoneFile(),
     "machine-id": `${machineID}\n`,
     "os-release": `PRETTY_NAME=${JSON.stringify(osImage)}\nNAME=${JSON.stringify(osImage)}\nID=linux\n`,
     passwd: "root:x:0:0:root:/root:/bin/bash\n",
@@ -79,7 +79,7 @@ export function nodeDisk(
   };
   return [
     ...[...FOLDERS, ...SUBFOLDERS].map((path) => ({ path, mode: 0o755 })),
-    ...Object.entries(SPECIAL).map(([path, mode]) => ({ path, mode })),
+    ...Object.entries(SPECIAL_FOLDER_MODES).map(([path, mode]) => ({ path, mode })),
     ...Object.entries(files).map(([file, content]) => ({ path: `etc/${file}`, mode: 0o644, content })),
     ...Object.entries(PROCESSES).flatMap(([pid, command]) => [
       { path: `proc/${pid}`, mode: 0o555 },

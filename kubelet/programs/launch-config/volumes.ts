@@ -17,7 +17,7 @@ import { type ContainerStart, snapshotLookup } from "./start.js";
 const NEW_FILESYSTEM_MODE = 0o755;
 /** The default mode of a tmpfs. */
 const TMPFS_MODE = 0o1777;
-const FOLDERS = new Set(["", "Directory", "DirectoryOrCreate"]);
+const DIRECTORY_TYPES = new Set(["", "Directory", "DirectoryOrCreate"]);
 
 function hostPathSource(
   { podEnv }: ContainerStart,
@@ -27,12 +27,12 @@ function hostPathSource(
     spec: { nodeName = "" },
     status,
   } = podEnv.pod();
-  const first = () => nodeDisk(nodeName, status?.hostIP, podEnv.node());
+  const initialNodeFiles = () => nodeDisk(nodeName, status?.hostIP, podEnv.node());
   return {
     kind: "folder",
     folder: nodeFolder(podEnv, nodeName, path),
-    ...(FOLDERS.has(type) ? {} : { isFile: true }),
-    first,
+    ...(DIRECTORY_TYPES.has(type) ? {} : { isFile: true }),
+    first: initialNodeFiles,
   };
 }
 
@@ -67,25 +67,25 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
   const { fsGroup } = pod.spec.securityContext ?? {};
   const group = fsGroup === undefined ? {} : { group: fsGroup };
   if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected) {
-    const before: Sources = {
+    const sourcesAtStart: Sources = {
       podEnv,
       find: snapshotLookup(start),
       pem: ([id]) => start.pems?.get(id),
       metadata: () => start.metadata ?? podEnv.pod().metadata,
     };
-    const current: Sources = {
+    const currentSources: Sources = {
       podEnv,
       find: (kind, name) => podEnv.mounted(kind, name),
       pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
       metadata: () => podEnv.pod().metadata,
     };
-    const initial = () => buildVolumeFiles(volume, before, (get) => get());
+    const initial = () => buildVolumeFiles(volume, sourcesAtStart, (get) => get());
     // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
     // plugin.
     const medium = volume.configMap ? {} : { isInMemory: true };
     return {
       kind: "files",
-      files: liveFiles((read) => (isFixed ? undefined : buildVolumeFiles(volume, current, read)), initial),
+      files: liveFiles((read) => (isFixed ? undefined : buildVolumeFiles(volume, currentSources, read)), initial),
       ...medium,
       ...group,
     };

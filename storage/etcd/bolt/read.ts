@@ -69,13 +69,13 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
         seen.add(id);
         yield* walk(pageAt(id));
       } else if (flags & FLAG.leaf) {
-        const from = offset + page.readUInt32LE(offset + LEAF_OFFSET.keyPosition);
-        const middle = from + page.readUInt32LE(offset + LEAF_OFFSET.keySize);
-        const end = middle + page.readUInt32LE(offset + LEAF_OFFSET.valueSize);
+        const keyStart = offset + page.readUInt32LE(offset + LEAF_OFFSET.keyPosition);
+        const valueStart = keyStart + page.readUInt32LE(offset + LEAF_OFFSET.keySize);
+        const end = valueStart + page.readUInt32LE(offset + LEAF_OFFSET.valueSize);
         if (end > page.length) throw invalidDatabase("a page is damaged");
         yield {
-          key: page.subarray(from, middle),
-          value: page.subarray(middle, end),
+          key: page.subarray(keyStart, valueStart),
+          value: page.subarray(valueStart, end),
           isBucket: (page.readUInt32LE(offset + LEAF_OFFSET.flags) & IS_BUCKET) !== 0,
         };
       } else throw invalidDatabase("a page is damaged");

@@ -28,13 +28,13 @@ interface PageElement {
 class PageWriter {
   readonly #written: Buffer[] = [];
   /** The number of the next page to write. Pages 0 and 1 are the meta pages. */
-  next = 2;
+  nextPage = 2;
 
   /** Appends a page with `count` elements and a body of `size` bytes, and returns its page number. */
   add(flags: number, count: number, body: readonly Uint8Array[], size: number): number {
     const pages = Math.max(Math.ceil((SIZE.header + size) / PAGE_SIZE), 1);
     const page = Buffer.alloc(pages * PAGE_SIZE);
-    page.writeBigUInt64LE(BigInt(this.next), HEADER_OFFSET.id);
+    page.writeBigUInt64LE(BigInt(this.nextPage), HEADER_OFFSET.id);
     page.writeUInt16LE(flags, HEADER_OFFSET.flags);
     page.writeUInt16LE(count, HEADER_OFFSET.count);
     page.writeUInt32LE(pages - 1, HEADER_OFFSET.overflow);
@@ -44,8 +44,8 @@ class PageWriter {
       offset += part.length;
     }
     this.#written.push(page);
-    this.next += pages;
-    return this.next - pages;
+    this.nextPage += pages;
+    return this.nextPage - pages;
   }
 
   take(): Buffer[] {
@@ -56,21 +56,21 @@ class PageWriter {
 const elementSize = ({ key, value }: PageElement): number => SIZE.element + key.length + (value?.length ?? 0);
 
 /** Writes a page: first the headers of all elements, then their keys and values in the same order. */
-function writePage(pages: PageWriter, elements: readonly PageElement[], size: number, isBuckets: boolean): number {
-  const heads = Buffer.alloc(elements.length * SIZE.element);
-  const body: Uint8Array[] = [heads];
-  let offset = heads.length;
+function writePage(pages: PageWriter, elements: readonly PageElement[], size: number, holdsBuckets: boolean): number {
+  const elementHeaders = Buffer.alloc(elements.length * SIZE.element);
+  const body: Uint8Array[] = [elementHeaders];
+  let offset = elementHeaders.length;
   elements.forEach(({ key, value, page }, index) => {
-    const head = index * SIZE.element;
+    const headerStart = index * SIZE.element;
     if (value) {
-      heads.writeUInt32LE(isBuckets ? IS_BUCKET : 0, head + LEAF_OFFSET.flags);
-      heads.writeUInt32LE(offset - head, head + LEAF_OFFSET.keyPosition);
-      heads.writeUInt32LE(key.length, head + LEAF_OFFSET.keySize);
-      heads.writeUInt32LE(value.length, head + LEAF_OFFSET.valueSize);
+      elementHeaders.writeUInt32LE(holdsBuckets ? IS_BUCKET : 0, headerStart + LEAF_OFFSET.flags);
+      elementHeaders.writeUInt32LE(offset - headerStart, headerStart + LEAF_OFFSET.keyPosition);
+      elementHeaders.writeUInt32LE(key.length, headerStart + LEAF_OFFSET.keySize);
+      elementHeaders.writeUInt32LE(value.length, headerStart + LEAF_OFFSET.valueSize);
     } else {
-      heads.writeUInt32LE(offset - head, head + BRANCH_OFFSET.keyPosition);
-      heads.writeUInt32LE(key.length, head + BRANCH_OFFSET.keySize);
-      heads.writeBigUInt64LE(BigInt(page ?? 0), head + BRANCH_OFFSET.childPage);
+      elementHeaders.writeUInt32LE(offset - headerStart, headerStart + BRANCH_OFFSET.keyPosition);
+      elementHeaders.writeUInt32LE(key.length, headerStart + BRANCH_OFFSET.keySize);
+      elementHeaders.writeBigUInt64LE(BigInt(page ?? 0), headerStart + BRANCH_OFFSET.childPage);
     }
     body.push(key);
     offset += key.length;
@@ -83,12 +83,12 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
 }
 
 /** Writes the elements as a B+ tree, and returns the root's page number. */
-function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets = false): number {
+function writeTree(pages: PageWriter, elements: Iterable<PageElement>, holdsBuckets = false): number {
   const parents: PageElement[] = [];
   let page: PageElement[] = [];
   let size = 0;
   const flushPage = (): void => {
-    parents.push({ key: page[0]?.key ?? new Uint8Array(), page: writePage(pages, page, size, isBuckets) });
+    parents.push({ key: page[0]?.key ?? new Uint8Array(), page: writePage(pages, page, size, holdsBuckets) });
     page = [];
     size = 0;
   };
@@ -103,7 +103,7 @@ function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets
   return parents.length === 1 ? (parents[0].page as number) : writeTree(pages, parents);
 }
 
-function bucketAt(page: number): Buffer {
+function bucketHeader(page: number): Buffer {
   const bucket = Buffer.alloc(SIZE.bucket);
   bucket.writeBigUInt64LE(BigInt(page), 0);
   return bucket;
@@ -133,10 +133,10 @@ export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buf
     .sort()
     .map((name) => {
       const elements = Array.from(buckets[name], ([key, value]) => ({ key, value }));
-      return { key: Buffer.from(name), value: bucketAt(writeTree(pages, elements)) };
+      return { key: Buffer.from(name), value: bucketHeader(writeTree(pages, elements)) };
     });
   const root = writeTree(pages, roots, true);
   const freelist = pages.add(FLAG.freelist, 0, [], 0);
-  const meta = [0, 1].map((id) => metaPage(id, root, freelist, pages.next));
+  const meta = [0, 1].map((id) => metaPage(id, root, freelist, pages.nextPage));
   return Buffer.concat([...meta, ...pages.take()]);
 }
