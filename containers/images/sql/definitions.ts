@@ -1,6 +1,7 @@
 /** Translates the statements that define tables and indexes. */
 
 import { asCondition, assignable, collation, stored } from "./coercion.js";
+import { roundDecimal } from "./decimal.js";
 import { fail } from "./errors.js";
 import { expression, precedenceOf, type SqlContext } from "./expressions.js";
 import { setEntry } from "./store.js";
@@ -62,6 +63,15 @@ class TableBuilder {
     return name;
   }
 
+  /** PostgreSQL names a check after its column if it has only one, and appends a number if that name is taken. */
+  private generateCheckName(): string {
+    const { context, table, constraints } = this;
+    if (!context.isPostgres) return `${table.name}_chk_${constraints.length + 1}`;
+    const columns = [...new Set(context.scope.used.map(({ value }) => value.name))];
+    const base = columns.length === 1 ? `${table.name}_${columns[0]}_check` : `${table.name}_check`;
+    return base + (constraints.filter((sql) => sql.startsWith(`CONSTRAINT "${base}`)).length || "");
+  }
+
   addIndex(kind: SqlIndex["kind"], names: readonly string[], given?: string): void {
     const { context, table } = this;
     const columns = names.map((name) => findColumn(context, table, name));
@@ -88,9 +98,7 @@ class TableBuilder {
       context.scope.used.length = 0;
       context.scope.isStrict = true;
       const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
-      name ??= context.isPostgres
-        ? `${table.name}_${context.scope.used[0]?.value.name}_check`
-        : `${table.name}_chk_${this.constraints.length + 1}`;
+      name ??= this.generateCheckName();
       if (context.scope.used.some(({ value }) => findColumn(context, table, `${value.name}`).isAutoIncrement))
         fail("checksId", name);
       this.constraints.push(`CONSTRAINT ${quoteName(name)} CHECK (${condition})`);
@@ -147,10 +155,11 @@ class TableBuilder {
       if (isLargeText(column)) fail("textDefault", column.name);
       if (value.name && value.type.kind !== "timestamp") fail("syntax", tokens.textSince(start), "MySQL", 1);
     }
-    const text =
-      isPostgres && value.literal
-        ? `${value.sql}::${column.type.name}`
-        : (value.literal?.text ?? tokens.textSince(start));
+    let text = value.literal?.text ?? tokens.textSince(start);
+    if (isPostgres && value.literal) text = `${value.sql}::${column.type.name}`;
+    // MySQL shows a number as the column stores it.
+    if (!isPostgres && column.type.scale !== undefined && /^-?\d*\.?\d+$/.test(text))
+      text = roundDecimal(text, column.type.scale);
     column.default = { sql: assignable(context, value, column), text };
     // MySQL checks the default when the column is defined.
     if (!isPostgres && column.type.name !== "json")

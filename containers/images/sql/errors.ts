@@ -50,6 +50,10 @@ const MESSAGES = {
   ambiguous: "1052 23000 Column '$1' in $2 is ambiguous|column reference \"$1\" is ambiguous",
   ungrouped:
     "1055 42000 Column '$1' is not in GROUP BY clause; this is incompatible with sql_mode=only_full_group_by|column \"$1\" must appear in the GROUP BY clause or be used in an aggregate function",
+  unaggregated:
+    "1140 42000 In aggregated query without GROUP BY, SELECT list contains nonaggregated column '$1'; this is incompatible with sql_mode=only_full_group_by|",
+  unselectedOrder:
+    "3065 HY000 ORDER BY clause references column '$1' which is not in SELECT list; this is incompatible with DISTINCT|for SELECT DISTINCT, ORDER BY expressions must appear in select list",
   valueCount: "1136 21S01 Column count doesn't match value count at row $1|INSERT has more $2",
   manyRows:
     "1242 21000 Subquery returns more than 1 row|more than one row returned by a subquery used as an expression",

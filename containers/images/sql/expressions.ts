@@ -3,6 +3,7 @@ import { asCondition, asText, converted, explicitCast, withScale } from "./coerc
 import { formatDecimal, parseDecimal } from "./decimal.js";
 import { fail, failAt } from "./errors.js";
 import { numericOperand, translateCall } from "./functions.js";
+import type { SqlDependency } from "./grouping.js";
 import {
   calculate,
   choice,
@@ -49,6 +50,8 @@ export interface SqlValue {
   readonly floatSql?: string;
   /** Whether the value is a column on which a real server may have an index. */
   readonly mayBeIndexed?: boolean;
+  /** The pairs of translated expressions that are equal if this condition is true. */
+  readonly equalities?: readonly (readonly [string, string])[];
   readonly literal?: { readonly text: string; readonly at: number };
 }
 
@@ -61,6 +64,8 @@ export interface SqlSource {
   /** A subquery, whose columns SQLite knows by their positions. */
   readonly isDerived?: boolean;
   readonly primaryKey?: readonly string[];
+  /** The unique keys whose columns are all NOT NULL. */
+  readonly uniqueKeys?: readonly (readonly string[])[];
   /** A system table, which has more columns on a real server. */
   readonly isPartial?: boolean;
 }
@@ -71,6 +76,8 @@ export class SqlScope {
   aliases: readonly SqlValue[] = [];
   /** The columns that were used outside of aggregate functions. */
   readonly used: { readonly source: SqlSource; readonly value: SqlValue; readonly at: number }[] = [];
+  readonly dependencies: SqlDependency[] = [];
+  isDistinct = false;
   hasAggregate = false;
   /** Whether a `sum` or `avg` has terms with hidden digits, whose rounding depends on GROUP BY. */
   sumsQuotients = false;
@@ -312,12 +319,14 @@ function readOperation(context: SqlContext, left: SqlValue, operator: string): S
   if (operator === "::") return readCast(context, left);
   if (operator === "IS" || PREDICATES.includes(operator)) return condition(predicate(context, operator, left));
   const right = expression(context, precedenceOf(operator));
-  if (operator === "AND" || operator === "OR")
-    return condition(`${asCondition(context, left)} ${operator} ${asCondition(context, right)}`);
+  if (operator === "AND" || operator === "OR") {
+    const equalities = operator === "AND" ? [left, right].flatMap((side) => side.equalities ?? []) : [];
+    return { ...condition(`${asCondition(context, left)} ${operator} ${asCondition(context, right)}`), equalities };
+  }
   if (operator === "||") return concatenate(context, left, right);
   if (!COMPARISONS.includes(operator)) return calculate(context, operator, left, right);
   if (context.isPostgres && COMPARISONS.includes(context.tokens.key())) context.tokens.unexpected(true);
-  return compare(context, operator, left, right);
+  return { ...compare(context, operator, left, right), equalities: operator === "=" ? [[left.sql, right.sql]] : [] };
 }
 
 /** Parses an expression whose operators have a higher precedence than `minPrecedence`. */

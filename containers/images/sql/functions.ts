@@ -220,8 +220,9 @@ function scalar(context: SqlContext, name: string, args: readonly SqlValue[]): S
   if (signature === "round/2" && /^\d\d?$/.test(second.sql)) return rounding(context, name, first, second);
   if (first && (name === "concat" || name === "concat_ws")) return concat(context, name, args);
   const constant = first ? undefined : context.constant(`${name}()`);
-  if (constant === undefined) fail("notSimulated", `the function ${name}()${first ? " with these arguments" : ""}`);
-  return constantValue(constant);
+  if (constant !== undefined) return constantValue(constant);
+  const hasOtherForm = name === "round" || TEMPLATES.some(([names]) => names.split(/[ /]/).includes(name));
+  return fail("notSimulated", `the function ${name}()${hasOtherForm ? " with these arguments" : ""}`);
 }
 
 export function translateCall(context: SqlContext): SqlValue {

@@ -15,6 +15,9 @@ const DEFINES_TABLE = /^(?:create|alter|drop) (?:\w+ ){0,2}?table (?:if not exis
 /** After these statements, a name refers to another table, or to other columns. */
 const REPLACES_TABLE =
   /^(?:create (?:\w+ ){0,2}?table(?! if )|rename table|alter table(?= .* (?:rename|first|after)\b)) (\S+)/;
+/** The group is a column whose default changes. */
+const CHANGES_DEFAULT =
+  / (?:alter|modify|change) (?:column )?(\S+) (?:[^,]|, \d)*?\b(?:default|auto_increment|identity)\b/g;
 /** The group is the first schema of the path, apart from the user's own. */
 const SETS_SEARCH_PATH =
   /^(?:set (?:session |local )?search_path (?:=|to)|set schema|select \S*set_config \( search_path ,) (?:\$user ?, ?)?(\w*)/;
@@ -41,6 +44,13 @@ function qualifyTable({ database }: SqlSession, table: string): string {
   return name.includes(".") || !database ? name : `${database.toLowerCase()}.${name}`;
 }
 
+/** Whether a change omits one of the columns from its list, or has the keyword DEFAULT. */
+function mayUseDefaults(sql: string, isPostgres: boolean, columns: readonly string[]): boolean {
+  const listed = /^insert (?:ignore )?into \S+ \(([^)]*)\)/.exec(outline(sql, isPostgres))?.[1].split(" ");
+  if (listed && columns.some((column) => !listed.includes(column))) return true;
+  return [...tokenize(sql, isPostgres)].some(({ text }) => /^default$/i.test(text));
+}
+
 /** The part of a session's state that differs from a real server's. */
 interface SessionDivergence {
   isInOtherSchema: boolean;
@@ -55,6 +65,8 @@ export class SqlInitialization {
   /** The tables with skipped changes to their rows, and the scripts that did not run to their end. */
   readonly incompleteData = new Set<string>();
   private readonly replacedTables = new Set<string>();
+  /** For each table, the columns whose new default was skipped. */
+  private readonly staleDefaults = new Map<string, string[]>();
   /** The databases and roles whose default `search_path` was not set. */
   private readonly namesWithOtherSchema = new Set<string>();
   private readonly divergences = new WeakMap<SqlSession, SessionDivergence>();
@@ -75,7 +87,7 @@ export class SqlInitialization {
     const assignedValues = [...statement.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
     if (/^(?:insert|replace) /.test(statement)) assignedValues.push("last_insert_id");
     try {
-      this.assertUnaffected(session, statement);
+      this.assertUnaffected(session, statement, sql);
       const reply = await run();
       for (const name of assignedValues) divergence.staleValues.delete(name);
       return reply;
@@ -96,7 +108,7 @@ export class SqlInitialization {
   }
 
   /** Throws if an earlier skip would make the statement write to the wrong table, or write a wrong value. */
-  private assertUnaffected(session: SqlSession, statement: string): void {
+  private assertUnaffected(session: SqlSession, statement: string, sql: string): void {
     const { isInOtherSchema, openConditions, staleValues } = this.divergenceOf(session);
     if (openConditions > 0) fail("other", "it depends on a skipped \\if");
     const usedValues = statement.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
@@ -105,6 +117,9 @@ export class SqlInitialization {
     if (!table) return;
     if (isInOtherSchema && !table.includes(".")) fail("other", `the search_path for ${table} was not set`);
     if (this.replacedTables.has(qualifyTable(session, table))) fail("other", `the definition of ${table} was skipped`);
+    const staleDefaults = CHANGES_ROWS.test(statement) && this.staleDefaults.get(qualifyTable(session, table));
+    if (staleDefaults && mayUseDefaults(sql, session.server.dialect.isPostgres, staleDefaults))
+      fail("other", `a default of ${table} was skipped`);
   }
 
   private recordSkip(session: SqlSession, statement: string): void {
@@ -117,6 +132,10 @@ export class SqlInitialization {
     if (changedTable) this.incompleteData.add(qualifyTable(session, changedTable));
     const replacedTable = REPLACES_TABLE.exec(statement)?.[1];
     if (replacedTable && !divergence.isInOtherSchema) this.replacedTables.add(qualifyTable(session, replacedTable));
+    for (const [, column] of statement.matchAll(CHANGES_DEFAULT)) {
+      const table = qualifyTable(session, DEFINES_TABLE.exec(statement)?.[1] ?? "");
+      this.staleDefaults.set(table, [...(this.staleDefaults.get(table) ?? []), column]);
+    }
     const databaseOrRole = SETS_DEFAULT_SEARCH_PATH.exec(statement)?.[1];
     if (databaseOrRole) this.namesWithOtherSchema.add(databaseOrRole);
   }

@@ -56,6 +56,8 @@ class StatementSplitter {
     if (word && /^delimiter\b/i.test(word)) this.delimiter = line.trim().split(/\s+/)[1] ?? ";";
     else if (word) yield this.flush(word.trim());
     if (word) return;
+    // Unlike mysql, psql keeps a carriage return, which may be part of a string.
+    const ending = this.isPostgres && raw.endsWith("\r") ? "\r" : "";
     // prepending the open quote avoids rescanning earlier lines
     const text = this.open + line;
     let from = this.open.length;
@@ -73,7 +75,7 @@ class StatementSplitter {
       } else [this.pending, from] = [this.pending + text.slice(from, at + token.length), at + token.length];
       if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
     }
-    if (this.pending !== "") this.pending += `${text.slice(from)}\n`;
+    if (this.pending !== "") this.pending += `${text.slice(from)}${this.open && ending}\n`;
     if (this.pending.length > 2 * MAX_STATEMENT) this.flush();
   }
 }

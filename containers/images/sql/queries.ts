@@ -10,7 +10,7 @@ import {
   readsColumns,
   withoutHiddenDigits,
 } from "./coercion.js";
-import { fail, failAt } from "./errors.js";
+import { fail } from "./errors.js";
 import {
   columnValue,
   expression,
@@ -22,8 +22,9 @@ import {
   type SqlSource,
   type SqlValue,
 } from "./expressions.js";
+import { addDependencies, checkDistinctOrder, checkGrouping } from "./grouping.js";
 import { findTable, readTableName, sourceOf, sqliteName } from "./tables.js";
-import { isAtLeast, quoteName, quoteText } from "./tokens.js";
+import { quoteName, quoteText } from "./tokens.js";
 import { TEXT } from "./types.js";
 
 /** In the translated SQL, the columns are named as those of VALUES are: column1, column2 and so on. */
@@ -107,7 +108,8 @@ function readJoins(context: SqlContext): string {
     const [relation, source] = readRelation(context);
     const alias = readAlias(context) ?? source.alias;
     scope.sources.push({ ...source, alias });
-    sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON")}`;
+    const preserved = { LEFT: scope.sources.slice(0, -1), RIGHT: scope.sources.slice(-1) }[join.split(" ")[0]];
+    sql += ` ${join} ${relation} AS ${quoteName(alias)}${readCondition(context, "ON", preserved)}`;
   }
   if (/^(?:FULL|NATURAL|USING)$/.test(tokens.key())) tokens.unexpected();
   const needsParentheses = earlierSources.length > 0 && scope.sources.length > 1;
@@ -115,10 +117,12 @@ function readJoins(context: SqlContext): string {
   return needsParentheses ? `(${sql})` : sql;
 }
 
-export function readCondition(context: SqlContext, keyword: string): string {
+export function readCondition(context: SqlContext, keyword: string, preserved: readonly SqlSource[] = []): string {
   if (!context.tokens.take(keyword)) return "";
   context.scope.clause = `${keyword.toLowerCase()} clause`;
-  return ` ${keyword} ${asCondition(context, expression(context))}`;
+  const condition = expression(context);
+  if (keyword !== "HAVING") addDependencies(context.scope, condition, preserved);
+  return ` ${keyword} ${asCondition(context, condition)}`;
 }
 
 /** Reads the list after SELECT or RETURNING. */
@@ -177,7 +181,9 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
   if (!tokens.take("ORDER BY")) return "";
   context.scope.clause = "order clause";
   const keys = tokens.list(() => {
+    const { at } = tokens.peek();
     const value = readKey(context, columns);
+    checkDistinctOrder(context, value, columns, at);
     const direction = tokens.take("ASC", "DESC") ?? "ASC";
     // NULL is the largest value in PostgreSQL, and the smallest in MySQL.
     const defaultNulls = isPostgres === (direction === "ASC") ? "NULLS LAST" : "NULLS FIRST";
@@ -186,23 +192,6 @@ function readOrder(context: SqlContext, columns: SqlQuery["columns"]): string {
     return `${key} ${direction} ${nulls}`;
   });
   return ` ORDER BY ${keys}`;
-}
-
-/**
- * Rejects columns that are neither grouped nor aggregated, which SQLite would take from an arbitrary row. MariaDB and
- * MySQL 5.6 allow them too, and are not checked.
- */
-function checkGrouping({ scope, tokens: { dialect } }: SqlContext): void {
-  const { keys } = scope;
-  if (dialect.product === "MariaDB" || !isAtLeast(dialect.version, "5.7") || !(scope.hasAggregate || keys.length > 0))
-    return;
-  const isGrouped = (sql: string): boolean => keys.some((key) => key.sql.includes(sql));
-  for (const { source, value, at } of scope.used)
-    if (
-      !isGrouped(value.sql) &&
-      !source.primaryKey?.every((name) => isGrouped(columnValue(source, { name, type: TEXT }).sql))
-    )
-      failAt(at, "ungrouped", `${source.alias}.${value.name}`);
 }
 
 /** Translates the select list again, now that the keys of GROUP BY are known. */
@@ -224,6 +213,7 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   context.scope = scope;
   tokens.expect("SELECT");
   const quantifier = tokens.take("DISTINCT", "ALL") ?? "";
+  scope.isDistinct = quantifier === "DISTINCT";
   // Parse FROM first, because it defines the columns that the select list can use.
   const start = tokens.position;
   let depth = 0;
@@ -252,13 +242,13 @@ function readSelect(context: SqlContext, outer: SqlScope): SqlQuery {
   const list = columns.map((column, i) => {
     // SQLite forms a single group only if the select list has an aggregate.
     const value = isOneGroup ? { ...column, sql: `iif(count(*) >= 0, ${column.sql}, NULL)` } : column;
-    const sql = quantifier === "DISTINCT" ? withoutHiddenDigits(value) + collation(context, value.type) : value.sql;
+    const sql = scope.isDistinct ? withoutHiddenDigits(value) + collation(context, value.type) : value.sql;
     return `${sql} AS column${i + 1}`;
   });
   const sql = `SELECT ${quantifier} ${list}${from}${where}${group}${having}`;
   // MySQL pads the decimals that pass through a temporary table. Aggregates do so only to be sorted.
   const isPadded = ({ sql }: SqlValue): boolean =>
-    quantifier === "DISTINCT" || (group !== "" && (tokens.key() === "ORDER" || !AGGREGATE_CALL.test(sql)));
+    scope.isDistinct || (group !== "" && (tokens.key() === "ORDER" || !AGGREGATE_CALL.test(sql)));
   return {
     sql,
     columns: columns.map((column) => (isPadded(column) ? { ...column, type: padded(column.type) } : column)),
@@ -313,8 +303,7 @@ export function translateQuery(context: SqlContext): SqlQuery {
   checkGrouping(context);
   const [first = -1, second] = tokens.take("LIMIT") ? tokens.list(() => tokens.integer()) : [];
   const offset = tokens.take("OFFSET") ? tokens.integer() : second === undefined ? 0 : first;
-  const isDistinctConstant =
-    sql.startsWith("SELECT DISTINCT") && context.scope.used.every(({ value }) => value.isConstant);
+  const isDistinctConstant = context.scope.isDistinct && context.scope.used.every(({ value }) => value.isConstant);
   // MariaDB applies the offset before it removes the duplicates.
   if (offset > 0 && isDistinctConstant && tokens.dialect.product === "MariaDB")
     fail("notSimulated", "an offset into DISTINCT constants");

@@ -204,7 +204,7 @@ export class SqlSession {
     const mode = String(this.setting("sql_mode"));
     const isTolerated =
       (STRICT_ERRORS.includes(error.kind) && !/STRICT_|TRADITIONAL/i.test(mode)) ||
-      (error.kind === "ungrouped" && !/ONLY_FULL_GROUP_BY/i.test(mode));
+      (["ungrouped", "unaggregated"].includes(error.kind) && !/ONLY_FULL_GROUP_BY/i.test(mode));
     return isTolerated
       ? new SqlError("notSimulated", `a sql_mode that tolerates "${error.describe(false).message}"`)
       : error;

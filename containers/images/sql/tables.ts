@@ -72,6 +72,10 @@ export const sourceOf = ({ name, columns, indexes, parents }: SqlTable): SqlSour
     return { ...column, mayBeIndexed: mayBeForeignKey || indexes.some((index) => index.columns[0] === column.name) };
   }),
   primaryKey: indexes.find(({ kind }) => kind === "PRIMARY KEY")?.columns,
+  uniqueKeys: indexes
+    .filter(({ kind }) => kind !== "INDEX")
+    .map((index) => index.columns)
+    .filter((key) => columns.every((column) => column.isRequired || !key.includes(column.name))),
 });
 
 /** Reads `table` or `qualifier.table`. The qualifier is a database in MySQL, and a schema in PostgreSQL. */

@@ -57,6 +57,12 @@ describe("init scripts", () => {
     ],
     [
       "postgres:16",
+      "column default",
+      "ALTER TABLE t ADD s TEXT; ALTER TABLE t ALTER COLUMN s SET DEFAULT 'd'; INSERT INTO t (a) VALUES (2); INSERT INTO t VALUES (3, DEFAULT); INSERT INTO t (a, s) VALUES (1, 'default');",
+      "postgres.t",
+    ],
+    [
+      "postgres:16",
       "COPY",
       "COPY public.t (a) FROM stdin;\n; INSERT INTO t VALUES (2); it's\n\\.\nINSERT INTO t VALUES (1);",
       "postgres.t",

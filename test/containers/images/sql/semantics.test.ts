@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { convert, formatValue } from "../../../../containers/images/sql/values.js";
 import { databases } from "./servers.js";
 
 const IMAGES = { mysql: "mysql:8.4", mariadb: "mariadb:10.11", postgres: "postgres:15" };
@@ -181,6 +182,42 @@ const RESULTS: readonly [string, Readonly<Record<string, string>>][] = [
   ["CREATE TABLE t (a ENUM('x','y') DEFAULT '2')", { mysql: "ERROR", mariadb: "ERROR" }],
   ["SELECT 1 ORDER BY + 4", { postgres: "1" }],
   ["SELECT coalesce(abs(NULL), 1.50)", { mysql: "1.50", mariadb: "1.50" }],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT b FROM t GROUP BY a",
+    { mysql: "1", postgres: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT b, count(*) FROM t WHERE b = 1 AND a > 0",
+    { mysql: "1|1", postgres: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT b, count(*) FROM t WHERE b = 1 OR a > 0",
+    { mysql: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT y.b FROM t x JOIN t y ON y.a = x.b GROUP BY x.a",
+    { mysql: "1" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT y.b FROM t x LEFT JOIN t y ON y.a = x.b GROUP BY x.b",
+    { mysql: "1" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT y.b FROM t x RIGHT JOIN t y ON y.a = x.b GROUP BY x.b",
+    { mysql: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT DISTINCT b FROM t ORDER BY a",
+    { mysql: "ERROR", mariadb: "1", postgres: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a INT NOT NULL UNIQUE, b INT); INSERT INTO t VALUES (1, 1); SELECT DISTINCT b FROM t ORDER BY t.b + 1",
+    { mysql: "1", postgres: "ERROR" },
+  ],
+  [
+    "CREATE TABLE t (a NUMERIC(4,2) DEFAULT 0.2); DESCRIBE t",
+    { mysql: "a|decimal(4,2)|YES||0.20", mariadb: "a|decimal(4,2)|YES||0.20" },
+  ],
 ];
 
 const REFUSED = [
@@ -229,5 +266,30 @@ describe.each(Object.entries(IMAGES))("SQL semantics of %s", (product, image) =>
     const run = await connect();
     for (const [, text] of REFUSED.filter(([name]) => name === product))
       expect.soft(await run(text), text).toContain("not simulated by mockube");
+  });
+});
+
+describe("SQL details", () => {
+  it("reports MySQL's errors for ambiguous groups, and names a missing function", async () => {
+    const { sql } = await databases().server(IMAGES.mysql, { env: { MYSQL_DATABASE: "d" } });
+    await sql("CREATE TABLE d.t (a INT, b INT)");
+    expect(await sql("SELECT a, count(*) FROM d.t")).toContain("ERROR 1140");
+    expect(await sql("SELECT a FROM d.t GROUP BY b")).toContain("ERROR 1055");
+    expect(await sql("SELECT DISTINCT a FROM d.t ORDER BY b")).toContain("ERROR 3065");
+    expect(await sql("SELECT greatest(1, 2)")).toContain("greatest() is not simulated");
+    expect(await sql("SELECT round(1, -1)")).toContain("round() with these arguments is not simulated");
+  });
+
+  it("names PostgreSQL's checks, and keeps carriage returns in psql's strings", async () => {
+    const { sql, sh } = await databases().server(IMAGES.postgres);
+    await sql("CREATE TABLE u (a INT, b INT, CHECK (a < b), CHECK (a + b < 9))");
+    expect(await sql("INSERT INTO u VALUES (2, 1)")).toContain('"u_check"');
+    expect(await sql("INSERT INTO u VALUES (2, 8)")).toContain('"u_check1"');
+    expect(await sh(String.raw`printf "SELECT\r\nlength('a\r\nb');\r\n" | psql -U postgres -tA`)).toBe("4");
+  });
+
+  it("keeps 15 digits in the decimal columns of earlier releases", () => {
+    const type = { kind: "decimal", name: "decimal", size: 20, scale: 4 } as const;
+    expect(formatValue(convert("1234567890123.4567", type, "MySQL"), type, "MySQL")).toBe("1234567890123.4600");
   });
 });

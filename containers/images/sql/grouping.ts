@@ -1,0 +1,70 @@
+/** Rejects queries in which SQLite would take a value from an arbitrary row of a group. */
+import { fail, failAt } from "./errors.js";
+import { columnValue, type SqlContext, type SqlScope, type SqlSource, type SqlValue } from "./expressions.js";
+import { isAtLeast } from "./tokens.js";
+
+/** Rows that agree in the `determinants` also agree in the `dependents`. Both are columns in translated SQL. */
+export interface SqlDependency {
+  readonly determinants: readonly string[];
+  readonly dependents: readonly string[];
+}
+
+const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>
+  source.columns.filter(({ name }) => names?.includes(name) ?? true).map((column) => columnValue(source, column).sql);
+
+/**
+ * Records what the equalities in WHERE or ON determine. An outer join says nothing about its `preserved` tables.
+ * Source: "Detection of Functional Dependence" in MySQL's manual.
+ */
+export function addDependencies(scope: SqlScope, condition: SqlValue, preserved: readonly SqlSource[]): void {
+  const columnsIn = (sql: string, sources: readonly SqlSource[]): string[] =>
+    sources.flatMap((source) => columnsOf(source)).filter((column) => sql.includes(column));
+  const preservedColumns = columnsIn(condition.sql, preserved);
+  for (const sides of condition.equalities ?? [])
+    for (const [dependent, other] of [sides, sides.toReversed()])
+      scope.dependencies.push({
+        determinants: [...columnsIn(other, scope.sources), ...preservedColumns],
+        dependents: [dependent],
+      });
+}
+
+/** The columns that have one value in each group. PostgreSQL derives them only from primary keys. */
+function determinedColumns({ scope, isPostgres }: SqlContext): Set<string> {
+  const dependencies = isPostgres ? [] : [...scope.dependencies];
+  for (const source of scope.sources)
+    for (const key of isPostgres ? [source.primaryKey] : (source.uniqueKeys ?? []))
+      if (key) dependencies.push({ determinants: columnsOf(source, key), dependents: columnsOf(source) });
+  const determined = new Set(scope.keys.map(({ sql }) => sql));
+  for (let previousSize = -1; determined.size > previousSize; ) {
+    previousSize = determined.size;
+    const satisfied = dependencies.filter(({ determinants }) => determinants.every((sql) => determined.has(sql)));
+    for (const column of satisfied.flatMap(({ dependents }) => dependents)) determined.add(column);
+  }
+  return determined;
+}
+
+/** Rejects columns that are neither grouped nor aggregated. MariaDB and MySQL 5.6 allow them. */
+export function checkGrouping(context: SqlContext): void {
+  const { keys, hasAggregate, used, sources } = context.scope;
+  const { product, version } = context.tokens.dialect;
+  if (product === "MariaDB" || !isAtLeast(version, "5.7") || !(hasAggregate || keys.length > 0)) return;
+  const determined = determinedColumns(context);
+  for (const { source, value, at } of used) {
+    if (determined.has(value.sql) || keys.some((key) => key.sql.includes(value.sql))) continue;
+    const name = `${source.alias}.${value.name}`;
+    if (product === "MySQL" && sources.some(({ isDerived }) => isDerived))
+      fail("notSimulated", `checking only_full_group_by for ${name} with a derived table`);
+    failAt(at, product === "MySQL" && keys.length === 0 ? "unaggregated" : "ungrouped", name);
+  }
+}
+
+/** DISTINCT rows can be sorted only by what is selected. MySQL also accepts expressions of selected columns. */
+export function checkDistinctOrder(context: SqlContext, key: SqlValue, columns: readonly SqlValue[], at: number): void {
+  const { scope, tokens, isPostgres } = context;
+  const isSelected = ({ sql }: SqlValue): boolean => columns.some((column) => column.sql === sql);
+  if (!scope.isDistinct || isSelected(key) || tokens.dialect.product === "MariaDB") return;
+  if (isPostgres) failAt(at, "unselectedOrder");
+  const unselected = scope.used.find((use) => use.at >= at && !isSelected(use.value));
+  if (unselected && /ONLY_FULL_GROUP_BY/i.test(String(context.constant("@@sql_mode"))))
+    fail("unselectedOrder", `${unselected.source.alias}.${unselected.value.name}`);
+}
