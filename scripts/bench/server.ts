@@ -70,7 +70,8 @@ export async function startServer(
     });
     const startMs = performance.now() - started;
     const kubeconfig = path.join(state, "kubeconfig");
-    while (!(await readFile(kubeconfig, "utf8").catch(() => ""))) await pause(POLL_INTERVAL_MS);
+    // The kubeconfig is written after /readyz succeeds. Until then, it is missing or has the previous start's port.
+    while (!(await readFile(kubeconfig, "utf8").catch(() => "")).includes(`:${port}`)) await pause(POLL_INTERVAL_MS);
     return { access: await readKubeconfig(kubeconfig), kubeconfig, pid: child.pid as number, startMs, state, stop };
   } catch (error) {
     await stop();
@@ -124,7 +125,7 @@ export async function cpuOf(pid: number): Promise<number | undefined> {
   return (Number(fields[11]) + Number(fields[12])) / TICKS;
 }
 
-export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+export const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, Math.max(0, ms)));
 
 export function freePort(): Promise<number> {
   return new Promise((resolve, reject) => {
