@@ -37,6 +37,7 @@ export function readContainerMode(pod: Pod, container: ContainerSpec): Container
   return CONTAINER_MODES.find((mode) => mode === text);
 }
 
+/** Reads only the container-specific form of a simulation annotation. */
 const readSpecificAnnotation = (
   { metadata: { annotations } }: Pod,
   { name }: ContainerSpec,
@@ -53,7 +54,7 @@ function parseSeconds(text = ""): number | undefined {
   return number === undefined ? undefined : Number(number) * UNITS[unit];
 }
 
-/** Parses `1` or `1 after 30s`: the exit code, and how long the container runs before. */
+/** Parses `1` or `1 after 30s`: the exit code, and how long the container runs before it exits. */
 export function parseExit(text = ""): ContainerEnding | undefined {
   const [, code, after = "0"] = /^\s*(\d{1,3})(?:\s+after\s+(\S+))?\s*$/.exec(text) ?? [];
   const seconds = parseSeconds(after);
@@ -68,6 +69,7 @@ export function parseExit(text = ""): ContainerEnding | undefined {
  */
 function missingImageError(image: string): string {
   const canonical = canonicalImage(image);
+  // Remove the tag or digest.
   const [repository = ""] = canonical.split(/[:@][^/]*$/);
   return canonical.startsWith("docker.io/") && MISSING.test(repository)
     ? describeMissingRepository(canonical)
@@ -105,7 +107,7 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
       const until = parseSecondsOrNever(
         readContainerAnnotation(pod, container.spec, probe === "startup" ? "startup" : "ready"),
       );
-      // Return a window even if it is empty, so that the annotation overrides the program.
+      // Return the failure window even if it is empty, so that the annotation, not the container's program, decides.
       return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
     },
     evictedAfter: ({ metadata: { annotations } }) => annotations && parseSeconds(annotations[`${ANNOTATION}evict`]),

@@ -33,7 +33,10 @@ export interface ProbeFailureWindow {
  */
 export type ImageChoice = "known" | "any";
 
-/** Predicts the behaviour of containers that run no program. annotations.ts adds the effects of annotations. */
+/**
+ * Predicts the behaviour of containers for which no simulated program is executed. annotations.ts adds the effects of
+ * annotations.
+ */
 export interface Behaviour {
   /** Predicts the result of an image pull. `isPresent` is true if the node already has the image. */
   pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
@@ -96,7 +99,7 @@ export const neverPulled = (image: string): Pull => ({
 
 interface ImageRecord {
   readonly image: string;
-  /** The parsed reference, or what is wrong with the name. */
+  /** The parsed reference, or the error message for an invalid name. */
   readonly reference: ImageReference | string;
   readonly profile: ImageProfile | undefined;
 }

@@ -28,7 +28,7 @@ const FOREGROUND: Readonly<Record<string, RegExp>> = {
 /** Options that make a server print information and exit. */
 const INFO_OPTIONS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 
-/** Commands that run the command after them. Only one such prefix is read. */
+/** Whether a word is a wrapper that runs the command after it. Nested wrappers are not predicted. */
 const isPrefix = (word: string): boolean => word === "env" || word === "exec";
 
 const basename = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
@@ -38,6 +38,7 @@ function predictSleep(words: readonly string[]): ScriptOutcome {
   for (const word of words) {
     if (word === "infinity" || word === "inf") return FOREVER;
     const [, number, unit = ""] = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(word) ?? [];
+    // A plain word is an invalid duration. Anything else, such as a variable, cannot be predicted.
     if (number === undefined) return /^[a-z]+$/i.test(word) ? FAILED : UNKNOWN;
     seconds += Number(number) * UNITS[unit];
   }
@@ -57,6 +58,7 @@ function predictServer(name: string, args: readonly string[]): ScriptOutcome {
 
 /** Predicts a single command without a shell around it. */
 function predict(words: readonly string[]): ScriptOutcome {
+  // Skip leading variable assignments, such as `FOO=bar`.
   const start = words.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
   if (start < 0) return DONE;
   const [program = "", ...rest] = words.slice(start);
@@ -78,6 +80,7 @@ function predict(words: readonly string[]): ScriptOutcome {
     case "sleep":
       return predictSleep(rest);
     case "tail":
+      // With -f, -F or --follow, tail never exits.
       return rest.some((word) => /^-[a-zA-Z0-9]*[fF]|^--follow/.test(word)) ? FOREVER : DONE;
     default:
       return UNKNOWN;
@@ -101,8 +104,9 @@ export function readCommand(words: readonly string[]): ScriptOutcome {
   return ending;
 }
 
-/** Commands that only wait or end, and the shells that may run them. */
+/** Matches commands that only wait or exit, and the shells that may run them, with an optional absolute path. */
 const QUIET = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/;
+/** Matches the shell keywords, options and durations that may accompany those commands. */
 const QUIET_ARGUMENT =
   /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
 

@@ -18,7 +18,8 @@ const hasKey = (object: ConfigObject, key: string): boolean =>
   object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
 
 /**
- * Why a `resourceFieldRef` names no container of the pod. Source: pkg/api/v1/resource/helpers.go findContainerInPod.
+ * Returns an error message if a `resourceFieldRef` names a container that the pod does not have. Source:
+ * pkg/api/v1/resource/helpers.go findContainerInPod.
  */
 const validateContainerName = ({ spec }: Pod, name: string | undefined): string | undefined => {
   const known = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
@@ -26,7 +27,7 @@ const validateContainerName = ({ spec }: Pod, name: string | undefined): string 
 };
 
 /**
- * Why a container cannot be created: its environment needs an object or a key that does not exist. Source:
+ * Returns an error message if a container's environment needs an object or key that does not exist. Source:
  * kubelet_pods.go GenerateRunContainerOptions, makeEnvironmentVariables.
  */
 export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {

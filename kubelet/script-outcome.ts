@@ -24,9 +24,10 @@ export const UNKNOWN: ScriptOutcome = { exitCode: 0, seconds: 0, unknown: true }
 type CommandPredictor = (words: readonly string[]) => ScriptOutcome;
 
 const ALWAYS_TRUE = /^(?:true|:|\[ 1 \]|\[ true \])$/;
-/** Commands that can leave a loop. */
+/** Matches `break`, `exit`, `return` or `exec` as a whole shell word. */
 const LOOP_EXIT = /(?<![^\s;&|(])(?:break|exit|return|exec)(?![^\s;&|)])/;
 
+/** The words of a simple command. A word that needs expansion becomes "$". */
 const wordsOf = (command: ShellCommand): string[] =>
   command.kind === "simple" ? command.words.map(({ plain }) => plain ?? "$") : [];
 
@@ -72,10 +73,11 @@ function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: Comm
 function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErrexit = false): ScriptOutcome {
   let stopsAtFailure = hasErrexit;
   let total = DONE;
-  /** When the last background command ends. */
+  /** The time at which the last background command ends, in seconds from the start of the list. */
   let background = 0;
   for (const { first, rest, isBackground } of list)
     for (const [i, pipeline] of [first, ...rest.map((next) => next.pipeline)].entries()) {
+      // Skip the right side of `&&` after a failure, and that of `||` after a success.
       if (i > 0 && rest[i - 1].isAnd !== (total.exitCode === 0)) continue;
       const [name, option = ""] = pipeline.commands.slice(0, 1).flatMap(wordsOf);
       stopsAtFailure ||= name === "set" && /^-[a-z]*e/.test(option);
@@ -91,6 +93,7 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
         continue;
       }
       total = { ...outcome, seconds, unknown };
+      // `set -e` applies only to the last pipeline of an `&&` or `||` chain.
       const hasFailed = stopsAtFailure && outcome.exitCode !== 0 && i === rest.length;
       if (outcome.exits || hasFailed || seconds === Number.POSITIVE_INFINITY) return { ...total, exits: true };
     }

@@ -20,6 +20,7 @@ export interface ContainerKey {
 }
 
 export interface ServingOptions {
+  /** Gives access to running containers. */
   readonly inside: ContainerAccess;
   readonly logs: ContainerLogs;
   readonly containers: Containers;
@@ -60,12 +61,13 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
   };
   return {
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
-      // Start a deferred program now, so that the log has its startup output.
+      // A container's program may not run until it is needed. Start it now, so that the log has its startup output.
       const started = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
       started?.markLogRead();
       const currentPod = getPod(namespace, pod);
       const { restartCount = 0, state } =
         (currentPod && statusesOf(currentPod).find(({ name }) => name === container)) ?? {};
+      // While a container waits to restart, its restart count still identifies the run that ended.
       const readsPreviousRun = options.previous && !state?.waiting;
       return logs.read({ uid, container, restarts: readsPreviousRun ? restartCount - 1 : restartCount }, options);
     },

@@ -23,6 +23,7 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
     !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
   // Computed lazily: the first 256 subnets are always in 10.244.0.0/16, whatever the Service CIDR is.
   let cachedOctets: readonly number[] | undefined;
+  /** The second octets of the usable /16 blocks: 244 first, then upwards modulo 256. */
   const secondOctets = (): readonly number[] =>
     (cachedOctets ??= [
       DEFAULT_SECOND_OCTET,
@@ -32,10 +33,14 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
     get count() {
       return 256 * secondOctets().length;
     },
-    prefixOf: (number) => `10.${number < 256 ? DEFAULT_SECOND_OCTET : secondOctets()[number >> 8]}.${number & 255}`,
+    prefixOf(number) {
+      const second = number < 256 ? DEFAULT_SECOND_OCTET : secondOctets()[Math.floor(number / 256)];
+      return `10.${second}.${number % 256}`;
+    },
     numberOf(prefix) {
       const [first, second, third] = prefix.split(".").map(Number);
-      const block = first !== 10 ? -1 : second === DEFAULT_SECOND_OCTET ? 0 : secondOctets().indexOf(second);
+      if (first !== 10) return undefined;
+      const block = second === DEFAULT_SECOND_OCTET ? 0 : secondOctets().indexOf(second);
       return block < 0 ? undefined : 256 * block + third;
     },
   };

@@ -3,10 +3,11 @@ import type { Endpoint } from "../api/kinds/schema/api/discovery.v1.js";
 import type { Place } from "../containers/container.js";
 
 export interface ServiceEndpoint extends Endpoint {
+  /** The endpoint's address and port. */
   readonly place: Place;
 }
 
-/** Where the connection comes from. */
+/** The location of the client that opens a connection. */
 export interface TrafficOrigin {
   readonly node: string | undefined;
   readonly zone: string | undefined;

@@ -22,7 +22,7 @@ export function verifyRunAsNonRoot(
   return user === 0 ? `container has runAsNonRoot and image will run as root ${context}` : undefined;
 }
 
-/** The user in the container's status; undefined if the image's user has no known number. */
+/** The user in the container's status; undefined if the image's user is a name instead of a numeric UID. */
 export function buildContainerUser(pod: Pod, container: ContainerSpec, user: number | string = 0): object | undefined {
   const {
     runAsUser = user,

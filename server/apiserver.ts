@@ -56,7 +56,7 @@ interface ApiServerOptions {
   readonly authenticator: Authenticator;
   /** Issues service account tokens. Without it, token requests are rejected. */
   readonly tokens?: TokenIssuer & Partial<ServiceAccountTokens>;
-  /** Default: the newest. */
+  /** The Kubernetes version to simulate. Default: the newest. */
   readonly kubernetesVersion?: KubernetesVersion;
   readonly featureGates?: GateOverrides;
   readonly authorization?: "RBAC" | "AlwaysAllow";
@@ -68,7 +68,7 @@ interface ApiServerOptions {
   readonly controllers?: boolean;
   /** Extra ClusterRoles to bootstrap, so that aggregated roles include their rules from the start. */
   readonly roles?: readonly ApiObject[];
-  /** The usage of pods and nodes; without it, metrics.k8s.io is not served. */
+  /** The CPU and memory usage of pods and nodes. Without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
   readonly lazyObjects?: Services["lazyObjects"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */

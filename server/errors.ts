@@ -105,17 +105,11 @@ export const conflict = (resource: GroupResource, name: string, reason: string):
 /** The message of a conflict between two writes. */
 export const OPTIMISTIC_LOCK =
   "the object has been modified; please apply your changes to the latest version and try again";
-export const forbidden = (resource: GroupResource, name: string, reason: string): ApiError =>
-  statusError(
-    403,
-    "Forbidden",
-    resource.resource === ""
-      ? `forbidden: ${reason}`
-      : name
-        ? `${qualifiedResource(resource)} ${quote(name)} is forbidden: ${reason}`
-        : `${qualifiedResource(resource)} is forbidden: ${reason}`,
-    statusDetails(resource, name),
-  );
+export function forbidden(resource: GroupResource, name: string, reason: string): ApiError {
+  const subject = name ? `${qualifiedResource(resource)} ${quote(name)}` : qualifiedResource(resource);
+  const message = resource.resource === "" ? `forbidden: ${reason}` : `${subject} is forbidden: ${reason}`;
+  return statusError(403, "Forbidden", message, statusDetails(resource, name));
+}
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
 export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
 /** The 405 for an HTTP method that a resource does not support. */
@@ -178,7 +172,8 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   if (errors.length)
     details.causes = errors.map((error) => ({ reason: error.type, message: error.message, field: error.field }));
   const description = subject.group ? `${subject.kind}.${subject.group}` : subject.kind;
-  const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
+  const summary = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
+  const tail = texts.length === 0 ? "" : `: ${summary}`;
   return statusError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
 }
 /** The error for a kube-apiserver feature that mockube does not implement. */

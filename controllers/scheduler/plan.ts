@@ -113,7 +113,7 @@ export function planPod(
   if (feasible.length) {
     const deviceScore =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore: deviceScore });
+    const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
   const nodeCountByReason = new Map<string, number>();

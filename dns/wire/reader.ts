@@ -1,6 +1,9 @@
 export const HEADER_SIZE = 12;
 const MAX_NAME = 255;
+const MAX_LABEL_BYTES = 63;
 const MAX_POINTERS = 126;
+/** A length byte with both top bits set starts a compression pointer. */
+const POINTER_TAG = 0xc0;
 
 /**
  * Thrown when a part of the message is missing (`short`) or invalid. It does not extend Error, because capturing a
@@ -26,6 +29,7 @@ export class DnsReader {
     if (end > this.bytes.length) throw new MalformedMessage(true);
   }
 
+  /** Reads a 16-bit unsigned integer. */
   word(): number {
     this.#need(this.offset + 2);
     this.offset += 2;
@@ -37,6 +41,7 @@ export class DnsReader {
     return this.bytes[this.offset++];
   }
 
+  /** Reads a 32-bit unsigned integer. */
   long(): number {
     return this.word() * 0x10000 + this.word();
   }
@@ -58,7 +63,7 @@ export class DnsReader {
     this.offset += length;
   }
 
-  /** The labels of a name. */
+  /** Reads the labels of a name, following compression pointers. */
   name(): string[] {
     const labels: string[] = [];
     let offset = this.offset;
@@ -69,15 +74,17 @@ export class DnsReader {
       this.#need(offset + 1);
       const length = this.bytes[offset++];
       if (length === 0) break;
-      if (length >= 0xc0) {
+      if (length >= POINTER_TAG) {
         this.#need(offset + 1);
         after ??= offset + 1;
-        if (++pointers > MAX_POINTERS) throw new MalformedMessage();
+        pointers++;
+        if (pointers > MAX_POINTERS) throw new MalformedMessage();
+        // The other 14 bits of the two bytes are the offset at which the name continues.
         offset = ((length & 0x3f) << 8) | this.bytes[offset];
         continue;
       }
       size += length + 1;
-      if (length > 63 || size > MAX_NAME) throw new MalformedMessage();
+      if (length > MAX_LABEL_BYTES || size > MAX_NAME) throw new MalformedMessage();
       this.#need(offset + length);
       labels.push(this.bytes.toString("latin1", offset, offset + length));
       offset += length;

@@ -45,7 +45,7 @@ export const OPAQUE = 0;
 
 export const RCODE = { NOERROR: 0, FORMERR: 1, SERVFAIL: 2, NXDOMAIN: 3, NOTIMP: 4, REFUSED: 5 } as const;
 
-/** The bits in the second word of a message. */
+/** The bit masks for the 16-bit flags field of a message header. */
 export const FLAG = {
   qr: 0x8000,
   opcode: 0x7800,
@@ -111,7 +111,7 @@ export interface DnsQuestion {
   readonly class: number;
 }
 
-/** Lets the server send a cached answer again. */
+/** Lets the response cache resend an answer with a decreasing TTL. */
 export interface Aging {
   /** The remaining TTL in seconds, or undefined if the answer has expired. Each call counts as a cache hit. */
   remainingTtl(): number | undefined;
@@ -163,14 +163,14 @@ export const emptyAnswer = (rcode: number, overrides: Partial<DnsAnswer> = {}): 
 
 const SPECIAL = /[.\\]/;
 
-/** Joins labels to a written name. */
+/** Joins labels with dots, escaping the dots and backslashes inside them. */
 export function joinLabels(labels: readonly string[]): string {
   return labels.some((label) => SPECIAL.test(label))
     ? labels.map((label) => label.replace(/[.\\]/g, "\\$&")).join(".")
     : labels.join(".");
 }
 
-/** Splits a written name into labels, with or without its trailing dot. */
+/** Splits a name at its unescaped dots, and unescapes the labels. The trailing dot is optional. */
 export const splitLabels = (name: string): string[] =>
   (name.match(/(?:\\.|[^.\\])+/gs) ?? []).map((label) => label.replace(/\\(.)/gs, "$1"));
 

@@ -100,7 +100,7 @@ const NUMBERS = new Map(Object.entries(TYPES).map(([number, [name]]) => [name, N
  */
 export const typeName = (type: number): string => TYPES[type]?.[0] ?? `TYPE${type}`;
 
-/** The fields in the data of a type. */
+/** The layout of a record type's data, in the notation of `TYPES`. */
 export const layoutOf = (type: number): string => TYPES[type]?.[1] ?? "*";
 
 /** Parses a record type such as `SRV` or `TYPE33`, ignoring case. Returns undefined for an unknown type. */

@@ -11,6 +11,8 @@ const NO_OPTIONS = new Uint8Array(0);
 const DOT = 0x2e;
 /** Pointers have 14 bits, so they reach only offsets below this. */
 const MAX_POINTER = 0x4000;
+/** The top two bits, which mark a 16-bit word as a compression pointer. */
+const POINTER_TAG = 0xc000;
 
 export interface DnsMessage {
   readonly id: number;
@@ -79,10 +81,11 @@ export class DnsWriter {
         if (suffixOffset === undefined) {
           if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
         } else if (pointers) {
-          this.word(0xc000 | suffixOffset);
+          this.word(POINTER_TAG | suffixOffset);
           return;
         }
       }
+      // The label ends at the next unescaped dot.
       let to = from;
       while (to < name.length && name[to] !== ".") to += name[to] === "\\" ? 2 : 1;
       this.text(name.slice(from, to).replace(/\\(.)/gs, "$1"));
@@ -116,6 +119,7 @@ export class DnsWriter {
     this.word(typeOf(data));
     this.word(recordClass);
     this.long(ttl);
+    // Reserve two bytes for the length of the data, and fill them in afterwards.
     const length = this.offset;
     this.word(0);
     writeData(this, data);

@@ -11,6 +11,7 @@ const MAX_TEXT = 255;
 function tokenize(text: string): { readonly text: string; readonly quoted: boolean }[] {
   const words = [];
   let depth = 0;
+  // A token is a quoted string, a comment, a parenthesis or a bare word.
   for (const [token, quoted] of text.matchAll(/"((?:\\.|[^"\\])*)"|;[^\n]*|[()]|(?:\\.|[^\s";()])+/gs)) {
     if (token.startsWith(";")) continue;
     if (token === "(" || token === ")") {
@@ -34,6 +35,7 @@ function parseTtl(word: string): number | undefined {
   return seconds <= MAX_VALUE.long ? seconds : undefined;
 }
 
+/** Replaces `\DDD` with the byte of that decimal value, and `\X` with X. */
 const unescapeText = (text: string): string =>
   text.replace(/\\(\d{3}|.)/gs, (_, escaped: string) =>
     escaped.length === 3 ? String.fromCharCode(Number(escaped) & 255) : escaped,
@@ -60,6 +62,7 @@ function parseRecordData(type: string, words: readonly string[]): RecordData {
     return { type: number, address };
   }
   if (number === TYPE.TXT) {
+    // Split long texts into strings of at most MAX_TEXT characters.
     const texts = words.map(unescapeText).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
     if (texts.length === 0) throw new Error("TXT needs a text");
     return { type: number, texts };

@@ -21,7 +21,7 @@ const predicate = (reason: string, cause: string): PodRejection => ({
 });
 const OS = "kubernetes.io/os";
 
-/** Why the pod's operating system does not fit the node. */
+/** Rejects a pod whose operating system differs from the node's. */
 function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
   const os = node.metadata.labels?.[OS] ?? "linux";
   if ((metadata.labels?.[OS] ?? os) !== os)
@@ -60,6 +60,7 @@ function checkResources(
   );
   const names = Object.keys(demand.requests).filter((name) => demand.requests[name] > 0 && !claimed.has(name));
   const native = ["cpu", "memory", "ephemeral-storage"];
+  // Check the native resources first.
   for (const name of [...native.filter((n) => names.includes(n)), ...names.filter((n) => !native.includes(n))]) {
     const rejection = checkResource(name, demand.requests[name], capacity.usedByOtherPods(uid, name));
     if (rejection) return rejection;

@@ -19,7 +19,7 @@ interface HostPortMapping {
   readonly containerPort: number;
 }
 
-/** What one pod needs of its node. */
+/** The resources and host ports that a pod needs on its node. */
 export interface PodDemand {
   readonly requests: ResourceTotals;
   readonly ports: readonly HostPortMapping[];

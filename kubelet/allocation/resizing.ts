@@ -36,7 +36,7 @@ import {
   withAllocation,
 } from "./resources.js";
 
-/** How long a container runtime takes to change the resources of a container. */
+/** The milliseconds that a container runtime takes to resize a container, for each simulation pace. */
 const RESIZE_DURATION = { brisk: 300, real: 1500 };
 const PENDING = "PodResizePending";
 const IN_PROGRESS = "PodResizeInProgress";
@@ -46,7 +46,9 @@ interface Resize {
   allocated: PodAllocation;
   /** The resources currently applied to the containers. */
   actual: PodAllocation;
+  /** The PodResizePending condition, set while the node has no room for the new resources. */
   pending?: PodCondition;
+  /** The PodResizeInProgress condition, with the time at which the resize completes. */
   progress?: PodCondition & { readonly due: number };
 }
 
@@ -64,14 +66,17 @@ export interface Resizing {
   isDue(pod: Pod, runtime: PodRuntime): boolean;
   /** Allocates the pod's requested resources if they fit. Returns the pod with its actual resources, and any Events. */
   sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] };
-  /** The interrupt that applies the allocated resources to the containers. */
+  /**
+   * Returns the timed step ("interrupt") that applies the allocated resources to the containers, if a resize is in
+   * progress.
+   */
   next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined;
   /** The pods on a node whose resize is deferred, most urgent first. */
   waitingOn(node: string): Pod[];
   forget(pod: Pod): void;
   /** The pod with its allocated resources and resize conditions, as input for its status. */
   podForStatus(pod: Pod, runtime: PodRuntime): Pod;
-  /** Adds the resources that the containers have at present to the status. */
+  /** During a resize, adds the containers' allocated requests and the pod's actual totals to the status. */
   complete(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus;
 }
 
@@ -160,6 +165,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
     ];
   };
 
+  /** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
   const actuate = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
     const events: PodEvent[] = [];
     for (const container of runtime.containers) {
@@ -195,6 +201,7 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
         ...(progress ? { progress: { ...progress, due: now() } } : {}),
       });
       for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
+      // This makes `isDue` true, so that the pod is synced.
       delete runtime.generation;
     },
     isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || waiting.has(runtime.uid),
@@ -218,7 +225,8 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
     next(pod, runtime, runner) {
       const resize = resizes.get(runtime);
       if (!resize?.progress || runtime.terminated) return undefined;
-      // Start a deferred program before its container restarts, so that `kubectl logs --previous` has output.
+      // A container's program may not have been started yet (`isDeferred`). Start it before the container restarts, so
+      // that `kubectl logs --previous` has output.
       const idle = runtime.containers.find(({ spec, program }) => {
         const to = resize.allocated.get(spec.name);
         return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);

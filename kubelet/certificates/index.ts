@@ -18,7 +18,7 @@ export interface CertificateProjections extends RunningController {
   resolve(pod: Pod, entry: ProjectionEntry): ProjectedPem | undefined;
 }
 
-/** Returns undefined if the cluster does not have these sources. */
+/** Starts providing both kinds of source. Returns undefined if the feature gates of both are off. */
 export function runCertificateProjections(
   ctx: ControllerContext,
   folders: Folders | undefined,

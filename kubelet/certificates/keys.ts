@@ -1,4 +1,4 @@
-/** Source: pkg/kubelet/podcertificate generateKeyAndProof. */
+/** Generates the keys of pod certificates. Source: pkg/kubelet/podcertificate generateKeyAndProof. */
 import { generateKeyPair, type KeyObject, sign } from "node:crypto";
 import { promisify } from "node:util";
 import { bitString, context, NULL, oid, sequence, unsigned } from "../../api/kinds/certificates/write.js";
@@ -15,6 +15,7 @@ const generate = promisify(generateKeyPair);
 const rsa = (modulusLength: number): PodKeyType => ({
   generate: () => generate("rsa", { modulusLength }),
   hash: "sha256",
+  // sha256WithRSAEncryption
   algorithm: [oid("1.2.840.113549.1.1.11"), NULL],
 });
 

@@ -43,7 +43,8 @@ function toCredential(
     status.beginRefreshAt,
     status.notAfter,
   ].map((time) => Date.parse(time ?? ""));
-  // After time was skipped, a signer on the machine's clock issues certificates that would be due for refresh at once.
+  // If the cluster's clock was fast-forwarded, a signer that uses the machine's clock issues certificates that look
+  // old. Shift their times to the cluster's clock, or they would be due for refresh at once.
   const isSignerOnClusterTime = notBefore > createdAt - MAX_CLOCK_SKEW_MS && notBefore < now + MAX_CLOCK_SKEW_MS;
   const offset = isSignerOnClusterTime ? 0 : now - notBefore;
   const refreshAt = beginRefreshAt + offset;

@@ -93,6 +93,7 @@ export function containerGPUs(
   const extended = extendedDevices(pod, container, findClaim);
   const devices = [...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found), ...(extended ?? [])];
   const names = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
+  // If a claim for extended resources serves the limit, its GPUs are already included above.
   const fromLimit = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
     makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, present[0]?.model),
   );

@@ -1,3 +1,7 @@
+/**
+ * The kubelet's in-memory state of pods and containers. A pod advances through timed "stages", such as creating its
+ * sandbox. A container's "program" is mockube's simulation of its image or command.
+ */
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -44,7 +48,7 @@ export interface ProbeState {
 }
 type ProbeStates = { [T in ProbeType]?: ProbeState };
 
-/** What the simulated container runtime knows of one container. */
+/** The state of one container in the simulated container runtime. */
 export interface ContainerRuntime {
   readonly spec: ContainerSpec;
   /** The container's role. A sidecar is an init container with `restartPolicy: Always`. */
@@ -67,7 +71,10 @@ export interface ContainerRuntime {
   program?: ContainerProgram;
   /** Whether part of the container's command was skipped. Computed lazily. */
   hasSkipped?: boolean;
-  /** The state of the postStart hook. The container counts as started only after it. */
+  /**
+   * The state of the postStart hook, which is "open" while it runs. The container counts as started only after the
+   * hook.
+   */
   postStart?: "open" | "failed";
   /** Failures in a row, for the back-off. */
   crashes?: number;
@@ -79,7 +86,7 @@ export interface ContainerRuntime {
   forceRestart?: true;
   /** The probe results since the container started. */
   probes?: ProbeStates;
-  /** When the kubelet checks again for the objects that its environment needs, in milliseconds. */
+  /** When to retry after a configuration error, such as a missing ConfigMap, in milliseconds. */
   configRetryAt?: number;
   /** The failed image pull: the number of failures, and the time of the next try in milliseconds. */
   pull?: {
@@ -91,8 +98,8 @@ export interface ContainerRuntime {
 }
 
 /**
- * A pod as its node knows it, from which the kubelet makes the status. The kubelet reads the status from the API only
- * after a restart.
+ * The node's state of a pod, from which the kubelet builds the pod's status. The kubelet reads the status from the API
+ * only after a restart.
  */
 export interface PodRuntime {
   readonly uid: string;
@@ -102,7 +109,7 @@ export interface PodRuntime {
   startTime?: string;
   /** The volumes are mounted. */
   mounted: boolean;
-  /** The pod's sandbox with its address, also after it has stopped. */
+  /** The pod's sandbox. It stays set after the sandbox has stopped. */
   sandbox?: { readonly ip: string; running: boolean };
   /** The pod's address, which stays in the status when the sandbox is gone. */
   ip?: string;
@@ -115,7 +122,7 @@ export interface PodRuntime {
   waitingFor?: string;
   /** The runtime has changed since the last status write. */
   dirty: boolean;
-  /** The metadata.generation of the spec that the runtime has. */
+  /** The `metadata.generation` of the spec that this state reflects. */
   generation?: number;
   /** The containers were told to stop. */
   killed: boolean;
@@ -127,7 +134,7 @@ export interface PodRuntime {
   usageCheckAt?: number;
   /** Failed mounts: the number of failures, and the time of the next try in milliseconds. */
   mounting?: { readonly failures: number; readonly retryAt: number };
-  /** When the pod's devices are tried next after a failure, in milliseconds. */
+  /** When to retry preparing the pod's devices after a failure, in milliseconds. */
   devicesRetryAt?: number;
   /** When the sandbox is tried again after a failure, in milliseconds. */
   sandboxRetryAt?: number;

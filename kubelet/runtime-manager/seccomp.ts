@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import type { Pod } from "../../client/api.js";
 import type { ContainerSpec } from "./runtime.js";
 
-/** Where nodes have their seccomp profiles. Source: kuberuntime_manager.go seccompProfileRoot. */
+/** The directory of seccomp profiles on a node. Source: kuberuntime_manager.go seccompProfileRoot. */
 const ROOT = "/var/lib/kubelet/seccomp";
 
 /**

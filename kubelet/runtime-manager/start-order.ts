@@ -28,7 +28,7 @@ export const startableContainers = (runtime: PodRuntime): ContainerRuntime[] => 
 export const isBackingOff = (container: ContainerRuntime): boolean =>
   container.pull !== undefined || container.retryAt !== undefined || container.configRetryAt !== undefined;
 
-/** The earliest time of any container; infinite if none has one. */
+/** The smallest `getTime` result among the containers, or Infinity if all are undefined. */
 export const earliest = (
   list: readonly ContainerRuntime[],
   getTime: (container: ContainerRuntime) => number | undefined,

@@ -33,14 +33,17 @@ function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts
   return [...mounted, { image, imagePullPolicy }];
 }
 
-/** Pulls an image if needed. False if that failed, and the container waits. */
+/**
+ * Pulls an image if needed, and appends to `events`. If the pull fails, sets the container to waiting and returns
+ * false.
+ */
 function ensureImage(
   { pod, behaviour, now, images }: PodView,
   container: ContainerRuntime,
   needed: NeededImage,
   events: PodEvent[],
 ): boolean {
-  const { events: pullEvents, fault } = images.ensureImageExists({ pod, container: container, needed, behaviour, now });
+  const { events: pullEvents, fault } = images.ensureImageExists({ pod, container, needed, behaviour, now });
   events.push(...pullEvents);
   if (!fault) return true;
   container.pull = fault.pull;
@@ -51,7 +54,10 @@ function ensureImage(
 export function startPodContainer(view: PodView, container: ContainerRuntime): PodEvent[] {
   const { pod, runtime, behaviour, now } = view;
   const events: PodEvent[] = [];
-  if (!neededImages(pod, container.spec).every((needed) => ensureImage(view, container, needed, events))) return events;
+  for (const needed of neededImages(pod, container.spec)) {
+    const isPresent = ensureImage(view, container, needed, events);
+    if (!isPresent) return events;
+  }
   delete container.pull;
   const prediction = behaviour.predict(pod, container.spec, container.role);
   const configError =

@@ -1,4 +1,4 @@
-/** Stops containers, and computes how long stopping takes. Source: kuberuntime_container.go killContainer. */
+/** Stops containers, and computes how long stopping takes. Durations depend on the "pace", the simulation's speed setting. Source: kuberuntime_container.go killContainer. */
 
 import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";
@@ -11,7 +11,10 @@ import type { PodView } from "../pod-workers/view.js";
 import { KILLED } from "../prediction.js";
 import { allContainers, type ContainerRuntime, inStopOrder, stopContainer } from "./runtime.js";
 
-/** Whether the container's program is running and not stopping yet. Placeholders are never signalled. */
+/**
+ * Whether the container's program is running and not stopping yet. A placeholder program, which does not run the
+ * container's command, is never signalled.
+ */
 export const needsStopSignal = ({ program }: ContainerRuntime): boolean =>
   program?.runsCommand === true && program.isRunning && !program.stopping;
 export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
@@ -48,8 +51,8 @@ function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
 const MIN_GRACE_MS = 2000;
 
 /**
- * Computes how long a container takes to stop, in milliseconds. At pace `real`, a container that ignores SIGTERM uses
- * its entire grace period.
+ * Computes how long a container takes to stop, in milliseconds. `shutdownMs` is the usual time from SIGTERM to exit. At
+ * pace `real`, a container that ignores SIGTERM uses its entire grace period.
  */
 export function stopMs(view: PodView, container: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
   if (container.state.kind !== "running") return 0;

@@ -3,7 +3,7 @@ import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
 import type { LogChunks } from "../logs/index.js";
 import type { KubeletHost } from "./host.js";
 
-/** An error whose message is the response. */
+/** An error that is sent as the HTTP response, with its message as the body. */
 export class ContainerLogError extends Error {
   constructor(
     readonly status: number,
@@ -18,6 +18,7 @@ const NUMBERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
 const FLAGS = ["follow", "previous", "timestamps"] as const;
 
 function parseLogOptions(query: URLSearchParams): PodLogOptions {
+  // The `tail` parameter overrides `tailLines`.
   const tail = query.get("tail");
   if (tail) query.delete("tailLines");
   if (tail && tail !== "all") query.set("tailLines", tail);

@@ -7,7 +7,7 @@ import type { ContainerKey } from "../serving.js";
 import type { TerminationCounts } from "../status-manager/terminations.js";
 import type { Usages } from "../usage.js";
 
-/** What the HTTP server of a kubelet knows of its node. */
+/** The node state that a kubelet's HTTP server reads. */
 export interface KubeletHost {
   readonly node: Node;
   /** The pods that are bound to the node. */
@@ -17,7 +17,7 @@ export interface KubeletHost {
   readonly terminations: Pick<TerminationCounts, "samplesFor">;
   /** The size and the usage of a claim's volume in bytes; undefined if the volume has no size of its own. */
   volumeUsage(namespace: string, claim: string): { readonly capacity: number; readonly used: number } | undefined;
-  /** The bytes that pods have on the node's disk. */
+  /** Measures the pods' usage of the node's disk, in bytes. */
   readonly disk: {
     emptyDir(pod: Pod, name: string): number;
     /** Returns the size of a container's writable layer in bytes. */

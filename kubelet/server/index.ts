@@ -57,7 +57,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
     extraParts.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(encodePods(pods))),
   runningpods: ({ pods }) => json(encodeRunningPods(pods)),
-  // go-restful formats JSON with one space
+  // go-restful indents JSON by one space
   stats: (host, [endpoint]) =>
     endpoint === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
   configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
@@ -76,7 +76,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
 /** Paths of a real kubelet that mockube does not serve. */
 const UNSUPPORTED_PATHS = ["checkpoint", "debug", "flagz", "statusz"];
 
-/** Splits a request's path, without the empty part after a last slash. */
+/** Splits a request's URL into path segments and a query. A trailing slash adds no segment. */
 export function parsePath({ url = "/" }: IncomingMessage): {
   readonly path: string;
   readonly words: readonly string[];

@@ -76,6 +76,7 @@ function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly
   const image = containerStatus?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
   const parents = qos ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
   return {
+    // The container's cgroup path.
     id: `${parents}/${slice}-pod${uid}.slice/cri-containerd-${id}.scope`,
     name: id,
     image,

@@ -44,7 +44,7 @@ const RENEWING_MS = 1000;
 const SHARING_MS = 2000;
 /** Renewals are spread over this time. */
 const SPREAD_MS = 10_000;
-/** The label of the Leases of processes. */
+/** The label that marks membership Leases. */
 const MEMBER = "mockube.dev/nodes";
 const BY_KIND = "sharing/member";
 /** A failed renewal is retried at a random moment within this time. */
@@ -80,7 +80,8 @@ export function shareByLeases({
     // A stopped node's Lease is not renewed, but the node stays assigned to this process.
     if (isStopping || (node && isStopped(node))) return;
     try {
-      if (!node || !(await held.renew(name, ownedBy(node)))) dropNode(name);
+      const isStillHeld = node && (await held.renew(name, ownedBy(node)));
+      if (!isStillHeld) dropNode(name);
     } catch (error) {
       held.postpone(name, random() * RETRY_MS);
       log.warn({ node: name, error: describeError(error) }, "cannot renew the Lease of a node");
@@ -132,7 +133,9 @@ export function shareByLeases({
     const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
-      if (node && !isStopping && (await held.acquire(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
+      if (!node || isStopping) return;
+      const isAcquired = await held.acquire(name, ownedBy(node), random() * SPREAD_MS);
+      if (isAcquired) await own.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
       // Stop the node's pods here before the other process starts them.

@@ -30,6 +30,8 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
   const share = (rank: number): number => Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
+  // Lists each process once for every node that it lacks. The free nodes fill these vacancies in order, followed by the
+  // surplus nodes.
   const vacancies = ranked.flatMap((member, rank) =>
     Array<string>(Math.max(0, share(rank) - count(member))).fill(member),
   );

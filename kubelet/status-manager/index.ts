@@ -18,7 +18,7 @@ interface StatusManagerOptions {
   hostIP(node: string): string;
   now(): number;
   readonly resizing: Pick<Resizing, "podForStatus" | "complete">;
-  /** A claim on devices in a namespace. */
+  /** Looks up a ResourceClaim. */
   deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
   readonly terminations?: Pick<TerminationCounts, "recordStatusChange"> | undefined;
 }

@@ -91,20 +91,17 @@ function withStartError(container: ContainerRuntime): ContainerRuntime {
   return { ...container, last, state: { kind: "waiting", reason: "RunContainerError", message: last.message } };
 }
 
+function toApiState(state: ContainerRuntime["state"]): ContainerStatus["state"] {
+  if (state.kind === "running") return { running: { startedAt: state.startedAt } };
+  if (state.kind === "terminated") return { terminated: toTerminatedState(state) };
+  const { reason, message } = state;
+  return { waiting: { ...(reason ? { reason } : {}), ...(message ? { message } : {}) } };
+}
+
 function containerStatus(pod: Pod, actual: ContainerRuntime): ContainerStatus {
   const container = withStartError(actual);
   const exists = container.id !== undefined;
-  const state =
-    container.state.kind === "running"
-      ? { running: { startedAt: container.state.startedAt } }
-      : container.state.kind === "terminated"
-        ? { terminated: toTerminatedState(container.state) }
-        : {
-            waiting: {
-              ...(container.state.reason ? { reason: container.state.reason } : {}),
-              ...(container.state.message ? { message: container.state.message } : {}),
-            },
-          };
+  const state = toApiState(container.state);
   const user = exists ? buildContainerUser(pod, container.spec, container.prediction?.user) : undefined;
   return {
     name: container.spec.name,
@@ -168,7 +165,7 @@ function withPendingHooks(runtime: PodRuntime): PodRuntime {
 }
 
 /**
- * Builds a pod's status. Preserves the API object's foreign conditions, terminal phase and transition times. Source:
+ * Builds a pod's status. Preserves other clients' conditions, a terminal phase, and transition times. Source:
  * kubelet_pods.go generateAPIPodStatus.
  */
 export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: string): PodStatus {
@@ -180,6 +177,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   const inits = runtime.containers.filter((container) => container.role !== "main");
   const mains = runtime.containers.filter((container) => container.role === "main").sort(byName);
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
+  /** The field from the kubelet's own failure, or else its old value while the phase is unchanged. */
   const failureField = (field: "message" | "reason"): object => {
     const text = runtime.failure?.[field] ?? (old.phase === phase && old[field]);
     return text ? { [field]: text } : {};

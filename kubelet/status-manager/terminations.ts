@@ -5,6 +5,7 @@
 import type { MetricFamily } from "../../api/kinds/prometheus.js";
 import type { ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
+/** The `container_type` metric label for each list of container statuses. */
 const LISTS = {
   containerStatuses: "container",
   ephemeralContainerStatuses: "ephemeral_container",

@@ -50,7 +50,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
   const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
-  /** Waiting pods by node and volume. */
+  /** The keys of the waiting pods, by node name and then by the volume's unique name. */
   const waiting = new Map<string, Map<string, Set<string>>>();
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
 

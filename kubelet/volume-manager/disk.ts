@@ -1,6 +1,7 @@
 /**
- * The files on a simulated node's disk, for hostPath volumes. Any path that a Linux system with containerd may have
- * passes every type check. Elsewhere only what pods have created exists.
+ * Simulates a node's disk for the type checks of hostPath volumes. A path in a system directory, such as /var or /dev,
+ * is assumed to exist with any type. Apart from a few top-level directories, other paths exist only once a pod has
+ * created them. The "host" is the machine that runs mockube.
  */
 import type { Volume } from "../../api/kinds/schema/api/core.v1.js";
 import { quote } from "../../api/machinery/field.js";
@@ -38,6 +39,7 @@ const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   BlockDevice: "a block device",
 };
 
+/** Collapses repeated slashes, and removes a trailing slash unless it is the root. */
 const cleanPath = (path: string): string => path.replace(/\/+/g, "/").replace(/(?<=.)\/$/, "");
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 const isBelow = (path: string, trees: readonly string[]): boolean =>
@@ -49,7 +51,7 @@ export class NodeDisk {
   private readonly simulatedPaths = new Map<string, HostPathKind>();
 
   constructor(
-    /** Finds what is at a path on the machine's disk. */
+    /** Returns the type of the file that the host stores for a path of the node. */
     private readonly stat: (path: string) => HostPathKind | "link" | undefined = () => undefined,
     /** Creates a path on the host's disk, so that it outlives this kubelet even if no program mounts it. */
     private readonly create: (path: string, kind: HostPathKind) => void = () => {},
@@ -75,7 +77,10 @@ export class NodeDisk {
     return matchesType ? undefined : `hostPath type check failed: ${path} is not ${description}`;
   }
 
-  /** Why the path of a local volume cannot be mounted. Source: pkg/volume/local getGlobalLocalPath. */
+  /**
+   * Returns an error message if the path of a local volume cannot be mounted. Source: pkg/volume/local
+   * getGlobalLocalPath.
+   */
   checkLocal(path: string): string | undefined {
     const kind = this.kindOf(cleanPath(path));
     if (kind === undefined) return `path ${quote(path)} does not exist`;
@@ -87,6 +92,7 @@ export class NodeDisk {
     if (this.kindOf(cleanPath(path)) === undefined) this.createPath(cleanPath(path), "directory");
   }
 
+  /** The type of the file at a path: undefined if it is missing, or "any" if it passes every type check. */
   private kindOf(path: string): HostPathKind | "any" | undefined {
     const real = this.stat(path);
     // the target of the link is not checked

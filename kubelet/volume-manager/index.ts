@@ -57,7 +57,7 @@ interface VolumeManagerOptions {
   wake(key: string): void;
 }
 
-/** Why a pod does not have its volumes yet. */
+/** The obstacles to mounting a pod's volumes. */
 interface VolumeBlockers {
   /** Claims that are not bound. */
   readonly unbound: readonly string[];
@@ -68,14 +68,15 @@ interface VolumeBlockers {
 }
 
 export interface VolumeManager extends RunningController {
-  /** Whether all claims of the pod are bound, attached and large enough, and fit their use. */
+  /** Whether all claims of the pod are bound, attached and expanded, and have the volume mode that the pod uses. */
   areReady(pod: Pod): boolean;
-  /** Volumes that the node cannot begin to mount. */
+  /** Volumes that the node cannot begin to mount, for example because their claim is unbound. */
   unprocessed(pod: Pod): readonly VolumeFailure[];
   /** Volumes that are not attached to the node yet. */
   unattached(pod: Pod): readonly string[];
-  /** Volumes that cannot be set up. */
+  /** Volumes whose mount fails, for example because their ConfigMap does not exist. */
   faults(pod: Pod): readonly SetUpFailure[];
+  /** Creates missing hostPath directories, and returns the Events for block devices. */
   setUp(pod: Pod): PodEvent[];
   blockersOf(pod: Pod): VolumeBlockers;
   /** Call this when the pod has mounted or unmounted its volumes. */

@@ -53,7 +53,8 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     const { runtime, now, pod, volumes, images } = view;
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
     const isMounted = runtime.mounted;
-    if (isMounted ? images.syncWarnings(pod).length === 0 : volumes.unprocessed(pod).length === 0) return undefined;
+    const problems = isMounted ? images.syncWarnings(pod) : volumes.unprocessed(pod);
+    if (problems.length === 0) return undefined;
     const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
     let check = checks.get(runtime);
     if (check?.isMounted !== isMounted) {

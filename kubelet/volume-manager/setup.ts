@@ -108,7 +108,8 @@ export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure
     const name = persistent?.metadata.name ?? volume.name;
     const failed = persistent && findFailedStep(persistent, claimOf(pod, volume) ?? "", context);
     if (failed) {
-      const message = `${failed[0]} failed for volume "${name}" : ${failed[1]}`;
+      const [step, error] = failed;
+      const message = `${step} failed for volume "${name}" : ${error}`;
       return [{ volume: volume.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
     const path = hostPathOf(volume, persistent);

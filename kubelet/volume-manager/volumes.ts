@@ -37,6 +37,7 @@ const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection
   secret !== undefined ||
   !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 
+/** Whether mounting the volume can fail, because it depends on another object, a host path or a driver. */
 const isFallible = (volume: core.Volume): boolean =>
   hasReferences(volume) ||
   !!volume.projected?.sources?.some(
@@ -52,7 +53,7 @@ export function usedVolumes(pod: Pod): core.Volume[] {
   return (pod.spec?.volumes ?? []).filter(({ name }) => mounts.has(name) || devices.has(name));
 }
 
-/** The volumes that need an object that may not exist. Most pods have none. */
+/** The volumes in use whose mount can fail. Most pods have none. */
 export function findFallibleVolumes(pod: Pod): readonly core.Volume[] {
   const { spec } = pod;
   if (!spec?.volumes?.some(isFallible)) return NONE;
@@ -90,7 +91,7 @@ export interface VolumeFailure {
 
 const PROTECTION = "kubernetes.io/pvc-protection";
 
-/** Why a claim has no volume. Source: getPVCExtractPV. */
+/** Returns an error message if a claim is missing, being deleted or unbound. Source: getPVCExtractPV. */
 function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): string | undefined {
   if (!claim) return `failed to fetch PVC from API server: persistentvolumeclaims "${name}" not found`;
   const { deletionTimestamp, finalizers = [] } = claim.metadata;
@@ -99,7 +100,7 @@ function validateClaim(name: string, claim: PersistentVolumeClaim | undefined): 
   return claim.spec?.volumeName ? undefined : "PVC has empty pvc.Spec.VolumeName";
 }
 
-/** Why a claim's volume is not bound to the claim. Source: getPVSpec. */
+/** Returns an error message if a volume is missing, or not bound to the claim. Source: getPVSpec. */
 function validateBinding(
   name: string,
   volume: PersistentVolume | undefined,

@@ -40,6 +40,8 @@ const NAMESPACE_CONTROLLER = controllerUser("namespace-controller");
 const AUTOSCALER = controllerUser("horizontal-pod-autoscaler");
 /** How many times to check availability, as upstream. Retries help when one of several pods is down. */
 const ATTEMPTS = 5;
+/** No further attempt starts after this time. */
+const RETRY_WINDOW_MS = 5000;
 
 interface AggregatorOptions {
   readonly store: StoreView;
@@ -64,7 +66,10 @@ interface AggregatedRequest {
 const isAvailable = ({ conditions = [] }: APIServiceStatus): boolean =>
   conditions.some(({ type, status }) => type === "Available" && status === "True");
 
-/** Source: net/url Values.Encode. */
+/**
+ * Re-encodes a URL's query as Go does: sorted by key, with `*` escaped and `~` unescaped. Source: net/url
+ * Values.Encode.
+ */
 function encodedQuery(url: string): string {
   const queryStart = url.indexOf("?");
   if (queryStart < 0 || queryStart === url.length - 1) return "";
@@ -91,7 +96,7 @@ export class Aggregator {
     const entry = this.options.store.get(storageKey(apiService, "", `${version}.${group}`));
     if (!entry) return undefined;
     const { spec, status = {} } = decodeEntry(entry, apiService);
-    return spec?.service ? { spec: spec, available: isAvailable(status) } : undefined;
+    return spec?.service ? { spec, available: isAvailable(status) } : undefined;
   }
 
   /** Whether a service answers requests for a group version that is not built in. */
@@ -116,7 +121,8 @@ export class Aggregator {
     const path = escapePath(decodeURIComponent(pathname));
     const query = encodedQuery(request.url);
     const connection = getUpgradeConnection(request.raw);
-    // time out discovery requests quickly, because every client sends them first
+    // A path of three segments, /apis/<group>/<version>, is a discovery request. Time it out quickly, because every
+    // client sends these first.
     if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_MS };
     try {
       await (connection
@@ -145,11 +151,12 @@ export class Aggregator {
   async check({ group = "", version = "", ...rest }: APIServiceSpec): Promise<string | undefined> {
     const name = `${version}.${group}`;
     if (name === this.options.own && !this.isOutside(rest)) return undefined;
+    // "v1." is the APIService of the core group.
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let failure: string | undefined;
     for (
       let attempt = 0, startTime = performance.now();
-      attempt < ATTEMPTS && performance.now() - startTime < 5000;
+      attempt < ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS;
       attempt++
     ) {
       try {

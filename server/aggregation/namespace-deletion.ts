@@ -27,7 +27,7 @@ const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
   return body;
 };
 
-/** Deletes the namespace's objects of every resource that supports list and delete. */
+/** Deletes the namespace's objects of every resource that supports the verbs `list` and `deletecollection`. */
 export async function deleteNamespaceContent(
   transport: ProxyTransport,
   group: string,

@@ -34,7 +34,10 @@ export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], st
 
 const fieldOf = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
 
-/** Whether `sent` has a value that `stored` lacks. Go clients send zero values for the fields that they did not set. */
+/**
+ * Whether any leaf of `sent` differs from `stored`. A zero value for an absent field does not count, because Go clients
+ * send those for unset fields.
+ */
 const hasNewValue = (sent: unknown, stored: unknown): boolean =>
   typeof sent === "object" && sent !== null
     ? Object.entries(sent).some(([name, value]) => hasNewValue(value, fieldOf(stored, name)))

@@ -8,7 +8,7 @@ import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";
 
 /**
- * An audit event, with fields in Go's order. The request and response objects stay serialized, because most sinks only
+ * An audit event, with fields in Go's order: `head` has those before the request and response objects, and `tail` those after them. The request and response objects stay serialized, because most sinks only
  * write them to a file.
  */
 export interface AuditRecord {
@@ -21,6 +21,7 @@ export interface AuditRecord {
 
 /** The two formats of the audit log. Sources: apiserver plugin/pkg/audit/log backend.go, pkg/audit format.go. */
 export const FORMATS = {
+  // Joins the parts into one JSON object, by dropping the closing brace of `head` and the opening brace of `tail`.
   json: ({ head, requestObject, responseObject, tail }: AuditRecord): string =>
     `${goJson(head).slice(0, -1)}${member("requestObject", requestObject)}${member("responseObject", responseObject)},${goJson(tail).slice(1)}\n`,
   legacy({ head, tail }: AuditRecord): string {
@@ -51,7 +52,7 @@ export const toAuditEvent = (event: AuditRecord): Event => JSON.parse(FORMATS.js
 
 const member = (name: string, text: string | undefined): string => (text === undefined ? "" : `,"${name}":${text}`);
 
-/** Source: time.RFC3339Nano: the fraction has no trailing zeros. */
+/** Removes the trailing zeros of a timestamp's fraction. Source: time.RFC3339Nano. */
 const shortTime = (time: string): string => time.replace(/\.?0+Z$/, "Z");
 
 let cachedMs = Number.NaN;

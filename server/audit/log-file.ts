@@ -11,8 +11,9 @@ export interface LogFileOptions {
   readonly mode: "batch" | "blocking";
   /** The size in megabytes at which the file is rotated. 0 disables rotation. */
   readonly maxSize: number;
-  /** How many old files are kept, and for how many days; 0: no limit. */
+  /** The number of rotated files to keep, or 0 for no limit. */
   readonly maxBackup: number;
+  /** The number of days to keep rotated files, or 0 for no limit. */
   readonly maxAge: number;
   /** Called when lines were lost. */
   onError(error: Error): void;
@@ -24,7 +25,7 @@ interface LogFile {
   close(): Promise<void>;
 }
 
-/** The maximum buffered for a slow disk. Lines beyond it are lost, as in kube-apiserver. */
+/** The maximum number of bytes buffered for a slow disk. Further lines are lost, as in kube-apiserver. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 const MEGABYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
@@ -53,6 +54,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   });
   // wait until the file is open, or a long first line would rotate it before being written to it
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
+  // Only the first error is reported, until the stream drains again.
   let failed = false;
   const fail = (error: Error): void => {
     if (!failed) onError(error);

@@ -11,9 +11,9 @@ import { type AuditAttributes, type AuditLevel, type AuditStage, LEVELS, type Re
 export interface AuditSink {
   evaluatePolicy(request: AuditAttributes): RequestAuditConfig;
   emit(event: AuditRecord): void;
-  /** The receiver reads events later, so a request has only one event, which is updated while the request runs. */
+  /** If true, the sink gets the live record, which keeps changing while the request runs, instead of a copy. */
   readonly readsLazily?: boolean;
-  /** The receiver also gets the annotations of `diagnosis.ts`. */
+  /** If true, the sink also gets the annotations of `diagnosis.ts`. */
   readonly wantsDiagnosis?: boolean;
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;

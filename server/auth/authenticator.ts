@@ -154,6 +154,7 @@ function addAuthenticatedGroup(user: UserInfo): UserInfo {
   return { ...user, groups: [...groups, AUTHENTICATED] };
 }
 
+/** Applies `next` to a value, synchronously unless the value is a promise. */
 function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise<B> {
   return value instanceof Promise ? value.then(next) : next(value);
 }

@@ -41,7 +41,8 @@ export function generateCertificates(
   now: number,
 ): Certificates {
   const { key, privateKey, publicKey } = generateKey();
-  // RFC 5280, 4.2.1.2: the hash of the public key's bits, which are at the end of the DER text
+  // The key ID is the SHA-1 of the raw public key (RFC 5280, 4.2.1.2). For P-256, that is the last 65 bytes of its DER
+  // encoding.
   const keyId = createHash("sha1")
     .update(publicKey.export({ format: "der", type: "spki" }).subarray(-65))
     .digest();

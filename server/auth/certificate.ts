@@ -32,6 +32,7 @@ export interface Issuer {
 }
 
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
+/** X.509 encodes version 3 as the number 2. */
 const VERSION_3 = context(0, unsigned(Buffer.from([2])), true);
 
 export function parseIssuer({ cert }: KeyAndCert): Issuer {
@@ -39,7 +40,7 @@ export function parseIssuer({ cert }: KeyAndCert): Issuer {
   return { name: subject, keyId, notAfter: new Date(notAfter) };
 }
 
-/** RFC 5280: years until 2049 have two digits. */
+/** Encodes a time as `YYYYMMDDhhmmssZ`, or with a two-digit year until 2049 (RFC 5280). */
 function encodeTime(date: Date): Buffer {
   const text = date.toISOString().replace(/\.\d+|[-:T]/g, "");
   const isShort = date.getUTCFullYear() < 2050;

@@ -24,5 +24,6 @@ function forbiddenMessage(attributes: AuthorizationAttributes): string {
   const prefix = `User ${quote(attributes.user.name)} cannot ${attributes.verb}`;
   if (isNonResourceRequest(attributes)) return `${prefix} path ${quote(attributes.path)}`;
   const resource = attributes.subresource ? `${attributes.resource}/${attributes.subresource}` : attributes.resource;
-  return `${prefix} resource ${quote(resource)} in API group ${quote(attributes.group)} ${attributes.namespace ? `in the namespace ${quote(attributes.namespace)}` : "at the cluster scope"}`;
+  const scope = attributes.namespace ? `in the namespace ${quote(attributes.namespace)}` : "at the cluster scope";
+  return `${prefix} resource ${quote(resource)} in API group ${quote(attributes.group)} ${scope}`;
 }

@@ -23,6 +23,7 @@ const EXTRA_HEADER = "impersonate-extra-";
 const NODE_KEY = "authentication.kubernetes.io/node-name";
 /** With at least this many groups or values, a wildcard permission is checked first. */
 const WILDCARD_CHECK_THRESHOLD = 4;
+const MAX_REMEMBERED_USERS = 10_000;
 
 type UserExtra = Record<string, string[]>;
 
@@ -34,6 +35,7 @@ export function hasImpersonationHeaders(headers: object): boolean {
 
 /** Parses the impersonation headers from Node's `rawHeaders` list. Throws a 400 if the user name is missing. */
 export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
+  // `rawHeaders` alternates names and values.
   const values = (target: string): string[] =>
     raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === target);
   const name = values("impersonate-user")[0] ?? "";
@@ -80,9 +82,9 @@ function formatGoUser(uid: string, groups: readonly string[], extra: UserExtra |
 }
 
 interface ImpersonationMode {
-  /** "" is legacy impersonation. */
+  /** The mode's name in verbs, or "" for legacy impersonation. */
   readonly name: string;
-  /** Whether this mode can apply to the target and requestor. Called only for constrained modes. */
+  /** Whether this mode can apply to the target and requestor. */
   applies(target: UserInfo, requestor: UserInfo): boolean;
 }
 
@@ -122,7 +124,7 @@ export function createImpersonation(
       if (!mode.applies(target, attributes.user)) continue;
       try {
         const user = authorizeImpersonation(authorizer, mode.name, attributes, target);
-        if (lastModeByUser.size >= 10_000) lastModeByUser.clear();
+        if (lastModeByUser.size >= MAX_REMEMBERED_USERS) lastModeByUser.clear();
         lastModeByUser.set(attributes.user.name, mode);
         return { user, constraint: mode.name && `impersonate:${mode.name}` };
       } catch (error) {
@@ -181,8 +183,9 @@ function authorizeImpersonation(
   if (node !== undefined) groups = ["system:nodes"];
   else if (account && !groups.length)
     groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
-  const requiredGroup =
-    target.name === ANONYMOUS ? UNAUTHENTICATED : groups.includes(UNAUTHENTICATED) ? undefined : AUTHENTICATED;
+  let requiredGroup: string | undefined;
+  if (target.name === ANONYMOUS) requiredGroup = UNAUTHENTICATED;
+  else if (!groups.includes(UNAUTHENTICATED)) requiredGroup = AUTHENTICATED;
   return requiredGroup && !groups.includes(requiredGroup)
     ? { ...target, groups: [...groups, requiredGroup] }
     : { ...target, groups };

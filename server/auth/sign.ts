@@ -62,10 +62,13 @@ const NO_SUBJECT = sequence([]);
 
 /** Encodes key usages as a DER named bit list, without trailing zeros. */
 function keyUsage(bits: number): Buffer {
+  // DER puts usage 0 in the most significant bit of the first byte.
   const reversed = Array.from({ length: 16 }, (_, i) => (bits >> i) & 1);
   const last = reversed.lastIndexOf(1);
   const bytes = [0, 8].map((from) => reversed.slice(from, from + 8).reduce((byte, bit) => byte * 2 + bit, 0));
-  return bitString(Buffer.from(bytes.slice(0, last < 8 ? 1 : 2)), 7 - (last % 8));
+  const byteCount = last < 8 ? 1 : 2;
+  const unusedBits = 7 - (last % 8);
+  return bitString(Buffer.from(bytes.slice(0, byteCount)), unusedBits);
 }
 
 /** Builds the extensions for the usages of a certificate. */

@@ -1,7 +1,7 @@
 import { textOfFile } from "../../api/kinds/text.js";
 import type { UserInfo } from "../pipeline/types.js";
 
-/** One field of CSV, and the separator after it. */
+/** Matches one CSV field. The groups are its quoted content, its unquoted content, and the separator after it. */
 const FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n?|\n|$)/y;
 
 /**

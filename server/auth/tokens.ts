@@ -16,7 +16,7 @@ export function staticTokenAuthenticator(
   apiAudiences: readonly string[],
 ): TokenAuthenticator {
   const users = [...tokens].map(([token, user]) => ({ digest: digest(token), user }));
-  // every request of a connection has the same token, so its hash is cached
+  // every request of a connection has the same token, so the last successful lookup is cached
   let last: { token: string; user: UserInfo } | undefined;
   return (token, requestedAudiences) => {
     const audiences =

@@ -15,6 +15,6 @@ export async function ensureLegacyTokenTracking(services: Services): Promise<voi
   const managedFields = [seedManager(services, "kube-apiserver", "v1", ["f:data .", "f:data f:since"])];
   await seed<ConfigMap>(services, storageKey(configMap, namespace, NAME), {
     metadata: seedMetadata(services, NAME, { namespace, managedFields }),
-    data: { since: new Date(services.now()).toISOString().slice(0, 10) },
+    data: { since: new Date(services.now()).toISOString().slice(0, "YYYY-MM-DD".length) },
   });
 }

@@ -56,6 +56,7 @@ export const expectKind = (kind: Kind): ExpectedType => ({
   schema: kind.schema,
 });
 
+/** The Go type into which upstream reads apiVersion and kind, as its error messages print it. */
 const ANONYMOUS =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
@@ -103,6 +104,7 @@ function withDefaults(actual: GroupVersionKind, expected: GroupVersionKind): Gro
   return { group: actual.group, version: actual.version, kind };
 }
 
+/** The names of upstream's schemes in error messages, by API group. A name is a Go source location. */
 const SCHEMES: Readonly<Record<string, string>> = {
   "apiextensions.k8s.io": "pkg/apiserver/apiserver.go:55",
   "apiregistration.k8s.io": "pkg/apiserver/scheme/scheme.go:28",
@@ -117,7 +119,7 @@ export const EMPTY_GVK: GroupVersionKind = { group: "", version: "", kind: "" };
 function summarizeBody(body: Buffer): string {
   if (body.length === 0) return "<empty>";
   const max = 30;
-  const encoding = body[0] === 0x7b ? "utf8" : "hex";
+  const encoding = body[0] === "{".charCodeAt(0) ? "utf8" : "hex";
   return body.length > max ? `${body.subarray(0, max).toString(encoding)} ...` : body.toString(encoding);
 }
 
@@ -178,6 +180,7 @@ export async function decodeBody(
   );
 }
 
+/** A parsed JSON, YAML or protobuf body that has not been decoded with a schema yet. */
 interface BodySource {
   /** The type in the body; the expected type fills in missing values. */
   gvk(expected: GroupVersionKind): GroupVersionKind;

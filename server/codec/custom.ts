@@ -37,16 +37,18 @@ function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded
 }
 
 /**
- * Decodes a JSON body that may have duplicate keys. A negative `keys` forces lossless parsing. Otherwise the parsed
- * value is decoded in place.
+ * Decodes a JSON body, and reports its duplicate keys. `keys` is the number of keys in the text, or -1 if `value` came
+ * from the lossless parser. A plain `value` is modified in place.
  */
 export function decodeCustomText(
   schema: CustomSchema,
   body: { readonly text: string; readonly value: ExactJson; readonly keys: number },
 ): Decoded {
-  const duplicates = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
-  const { object, strictErrors } =
-    body.keys >= 0 ? decodeInPlace(schema, body.value as unknown as ApiObject) : decodeCustom(schema, body.value);
+  const isPlainValue = body.keys >= 0;
+  const duplicates = isPlainValue && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
+  const { object, strictErrors } = isPlainValue
+    ? decodeInPlace(schema, body.value as unknown as ApiObject)
+    : decodeCustom(schema, body.value);
   return { object, strictErrors: [...duplicates, ...strictErrors] };
 }
 

@@ -1,4 +1,8 @@
-/** Decodes values with a kind's schema, as apimachinery's JSON serializer does with sigs.k8s.io/json. */
+/**
+ * Decodes values with a kind's schema, as apimachinery's JSON serializer does with sigs.k8s.io/json. `decodeFast` is
+ * tried first, and leaves its counts of keys and unknown fields in `fastDecodeState`. If it fails or finds unknown or
+ * duplicate fields, `decodeWithErrors` decodes again to produce Go's error messages.
+ */
 import type { ApiObject } from "../../api/kinds/object.js";
 import { type BuiltInSchema, type KindSchema, memoizePerSchema } from "../../api/kinds/schema/schema.js";
 import { compact, RawText } from "../../api/machinery/exact.js";
@@ -37,11 +41,11 @@ export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
 /** JSON text, parsed once: with JSON.parse where this loses nothing. */
 export class JsonText {
   /**
-   * The result of JSON.parse, or a lossless representation (`Entries`, `NumberText`) if JSON.parse would lose
+   * The result of JSON.parse, or a lossless representation (`JsonEntries`, `NumberText`) if JSON.parse would lose
    * information or failed.
    */
   readonly value: ExactJson;
-  /** The number of keys in the text, -1 when `value` is exact. */
+  /** The number of keys in the text, or -1 if `value` is the lossless representation. */
   readonly keys: number;
 
   /** Throws DecodeError with Go's syntax error. */
@@ -86,7 +90,10 @@ export class JsonText {
   }
 }
 
-/** Parses the JSON of a free-form field. Throws DecodeError. */
+/**
+ * Parses the JSON of a free-form field. An object or array that JSON.parse would alter is kept as text. Throws
+ * DecodeError.
+ */
 export function rawJson(text: string): unknown {
   let value: unknown;
   try {

@@ -23,6 +23,9 @@ export function encodeStored(object: object): Buffer {
   return Buffer.from(storedText(rest));
 }
 
+const CLOSING_BRACE_BYTE = 0x7d;
+const COMMA_BYTE = 0x2c;
+
 const prefixes = new Map<string, Buffer>();
 
 function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
@@ -43,14 +46,14 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
  */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);
-  const empty = bytes.length <= 2;
+  const empty = bytes.length <= "{}".length;
   const result = Buffer.allocUnsafe(prefix.length + bytes.length + (empty ? -1 : 0));
   prefix.copy(result);
-  if (empty) result[prefix.length] = 0x7d;
+  if (empty) result[prefix.length] = CLOSING_BRACE_BYTE;
   else {
     // The stored opening brace becomes the comma.
     bytes.copy(result, prefix.length);
-    result[prefix.length] = 0x2c;
+    result[prefix.length] = COMMA_BYTE;
   }
   return result;
 }

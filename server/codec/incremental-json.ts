@@ -12,13 +12,15 @@ class ParsedValueNode {
   value: unknown;
   /** The length in bytes. */
   length = 0;
-  /** The first byte. */
+  /** The first byte of the value's text, which tells objects, lists and scalars apart. */
   firstByte = 0;
-  /** An object's keys. The next field has each key's byte length, including the colon. */
+  /** An object's keys. */
   readonly keys: string[] = [];
+  /** The length of each key in bytes, including its quotes and the colon. */
   readonly keyLengths: number[] = [];
-  /** The members of an object, or the items of a list, and their values. One byte separates each from the next. */
+  /** The nodes of an object's members or a list's items. In the text, only a comma separates them. */
   readonly parts: ParsedValueNode[] = [];
+  /** The value of each node in `parts`. */
   readonly values: unknown[] = [];
 }
 
@@ -63,7 +65,7 @@ export class IncrementalJsonParser {
     }
   }
 
-  /** Parses a changed value into `part`, whose old value starts at offset `from` of the previous text. */
+  /** Parses a changed value into `part`, whose old value starts at `previousOffset` in the previous text. */
   #parseValue(part: ParsedValueNode, from: number): void {
     const start = this.#offset;
     const firstByte = this.#bytes[start];
@@ -130,7 +132,7 @@ export class IncrementalJsonParser {
   }
 
   /**
-   * Whether the next bytes equal those at `from` in the previous text. One more byte is compared, because a number may
+   * Whether the next bytes equal those at `previousOffset` in the previous text. One more byte is compared, because a number may
    * continue.
    */
   #matchesPrevious(from: number, length: number): boolean {
@@ -139,6 +141,7 @@ export class IncrementalJsonParser {
     return this.#offset + length < this.#sameUntil;
   }
 
+  /** Sets `#sameUntil` to the next offset at which this text differs from the shifted previous one. */
   #findCommonRun(shift: number): void {
     const words = this.#view;
     const before = this.#previousView;
@@ -156,6 +159,7 @@ export class IncrementalJsonParser {
     const start = this.#offset;
     let end = start + 1;
     if (bytes[start] === QUOTE) {
+      // Fast path: scan ASCII without escapes or control characters, and hash it for the string cache.
       let hash = 0;
       for (
         let byte = bytes[end];
@@ -167,6 +171,7 @@ export class IncrementalJsonParser {
         this.#offset = end + 1;
         return this.#internAscii(start + 1, end, hash % STRING_CACHE_SIZE);
       }
+      // Otherwise find the closing quote, and leave the string to JSON.parse.
       for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1)
         if (end >= bytes.length) throw new SyntaxError("no end of the string");
       end++;
@@ -190,6 +195,7 @@ export class IncrementalJsonParser {
     return this.#recent[slot];
   }
 
+  /** Consumes the given byte, or throws. Undefined expects the end of the text. */
   #expect(byte: number | undefined): void {
     if (this.#bytes[this.#offset++] !== byte) throw new SyntaxError("another byte");
   }

@@ -11,7 +11,10 @@ export { NumberText, RawText };
 /** An object's entries in source order, used when a JavaScript object would reorder or deduplicate them. */
 export class JsonEntries extends AnyEntries<ExactJson> {}
 
-/** An exact JSON value. A bigint is an integer that a double cannot hold. */
+/**
+ * A JSON value that preserves what JSON.parse would lose. `NumberText` keeps a number's spelling, `JsonEntries` keeps
+ * key order and duplicates, and `RawText` is unparsed JSON. A bigint is an integer that a double cannot hold.
+ */
 export type ExactJson =
   | string
   | number
@@ -33,14 +36,37 @@ const MAX_DEPTH = 10_000;
  */
 export const MAX_PARSED_DEPTH = 500;
 
-const isDigit = (c: number): boolean => c >= 48 && c <= 57;
+/** A double holds every integer with up to this many digits exactly. */
+const MAX_SAFE_DIGITS = 15;
+
+// Character codes.
+const TAB = 0x09;
+const LINE_FEED = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const APOSTROPHE = 0x27;
+const DOT = 0x2e;
+const ZERO = 0x30;
+const NINE = 0x39;
+const COLON = 0x3a;
+const UPPER_E = 0x45;
+const OPEN_LIST = 0x5b;
+const BACKSLASH = 0x5c;
+const CLOSE_LIST = 0x5d;
+const LOWER_E = 0x65;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+
+const isDigit = (code: number): boolean => code >= ZERO && code <= NINE;
 
 /** Returns the index of the closing quote of a string that begins at `i`. The text is valid. */
 function endOfString(text: string, i: number): number {
   for (let index = i; ; ) {
     index = text.indexOf('"', index + 1);
     let back = index - 1;
-    while (text.charCodeAt(back) === 92) back--;
+    while (text.charCodeAt(back) === BACKSLASH) back--;
+    // The quote is unescaped if an even number of backslashes precedes it.
     if ((index - back) % 2 === 1) return index;
   }
 }
@@ -55,30 +81,30 @@ export function countJsonKeys(text: string): number {
   const length = text.length;
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
-    if (code === 34) {
+    if (code === QUOTE) {
       const start = i + 1;
       i = endOfString(text, i);
       // JavaScript objects move keys that look like indexes to the front
       if (isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24))) return -1;
-    } else if (code === 58) keys++;
-    else if (code === 123 || code === 91) {
+    } else if (code === COLON) keys++;
+    else if (code === OPEN_OBJECT || code === OPEN_LIST) {
       if (++depth > MAX_PARSED_DEPTH) return -1;
-    } else if (code === 125 || code === 93) depth--;
+    } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
     else if (isDigit(code)) {
       const start = i;
       while (isDigit(text.charCodeAt(i + 1))) i++;
       const next = text.charCodeAt(i + 1);
-      if (next === 46 || (next | 32) === 101 || i - start >= 15) return -1;
+      if (next === DOT || next === LOWER_E || next === UPPER_E || i - start >= MAX_SAFE_DIGITS) return -1;
     }
   }
   // Go replaces lone surrogates with U+FFFD.
   return /\\u[dD]/.test(text) ? -1 : keys;
 }
 
-/** Source: Go's quoteChar, for one byte. */
+/** Quotes a byte for an error message, escaping it if it is unprintable in Latin-1. Source: Go's quoteChar. */
 function quoteByte(byte: number): string {
-  if (byte === 0x27) return "'\\''";
-  if (byte === 0x22) return "'\"'";
+  if (byte === APOSTROPHE) return "'\\''";
+  if (byte === QUOTE) return "'\"'";
   const escapes: Record<number, string> = {
     7: "\\a",
     8: "\\b",
@@ -134,7 +160,7 @@ class JsonScanner {
     const { text } = this;
     for (
       let code = text.charCodeAt(this.offset);
-      code === 32 || code === 10 || code === 13 || code === 9;
+      code === SPACE || code === LINE_FEED || code === CARRIAGE_RETURN || code === TAB;
       code = text.charCodeAt(this.offset)
     )
       this.offset++;
@@ -214,6 +240,7 @@ class JsonScanner {
   }
 }
 
+/** Builds a plain object, or JsonEntries if an object would reorder or merge the keys. */
 function objectFromEntries(entries: [string, ExactJson][]): ExactJson {
   // fromEntries defines own properties, so "__proto__" is an ordinary key.
   const object: { [key: string]: ExactJson } = Object.fromEntries(entries);
@@ -239,6 +266,8 @@ export function parseExactly(text: string): ExactJson {
     const { entries, items, start } = stack.pop() as JsonContainer;
     scan.offset++;
     const depth = stack.length + 1;
+    // The outermost container beyond the limit becomes raw text. Deeper ones are part of that text, so null stands in
+    // for them.
     if (depth > MAX_PARSED_DEPTH)
       addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.offset))) : null);
     else addValue(entries ? objectFromEntries(entries) : items);
@@ -293,6 +322,7 @@ export function parseExactly(text: string): ExactJson {
 export function parseJson(text: string): unknown {
   try {
     const value: unknown = JSON.parse(text);
+    // JSON.parse suffices unless the text may have a large integer or a surrogate escape, or is too deep.
     if (!/\d{16}|\\u[dD]/.test(text) && !tooDeep(text)) return value;
   } catch {
     // `parseExactly` below throws Go's message
@@ -305,6 +335,7 @@ export function parseJson(text: string): unknown {
  * survive until the patched document is decoded.
  */
 export function parsePatch(text: string): unknown {
+  // Only a fraction, an exponent or a large integer needs the lossless parser.
   return /\d[.eE]|\d{16}/.test(text)
     ? toPlainJson(parseExactly(text), (number) => String(toGoNumber(number)) !== number.text)
     : parseJson(text);
@@ -345,10 +376,10 @@ function tooDeep(text: string): boolean {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
-    if (code === 34) i = endOfString(text, i);
-    else if (code === 123 || code === 91) {
+    if (code === QUOTE) i = endOfString(text, i);
+    else if (code === OPEN_OBJECT || code === OPEN_LIST) {
       if (++depth > MAX_PARSED_DEPTH) return true;
-    } else if (code === 125 || code === 93) depth--;
+    } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
   }
   return false;
 }

@@ -34,6 +34,7 @@ interface AllowedStyles {
   readonly block: boolean;
 }
 
+/** Finds the styles that can represent a string. An "indicator" is a character that YAML would read as syntax. */
 function analyze(chars: readonly string[]): AllowedStyles {
   if (chars.length === 0) return { multiline: false, plain: true, single: true, block: false };
   const start = chars.slice(0, 3).join("");
@@ -104,17 +105,22 @@ type Style = "plain" | "single" | "double" | "literal";
 
 /** The position of a node. */
 interface YamlPosition {
-  /** The column for the node's children. */
+  /**
+   * The indentation of the enclosing collection. It is -2 at the root, so that the root's children start at column 0.
+   */
   readonly indent: number;
   readonly inMapping?: boolean;
+  /** Whether the node is a simple key, which must stay on one line. */
   readonly key?: boolean;
 }
 
-/** The emitter's state: the text so far, the column, and whether the current line has only blanks or indicators. */
+/** Writes YAML nodes, tracking the column and the state of the current line. */
 class Emitter {
   private readonly parts: string[] = [];
   private column = 0;
+  /** Whether the last character written was whitespace. */
   private whitespace = true;
+  /** Whether the current line has only indentation and the indicators `-`, `?` and `:` so far. */
   private indention = true;
 
   text(): string {
@@ -160,6 +166,7 @@ class Emitter {
       this.writeIndicator("]", false);
       return;
     }
+    // A list that follows its key is not indented further.
     const childIndent = inMapping && !this.indention ? indent : indent + 2;
     for (const item of items) {
       this.indentTo(childIndent);
@@ -193,7 +200,9 @@ class Emitter {
 
   private writeString(text: string, position: YamlPosition): void {
     const chars = [...text];
-    const preferredStyle: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
+    let preferredStyle: Style = "plain";
+    if (text.includes("\n")) preferredStyle = "literal";
+    else if (needsQuoting(text)) preferredStyle = "double";
     this.writeScalar(chars, preferredStyle, position);
   }
 
@@ -263,6 +272,10 @@ class Emitter {
     this.writeIndicator('"', false);
   }
 
+  /**
+   * Writes a `|` block. In its header, `2` states the indentation, `-` strips the final line break, and `+` keeps
+   * trailing empty lines.
+   */
   private writeLiteral(chars: readonly string[], indent: number): void {
     this.writeIndicator("|", true);
     if (chars[0] === " " || isBreak(chars[0])) this.writeIndicator("2", false);
@@ -326,7 +339,7 @@ export function compareNaturally(a: string, b: string): number {
 function readDigitRun(chars: readonly string[], start: number, leadingDigit: bigint): { value: bigint; end: number } {
   let value = leadingDigit;
   let end = start;
-  for (; isDigit(chars[end]); end++) value = value * 10n + BigInt(chars[end].charCodeAt(0) - 48);
+  for (; isDigit(chars[end]); end++) value = value * 10n + BigInt(chars[end].charCodeAt(0) - "0".charCodeAt(0));
   return { value, end };
 }
 

@@ -12,7 +12,8 @@ const INT64 = 2n ** 63n;
 
 /** Parses an int64 or uint64 like strconv.ParseInt with base 0 (0x, 0o, 0b, 0777). Returns undefined if invalid. */
 export function parseYamlInteger(text: string): bigint | undefined {
-  // at most the digits of 64 bits, because parsing a million digits takes long
+  // The groups are the sign, and the hex, octal, binary or decimal digits. Their lengths are limited to 64 bits,
+  // because parsing a million digits takes long.
   const match =
     /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
   if (!match) return undefined;
@@ -23,12 +24,15 @@ export function parseYamlInteger(text: string): bigint | undefined {
   else if (binary) magnitude = BigInt(`0b${binary}`);
   else magnitude = BigInt(decimal);
   const value = sign === "-" ? -magnitude : magnitude;
+  // A number without a sign may use the range of uint64.
   return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
 }
 
 export const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
+/** Matches infinity and NaN. */
 export const INFINITE = /^[-+]?\.(inf|Inf|INF)$|^\.(nan|NaN|NAN)$/;
 
+/** Matches a date, optionally followed by `T`, a time and a zone, or by a space and a time without a zone. */
 const DATE =
   /^(\d{4})-(\d{1,2})-(\d{1,2})(?:(?:[Tt](\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?(?:Z|[-+](\d{2}):(\d{2})))|(?: (\d{1,2}):(\d{1,2}):(\d{1,2})(?:[.,]\d+)?))?$/;
 
@@ -55,12 +59,15 @@ export function isTimestamp(text: string): boolean {
     zonedSecond ?? localSecond,
   ];
   if (hour > 23 || minute > 59 || second > 59 || (zoneHours ?? 0) > 24 || (zoneMinutes ?? 0) > 60) return false;
-  return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+  // Leap years repeat every 400 years, and day 0 is the last day of the month before.
+  const daysInMonth = new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+  return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth;
 }
 
 /** Whether YAML would not read the unquoted text as the same string. */
 export function needsQuoting(text: string): boolean {
   const first = text[0];
+  // Only these characters can start a number or a keyword.
   if (first !== undefined && !/[-+0-9yYnNtTfFoO~.]/.test(first)) return false;
   if (WORDS.has(text) || INFINITE.test(text)) return true;
   if (first === ".") return /^\.\d+([eE][-+]?\d+)?$/.test(text) && Number.isFinite(Number(text));
@@ -68,7 +75,7 @@ export function needsQuoting(text: string): boolean {
   if (isTimestamp(text)) return true;
   const digits = text.replaceAll("_", "");
   if (parseYamlInteger(digits) !== undefined || (FLOAT.test(digits) && Number.isFinite(Number(digits)))) return true;
-  // sexagesimals of YAML 1.1 are quoted for older parsers that still read them as numbers
+  // Base-60 numbers of YAML 1.1, such as 1:30, are quoted for older parsers that still read them as numbers
   return text.includes(":") && /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/.test(text);
 }
 

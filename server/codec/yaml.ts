@@ -26,7 +26,8 @@ function jsonInYaml(text: string): YamlJson | undefined {
   try {
     const value: unknown = JSON.parse(text);
     const keys = countJsonKeys(text);
-    if (keys < 0) {
+    const needsLosslessParser = keys < 0;
+    if (needsLosslessParser) {
       const exact = parseExactly(text);
       return needsYaml(exact) ? undefined : { value: sortedDeep(toPlainJson(exact)), duplicates: [] };
     }
@@ -38,7 +39,7 @@ function jsonInYaml(text: string): YamlJson | undefined {
 }
 
 /**
- * Whether YAML reads an exact JSON value differently: because of duplicate keys, a number that is too large for a float
+ * Whether YAML reads a losslessly parsed JSON value differently: because of duplicate keys, a number that is too large for a float
  * (it becomes a string), or one that only fits a uint64.
  */
 function needsYaml(value: ExactJson): boolean {
@@ -53,6 +54,7 @@ function needsYaml(value: ExactJson): boolean {
 export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> {
   const source = decodeSource(input);
   const isJson = source.error === undefined && source.text.startsWith("{");
+  // Remove the four NULs with which `decodeSource` pads the text.
   return (isJson ? jsonInYaml(source.text.slice(0, -4)) : undefined) ?? readYaml(source);
 }
 
@@ -66,6 +68,7 @@ function hasRaw(value: unknown): boolean {
 
 /** Converts JSON to YAML. Values that are nested too deep stay JSON, which is valid YAML. */
 export function jsonToYaml(json: string): string {
-  const value = countJsonKeys(json) < 0 ? parseExactly(json) : (JSON.parse(json) as ExactJson);
+  const needsLosslessParser = countJsonKeys(json) < 0;
+  const value = needsLosslessParser ? parseExactly(json) : (JSON.parse(json) as ExactJson);
   return hasRaw(value) ? `${json}\n` : emitYaml(value);
 }

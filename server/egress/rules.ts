@@ -60,6 +60,7 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
     const is4 = network.bits === 32 || (network.ip.is4 && network.prefix >= 96);
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }
+  // Splits `[ipv6]:port` or `name:port`. Any other entry is a host without a port.
   const [, address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
   const host = address ?? name;
   if (host === "") return undefined;
@@ -68,6 +69,7 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   if (entryIp)
     return (_host, port, ip) =>
       ip !== undefined && entryIp.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
+  // `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains.
   const domain = host.replace(/^\*\./, ".");
   const suffix = ascii(domain.startsWith(".") ? domain : `.${domain}`);
   const isItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
@@ -79,6 +81,7 @@ const parseHostAddress = (host: string): ParsedIP | undefined => {
   return ip?.leadingZeros ? undefined : ip;
 };
 
+/** Whether an address is in 127.0.0.0/8, or is ::1. An IPv4 address occupies the last 4 of the 16 bytes. */
 const isLoopback = ({ bytes, is4 }: ParsedIP): boolean =>
   is4 ? bytes[12] === 127 : bytes.every((byte, i) => byte === (i === 15 ? 1 : 0));
 

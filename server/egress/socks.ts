@@ -9,6 +9,8 @@ interface Login {
 }
 
 const VERSION = 5;
+/** The version of the username/password exchange. */
+const LOGIN_VERSION = 1;
 const NO_LOGIN = 0;
 const PASSWORD = 2;
 const NO_ACCEPTABLE_METHODS = 0xff;
@@ -17,6 +19,7 @@ const IPV4 = 1;
 const NAME = 3;
 const IPV6 = 4;
 
+/** The messages for reply codes 1 to 8. */
 const REPLY_ERRORS = [
   "general SOCKS server failure",
   "connection not allowed by ruleset",
@@ -42,6 +45,7 @@ export async function socksHandshake(
   if (method === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
   if (login && method === PASSWORD) await logIn(socket, reader, login);
   else if (method !== NO_LOGIN) throw new Error(`unsupported authentication method ${method}`);
+  // The third byte is reserved, and the port is big-endian.
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
   const [replyVersion, status = 0, , kind = 0] = await reader.readBytes(4);
   check(replyVersion);
@@ -61,14 +65,15 @@ async function logIn(socket: Duplex, reader: ProxyResponseReader, { name, passwo
   const user = Buffer.from(name);
   const secret = Buffer.from(password);
   if (user.length > 255 || secret.length > 255) throw new Error("invalid username/password");
-  socket.write(Buffer.from([1, user.length, ...user, secret.length, ...secret]));
+  socket.write(Buffer.from([LOGIN_VERSION, user.length, ...user, secret.length, ...secret]));
   const [version, status] = await reader.readBytes(2);
-  if (version !== 1) throw new Error("invalid username/password version");
+  if (version !== LOGIN_VERSION) throw new Error("invalid username/password version");
   if (status !== 0) throw new Error("username/password authentication failed");
 }
 
 function addressBytes(host: string): number[] {
   const ip = parseIPSloppy(host);
+  // An IPv4 address occupies the last 4 of the 16 bytes.
   if (ip) return ip.is4 ? [IPV4, ...ip.bytes.slice(12)] : [IPV6, ...ip.bytes];
   const name = Buffer.from(host);
   if (name.length > 255) throw new Error("FQDN too long");

@@ -19,6 +19,7 @@ export const HOW_OFTEN = ["times", "skip", "chance"] as const;
 
 export const invalidFault = (what: string): Error => badRequest(what);
 
+/** Formats alternatives as `a, b or c`. */
 export const oneOf = (list: readonly string[]): string =>
   list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? "");
 

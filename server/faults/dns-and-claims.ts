@@ -1,4 +1,4 @@
-/** Faults that do not hit requests: unanswered DNS names, and failing volume drivers. */
+/** Injected faults outside API requests: failing DNS queries and failing volume drivers. */
 import {
   checkFrequency,
   checkOptionNames,

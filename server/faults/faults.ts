@@ -1,4 +1,4 @@
-/** One fault: what it matches, its effect, and how often it hits. */
+/** An injected fault. It "hits" a target, such as a request, when it matches and its effect is applied. */
 export interface FaultRule<Target, Effect> {
   matches(target: Target): boolean;
   readonly effect: Effect;

@@ -184,6 +184,7 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   if (effects.length === 0)
     throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
+  // A fault may have only one effect, not counting a delay that can be combined with it.
   const [first, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
   if (other) throw invalidFault(`${first} and ${other} cannot be used together`);
   checkSelection(fault, resources);
@@ -221,7 +222,7 @@ export function parseDelay(delay: number | string): number {
   return ms;
 }
 
-/** Returns the types that a fault has: one, and possibly `delay`. */
+/** Returns the fault types whose options are set. A valid fault has one, and possibly `delay` too. */
 export const typesOf = (fault: RequestFault): FaultTypeName[] =>
   REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
 

@@ -5,7 +5,10 @@ import { kindNamed } from "../../api/kinds/resource-name.js";
 import { invalidFault, oneOf } from "./check.js";
 import { compilePattern } from "./pattern.js";
 
-/** The kinds that a cluster serves. A change makes a new list. */
+/**
+ * The kinds that a cluster serves. The array is replaced on each change, so reference equality shows that it is
+ * unchanged.
+ */
 export interface ServedKinds {
   readonly all: readonly Kind[];
 }
@@ -83,6 +86,7 @@ function suggestBuiltIn(kinds: readonly Kind[], word: string): string | undefine
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
+  // Remove a version, such as the `v1.` of `v1.apps`.
   const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, groupName: string): string => (groupName ? `${found}.${groupName}` : found);
   const inGroup = builtInKinds.filter((kind) => kind.group === group);

@@ -1,4 +1,5 @@
-/** Compiles FlowSchemas and PriorityLevelConfigurations for request classification. */
+/** Compiles FlowSchemas and PriorityLevelConfigurations for request classification. A "seat" is the capacity
+ * for one concurrent request. */
 import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";

@@ -1,5 +1,5 @@
 /**
- * The seats that a level needed over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go,
+ * Tracks how many seats (concurrent requests) a priority level needs over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go,
  * apf_controller.go seatDemandStats.
  */
 import type { SeatDemand } from "./shares.js";
@@ -36,8 +36,11 @@ export class Demand implements SeatDemand {
     this.set(this.current, now);
     const elapsed = now - this.periodStart;
     const average = elapsed > 0 ? this.sum / elapsed : 0;
-    const envelope = average + Math.sqrt(Math.max(0, elapsed > 0 ? this.sumOfSquares / elapsed - average ** 2 : 0));
+    const variance = elapsed > 0 ? this.sumOfSquares / elapsed - average ** 2 : 0;
+    // The time-weighted average plus one standard deviation.
+    const envelope = average + Math.sqrt(Math.max(0, variance));
     const kept = SMOOTHING_COEFFICIENT ** periods;
+    // The smoothed demand rises at once, but decays exponentially.
     this.smoothed = Math.max(envelope, kept * this.smoothed + (1 - kept) * envelope);
     this.peak = this.periodPeak;
     this.periodStart = now;

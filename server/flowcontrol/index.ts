@@ -87,6 +87,7 @@ export class FlowControl {
     const all = schemas.flatMap((schema) =>
       schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
     );
+    // Rules after one that matches every request can never apply.
     const last = all.findIndex(({ rule }) => rule.isForAll);
     const candidates = last < 0 ? all : all.slice(0, last + 1);
     if (this.users.size >= MAX_CACHED_USERS) this.users.clear();

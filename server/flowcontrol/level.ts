@@ -1,6 +1,8 @@
 /**
- * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat. The
- * event loop already serializes all other requests. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
+ * The seats and queues of a priority level. A "seat" is the capacity for one concurrent request. Only requests that
+ * wait for a webhook or another server hold one, because the event loop already serializes all others. Queues are
+ * served fairly by "virtual time", which measures the seat time that each active queue has been entitled to: the queue
+ * with the earliest virtual start goes next. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { StreamClock } from "../http/watch-stream.js";
@@ -25,6 +27,7 @@ export interface RequestFlow {
 
 export interface FlowRequest {
   readonly flow: RequestFlow;
+  /** The time at which the request arrived. */
   readonly since: number;
 }
 
@@ -244,7 +247,10 @@ export class PriorityLevel {
     this.demand.set(this.counts.held + this.counts.waiting, this.clock.now());
   }
 
-  /** Picks the shortest queue in the flow's shuffle-sharded hand. The starting offset rotates to break ties. */
+  /**
+   * Picks the shortest of the few queues that shuffle sharding assigns to the flow (its "hand"). The starting offset
+   * rotates to break ties.
+   */
   private chooseQueue({ schema, distinguisher }: RequestFlow): FlowQueue {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
     const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);

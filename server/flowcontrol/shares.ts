@@ -1,5 +1,5 @@
 /**
- * The number of concurrent requests of each priority level. Sources: apiserver pkg/util/flowcontrol apf_controller.go
+ * Divides the server's seats (concurrent requests) among the priority levels. Sources: apiserver pkg/util/flowcontrol apf_controller.go
  * finishQueueSetReconfigsLocked and updateBorrowingLocked, conc_alloc.go.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
@@ -51,13 +51,16 @@ export function allocate(
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const minimums = levels.map(({ least }) => least);
   const rest = total - Math.max(exempt.least, exempt.peak);
-  const least = sumOf(minimums);
-  const most = sumOf(demands);
-  if (rest <= least) return minimums;
-  if (rest <= most)
+  const minimumSum = sumOf(minimums);
+  const demandSum = sumOf(demands);
+  if (rest <= minimumSum) return minimums;
+  // If the seats do not cover all demands, each level gets the same fraction of its demand above its minimum.
+  if (rest <= demandSum)
     return levels.map(
-      (level, i) => level.least + Math.round(((demands[i] - level.least) * (rest - least)) / (most - least)),
+      (level, i) =>
+        level.least + Math.round(((demands[i] - level.least) * (rest - minimumSum)) / (demandSum - minimumSum)),
     );
+  // Otherwise share the seats by smoothed demand. A target must be positive, because it is used as a divisor.
   const bounded = levels.map((level, i) => {
     const lower = demands[i];
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
@@ -76,7 +79,8 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const share = (multiple: number): number[] =>
     levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
-  // between two of these marks, the total grows linearly
+  // Find the multiple of the targets at which the total equals `sum`. At each breakpoint a level reaches one of its
+  // bounds. In between, the total grows linearly, so the multiple can be interpolated.
   const marks = levels.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
   const next = marks.findIndex((mark) => total(mark) >= sum);
   if (next < 0) return share(marks.at(-1) ?? 0);

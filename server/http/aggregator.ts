@@ -1,3 +1,4 @@
+/** Adds the groups of APIServices to the list of API groups. Source: kube-aggregator pkg/apiserver handler_apis.go. */
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority, CUSTOM_PRIORITY, type Priority } from "../../api/kinds/apiregistration/priorities.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
@@ -5,8 +6,6 @@ import { type ApiGroup, compareVersions } from "../../api/kinds/groups.js";
 import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Store } from "../../storage/index.js";
 import { decodeEntry } from "../pipeline/objects.js";
-
-/** Adds the groups of APIServices to the list of groups. Source: kube-aggregator pkg/apiserver handler_apis.go. */
 
 interface RegisteredVersion {
   readonly version: string;

@@ -186,7 +186,7 @@ async function handleRequest(
   // closed.
   if (!getUpgradeConnection(request.raw)) reply.raw.removeHeader("connection");
   const authorizedRequest = await authenticateAndAuthorize(context, request, reply);
-  // release the seat if the client disconnects before its body has arrived
+  // Release the request's flow control seat if the client disconnects before its body has arrived
   if (request.flowControl) reply.raw.once("close", () => request.flowControl?.releaseSeat());
   // As upstream, the body is read only after authorization. A proxied body may be of any size, so it is streamed
   // instead.

@@ -39,6 +39,7 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   if (text === null) return undefined;
   const parseError = (reason: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${reason}`);
   if (!/^[+-]?\d+$/.test(text)) throw parseError("invalid syntax");
+  // Up to 18 digits always fit an int64.
   if (text.length > 18 && BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw parseError("value out of range");
   return Number(text);
 }

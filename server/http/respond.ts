@@ -93,7 +93,7 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
 }
 
-/** Sends a list, reusing cached compressed groups if the response is gzipped. */
+/** Sends a list, streaming or gzipping it if it is large. Gzip reuses cached runs of compressed items. */
 async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
   if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
   else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));
@@ -202,7 +202,7 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
       (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)))
     )
       return send(reply, 200, accepted, {
-        json: () => joinList(encodeJsonList()).subarray(0, -1),
+        json: () => joinList(encodeJsonList()).subarray(0, -NEWLINE.length),
         protobuf: () => undefined,
       });
     reply.request.audit?.logResponseObject(undefined, () => joinList(encodeJsonList()).toString("utf8").trimEnd());

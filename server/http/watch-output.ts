@@ -23,7 +23,7 @@ export interface PausableOutput extends WatchOutput {
   release(): void;
 }
 
-/** Wraps an output so that it can be paused. `onEvents` receives the size of each batch. */
+/** Wraps an output so that it can be paused. `onEvents` receives the number of events in each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   let buffered: Buffer[] | undefined;
   let bytes = 0;
@@ -100,6 +100,7 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
 const ADDRESS = /^([a-z][a-z0-9+.-]*:|\/)/i;
 /** The length prefix of a protobuf event, which WebSocket messages omit. */
 const FRAME_BYTES = 4;
+const NORMAL_CLOSURE = 1000;
 
 const library = loadOnce(() => import("ws"));
 
@@ -144,7 +145,7 @@ export async function webSocketOutput(
       return client?.bufferedAmount ?? 0;
     },
     end() {
-      client?.close(1000);
+      client?.close(NORMAL_CLOSURE);
       socket.destroySoon();
     },
     onClose: (run) => void socket.on("close", run),

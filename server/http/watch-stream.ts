@@ -90,6 +90,7 @@ export function streamWatch(
     if (![410, 504].includes((error as ApiError).status?.code ?? 0)) throw error;
     failure = error as ApiError;
   }
+  /** Index 0 holds the watch's timeout, and index 1 the timer of the next bookmark. */
   const timers: unknown[] = [];
   // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
   const unsubscribe = kind.schema.builtIn

@@ -65,10 +65,15 @@ export class AdmissionMetrics {
   private readonly rejections = new LabelledValues(zero);
   private readonly failOpen = new LabelledValues(zero);
 
+  /** Counts a run of a step, and returns whether this run should be timed. */
   beginStep(step: AdmissionStep, operation: string): boolean {
     return this.metricsFor(step, operation).passes++ % SAMPLE_INTERVAL === 0;
   }
 
+  /**
+   * Records the durations of a step's plugins. For a timed run, `timestamps` has the start time and the end time of
+   * each plugin, in milliseconds.
+   */
   endStep(
     step: AdmissionStep,
     operation: string,

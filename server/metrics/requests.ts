@@ -150,7 +150,8 @@ export class RequestMetrics {
     const kind = this.kinds.find(group, version, resource);
     if (!kind || !hasSubresource(kind, subresource)) return undefined;
     const { series } = this.getResourceSeries(kind);
-    const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
+    const collectionScope = namespace ? "namespace" : "cluster";
+    const scope = name || request.method === "POST" ? "resource" : collectionScope;
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
     let match = series.find(

@@ -63,7 +63,7 @@ function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
 function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {
   const time = timestamp(services.now());
   const { name, namespace, labels, annotations } = object.metadata;
-  const { kind: _, apiVersion: __, metadata: ___, subjects, roleRef, rules, aggregationRule } = object;
+  const { subjects, roleRef, rules, aggregationRule } = object;
   const stored: RbacObject = {
     metadata: {
       name,

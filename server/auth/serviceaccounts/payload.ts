@@ -1,4 +1,4 @@
-/** The claims of a signed token. Errors have Go's message. Sources: go-jose jwt/claims.go, encoding/json. */
+/** Parses the claims in a token's payload, with Go's error messages. Sources: go-jose jwt/claims.go, encoding/json. */
 import { InvalidCredentialsError } from "../authenticator.js";
 import type { TokenClaims } from "./claims.js";
 import type { SecretClaims } from "./secret-tokens.js";

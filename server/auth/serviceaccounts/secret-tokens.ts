@@ -74,11 +74,11 @@ export function validateSecretToken(
   if (account.metadata.uid !== uid)
     reject(`ServiceAccount UID (${account.metadata.uid}) does not match claim (${uid})`);
 
+  /** Sets the Secret's last-used label to today unless it is already current, and then calls `next`. */
   const afterTracking = <T>(next: () => T): MaybePromise<T> => {
-    const [today, tomorrow] = [now, now + DAY_MS].map((at) => new Date(at).toISOString().slice(0, 10)) as [
-      string,
-      string,
-    ];
+    const [today, tomorrow] = [now, now + DAY_MS].map((at) =>
+      new Date(at).toISOString().slice(0, "YYYY-MM-DD".length),
+    ) as [string, string];
     const day = secret.metadata.labels?.[LAST_USED];
     return !track || day === today || day === tomorrow ? next() : track(secret, { [LAST_USED]: today }).then(next);
   };

@@ -52,6 +52,7 @@ interface SignedToken {
 
 /** Decodes a JWT segment. Returns undefined unless it is a base64url-encoded JSON object. */
 function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefined {
+  // The length of valid base64 is never 1 modulo 4.
   if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));

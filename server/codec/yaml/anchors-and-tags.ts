@@ -1,5 +1,5 @@
 /** Anchors, aliases, tags and directives. Source: yaml_parser_scan_anchor, _tag, _directive. */
-import { END, isBlank, isBlankOrEnd, isBreak } from "./chars.js";
+import { END, isBlank, isBlankOrEnd, isBreak, isUtf8Continuation, utf8SequenceLength } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 import { YamlToken } from "./token.js";
 
@@ -38,7 +38,11 @@ export function readTag(cursor: YamlCursor): YamlToken {
     else {
       rest = readUri(cursor, handle);
       handle = "!";
-      if (rest === "") [handle, rest] = ["", "!"];
+      if (rest === "") {
+        // A lone `!` has no handle.
+        handle = "";
+        rest = "!";
+      }
     }
   }
   if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
@@ -70,9 +74,9 @@ function readEscapes(cursor: YamlCursor): string {
     if (octet === "") cursor.fail("did not find URI escaped octet");
     const byte = Number.parseInt(octet.slice(1), 16);
     if (bytes.length === 0) {
-      width = byte < 0x80 ? 1 : byte >> 5 === 6 ? 2 : byte >> 4 === 14 ? 3 : byte >> 3 === 30 ? 4 : 0;
+      width = utf8SequenceLength(byte);
       if (width === 0) cursor.fail("found an incorrect leading UTF-8 octet");
-    } else if (byte >> 6 !== 2) cursor.fail("found an incorrect trailing UTF-8 octet");
+    } else if (!isUtf8Continuation(byte)) cursor.fail("found an incorrect trailing UTF-8 octet");
     bytes.push(byte);
   }
   return Buffer.from(bytes).toString("utf8");

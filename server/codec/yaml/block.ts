@@ -26,6 +26,7 @@ export class BlockScalar {
   private readHeader(): void {
     const { cursor } = this;
     const { text } = cursor;
+    // The header has a chomping sign and an indentation digit, each optional and in either order.
     const header = /^(?:([-+])(\d?)|(\d)([-+]?))/.exec(text.slice(cursor.offset, cursor.offset + 2));
     if (header) {
       const digit = header[2] || header[3];

@@ -9,8 +9,11 @@ export class YamlCursor {
   /** The zero-based line number. */
   line = 0;
   lineStart = 0;
+  /** The column of the innermost block collection, or -1 outside any. */
   indent = -1;
+  /** The number of open `[` and `{`. */
   flowDepth = 0;
+  /** Whether a mapping key may start at this position. */
   keyAllowed = true;
 
   constructor(
@@ -23,7 +26,7 @@ export class YamlCursor {
   }
 
   fail(problem: string): never {
-    // the input was truncated at an invalid character, so report the encoding error instead
+    // The input was truncated at an invalid character. For a failure near that end, report the encoding error instead.
     if (this.encodingError !== undefined && this.offset >= this.text.length - 8)
       throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);

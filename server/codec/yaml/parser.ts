@@ -1,4 +1,8 @@
-/** Parses the nodes of the first document of a YAML text, by the grammar of libyaml (parserc.go). */
+/**
+ * Parses the first document of a YAML text into nodes, by the grammar of libyaml (parserc.go). It is a state machine in
+ * which each state is a method. "Block" collections are written with indentation, and "flow" collections with `[]` or
+ * `{}`. The scanner emits a "?" token before each key, even if the text has none.
+ */
 
 import { YamlSyntaxError } from "./cursor.js";
 import { Nodes } from "./nodes.js";
@@ -20,6 +24,7 @@ export class YamlParser {
   trailingLine: number | undefined;
 
   private state: YamlParserState = this.documentStart;
+  /** The stack of states to continue in after each unfinished node. */
   private readonly states: YamlParserState[] = [];
   /** Whether the document begins with directives. */
   private hasDirectives = false;
@@ -165,7 +170,7 @@ export class YamlParser {
     return prefix + token.rest;
   }
 
-  /** Parses a node, or adds an empty one if the token is in `none`. Continues in state `then`. */
+  /** Parses a node, or adds an empty one if the token is one of the `terminators`. Continues in `nextState`. */
   private parseNodeOrEmpty(
     none: readonly YamlTokenKind[],
     token: YamlToken,

@@ -72,6 +72,7 @@ export class QuotedScalar {
           appendUpTo(index);
           return "quote";
         }
+        // Inside single quotes, two apostrophes stand for one.
         appendUpTo(++index);
         from = index + 1;
       } else if (charCode === BACKSLASH && quote !== APOSTROPHE) {

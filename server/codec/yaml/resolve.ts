@@ -1,9 +1,11 @@
 /** Finds the types of scalars. Source: go.yaml.in/yaml/v2 resolve.go, and how encoding/json writes the result. */
+
 import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
 import { canonicalBase64 } from "../specials.js";
 import { FLOAT, INFINITE, isTimestamp, parseKeyword, parseYamlInteger } from "../yaml-scalar.js";
+import { DOT, NINE } from "./chars.js";
 
 export type YamlScalar = string | number | boolean | null | NumberText;
 
@@ -35,14 +37,16 @@ export function resolvePlain(text: string): YamlScalar {
   const word = parseKeyword(text);
   if (word !== undefined) return word;
   const code = text.charCodeAt(0);
-  if (code > 57) return text;
+  const startsLikeKeyword = code > NINE;
+  if (startsLikeKeyword) return text;
+  // Fast path for decimal integers that a double holds exactly.
   if (text.length < 16 && /^(?:0|[1-9]\d*)$/.test(text)) return Number(text);
   if (INFINITE.test(text)) {
     if (/nan$/i.test(text)) return Number.NaN;
     return text.startsWith("-") ? -Infinity : Infinity;
   }
   // after a dot Go accepts underscores only between digits
-  const digits = code === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
+  const digits = code === DOT && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
   const integer = parseYamlInteger(digits);
   if (integer !== undefined)
     return Number.isSafeInteger(Number(integer)) ? Number(integer) : new NumberText(String(integer));

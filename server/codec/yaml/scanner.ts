@@ -1,11 +1,37 @@
 /**
- * Reads the tokens of a YAML text, by the rules of libyaml (scannerc.go). A key is recognized only by the colon after
- * it.
+ * Reads the tokens of a YAML text, by the rules of libyaml (scannerc.go). A "simple key", one without a leading `?`, is
+ * recognized only by the colon after it. So the scanner remembers where a key may have started, holds back the tokens
+ * from there, and inserts a "?" token at that position if a colon follows.
  */
 
 import { readAnchor, readDirective, readTag } from "./anchors-and-tags.js";
 import { BlockScalar } from "./block.js";
-import { APOSTROPHE, COLON, DASH, END, HASH, isBlankOrEnd, isBreak, QUESTION, QUOTE, SPACE, TAB } from "./chars.js";
+import {
+  AMPERSAND,
+  APOSTROPHE,
+  ASTERISK,
+  AT_SIGN,
+  BACKTICK,
+  CLOSE_BRACE,
+  CLOSE_BRACKET,
+  COLON,
+  COMMA,
+  DASH,
+  END,
+  EXCLAMATION,
+  GREATER_THAN,
+  HASH,
+  isBlankOrEnd,
+  isBreak,
+  OPEN_BRACE,
+  OPEN_BRACKET,
+  PERCENT,
+  PIPE,
+  QUESTION,
+  QUOTE,
+  SPACE,
+  TAB,
+} from "./chars.js";
 import { YamlCursor, YamlSyntaxError } from "./cursor.js";
 import { PlainScalar } from "./plain.js";
 import { QuotedScalar } from "./quoted.js";
@@ -14,9 +40,12 @@ import { type SimpleKey, YamlToken, type YamlTokenKind } from "./token.js";
 /** The maximum distance between the beginning of a key and its colon. */
 const KEY_LENGTH = 1024;
 const MAX_DEPTH = 10_000;
+/** Consumed tokens are discarded in batches of this size. */
+const DISCARD_BATCH = 1000;
 
 export class YamlScanner extends YamlCursor {
   private readonly indents: number[] = [];
+  /** The possible simple key at each level of flow nesting. */
   private readonly keys: SimpleKey[] = [noKey(0)];
   /** The possible key that begins with the next token. */
   private pendingKey: SimpleKey | undefined;
@@ -39,7 +68,7 @@ export class YamlScanner extends YamlCursor {
 
   skip(): void {
     this.next++;
-    if (this.next < 1000) return;
+    if (this.next < DISCARD_BATCH) return;
     this.tokens = this.tokens.slice(this.next);
     this.discarded += this.next;
     this.settled -= this.next;
@@ -67,6 +96,10 @@ export class YamlScanner extends YamlCursor {
     }
   }
 
+  /**
+   * Returns whether a key is still possible. Rules it out if the scanner has left its line or gone too far, which is an
+   * error for a required key.
+   */
   private isValid(key: SimpleKey): boolean {
     if (!key.possible) return false;
     if (key.line === this.line && key.at + KEY_LENGTH >= this.offset) return true;
@@ -101,6 +134,7 @@ export class YamlScanner extends YamlCursor {
     this.offset++;
   }
 
+  /** Remembers that the next token may start a simple key. */
   private saveKey(): void {
     if (!this.keyAllowed) return;
     this.removeKey();
@@ -131,6 +165,7 @@ export class YamlScanner extends YamlCursor {
     else this.insert(number, token);
   }
 
+  /** Closes the block collections that are indented further than `column`. */
   private unrollIndent(column: number): void {
     if (this.flowDepth > 0) return;
     for (; this.indent > column; this.indent = this.indents.pop() as number) this.push("block end");
@@ -158,7 +193,8 @@ export class YamlScanner extends YamlCursor {
     const { text, offset } = this;
     const code = text.charCodeAt(offset);
     if (code === END) this.fetchStreamEnd();
-    else if (offset === this.lineStart && code === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
+    else if (offset === this.lineStart && code === PERCENT)
+      this.fetchDocumentToken(() => this.add(readDirective(this)));
     else if (this.atDocumentMark())
       this.fetchDocumentToken(() => {
         this.push(code === DASH ? "document start" : "document end");
@@ -167,24 +203,25 @@ export class YamlScanner extends YamlCursor {
     else this.fetchContent(code);
   }
 
-  /** Scans the token that starts with character `c`. */
+  /** Scans the token that starts with this character. */
   private fetchContent(code: number): void {
     const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.offset + 1));
     const inFlow = this.flowDepth > 0;
-    if (code === TAB || code === 37 || code === 64 || code === 96 || (inFlow && (code === 124 || code === 62)))
+    const startsBlockScalar = code === PIPE || code === GREATER_THAN;
+    if (code === TAB || code === PERCENT || code === AT_SIGN || code === BACKTICK || (inFlow && startsBlockScalar))
       this.fail("found character that cannot start any token");
-    if (code === 91) this.fetchFlowStart("[");
-    else if (code === 123) this.fetchFlowStart("{");
-    else if (code === 93) this.fetchFlowEnd("]");
-    else if (code === 125) this.fetchFlowEnd("}");
-    else if (code === 44) this.fetchComma();
+    if (code === OPEN_BRACKET) this.fetchFlowStart("[");
+    else if (code === OPEN_BRACE) this.fetchFlowStart("{");
+    else if (code === CLOSE_BRACKET) this.fetchFlowEnd("]");
+    else if (code === CLOSE_BRACE) this.fetchFlowEnd("}");
+    else if (code === COMMA) this.fetchComma();
     else if (code === DASH && blankFollows) this.fetchBlockEntry();
     else if (code === QUESTION && (blankFollows || inFlow)) this.explicitKey();
     else if (code === COLON && (blankFollows || inFlow)) this.fetchColon();
-    else if (code === 42) this.nodeProperty(() => readAnchor(this, "alias"));
-    else if (code === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
-    else if (code === 33) this.nodeProperty(() => readTag(this));
-    else if (code === 124 || code === 62) this.fetchBlockScalar(code === 124);
+    else if (code === ASTERISK) this.nodeProperty(() => readAnchor(this, "alias"));
+    else if (code === AMPERSAND) this.nodeProperty(() => readAnchor(this, "anchor"));
+    else if (code === EXCLAMATION) this.nodeProperty(() => readTag(this));
+    else if (startsBlockScalar) this.fetchBlockScalar(code === PIPE);
     else this.fetchScalar(code);
   }
 

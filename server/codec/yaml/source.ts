@@ -1,10 +1,12 @@
 /** Decodes the bytes of a YAML document, as libyaml's reader does (readerc.go). */
+
 import { isUtf8 } from "node:buffer";
+import { isUtf8Continuation, utf8SequenceLength } from "./chars.js";
 
 export interface YamlSource {
   /** Ends with NULs, so that the scanner can look ahead. */
   readonly text: string;
-  /** The error where the text ends early, because of an invalid character. */
+  /** The encoding error, if the text was truncated at an invalid character. */
   readonly error?: string;
 }
 
@@ -34,7 +36,7 @@ function sourceFromText(input: string, error?: string): YamlSource {
 }
 
 function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
-  const completeUnits = bytes.subarray(0, bytes.length & ~1);
+  const completeUnits = bytes.subarray(0, bytes.length - (bytes.length % 2));
   const text = (isBigEndian ? Buffer.from(completeUnits).swap16() : completeUnits).toString("utf16le");
   const loneSurrogate = text.isWellFormed() ? -1 : text.search(LONE_SURROGATE);
   const control = text.search(CONTROL);
@@ -59,7 +61,7 @@ const utf8Size = (code: number): number => {
 /** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
 const CHUNK = 512;
 
-/** Truncates the input before the chunk that contains the encoding error at offset `offset`. */
+/** Truncates the input before the chunk that contains the encoding error at `offset`. `chunkBytes` starts as the size of the byte order mark. */
 function cutOff(
   text: string,
   offset: number,
@@ -82,14 +84,15 @@ function cutOff(
 function findInvalidUtf8(bytes: Buffer): { offset: number; error: string } {
   for (let offset = 0; ; ) {
     const first = bytes[offset];
-    const width = first < 0x80 ? 1 : first >> 5 === 6 ? 2 : first >> 4 === 14 ? 3 : first >> 3 === 30 ? 4 : 0;
+    const width = utf8SequenceLength(first);
     if (width === 0) return { offset, error: "invalid leading UTF-8 octet" };
     if (offset + width > bytes.length) return { offset, error: "incomplete UTF-8 octet sequence" };
     let value = width === 1 ? first : first & (0x7f >> width);
     for (let i = 1; i < width; i++) {
-      if (bytes[offset + i] >> 6 !== 2) return { offset, error: "invalid trailing UTF-8 octet" };
+      if (!isUtf8Continuation(bytes[offset + i])) return { offset, error: "invalid trailing UTF-8 octet" };
       value = (value << 6) | (bytes[offset + i] & 0x3f);
     }
+    // Reject overlong encodings. The array holds the smallest code point for each width.
     if (value < [0, 0, 0x80, 0x800, 0x10000][width]) return { offset, error: "invalid length of a UTF-8 sequence" };
     if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff) return { offset, error: "invalid Unicode character" };
     offset += width;

@@ -26,7 +26,7 @@ export interface SimpleKey {
   possible: boolean;
   /** Whether a colon must follow, because the token is at a block mapping's indentation. */
   required: boolean;
-  /** The number of its first token. */
+  /** The index of the key's first token in the whole token stream. */
   number: number;
   at: number;
   line: number;

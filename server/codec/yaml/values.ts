@@ -16,8 +16,9 @@ interface YamlCollection {
   /** The mapping being filled, or undefined for a sequence. For a merge key, this is the merge target. */
   readonly mapping: Mapping | undefined;
   readonly items: unknown[];
+  /** Whether this is the value of a merge key (`<<`), whose entries go into the enclosing mapping. */
   readonly merged: boolean;
-  /** The alias that refers to this collection, -1 for none. */
+  /** The alias node through which this collection was reached, or NO_ALIAS. */
   readonly alias: number;
   /** The key whose value comes next. */
   key: YamlKey | undefined;
@@ -39,6 +40,8 @@ function aliasShare(reads: number): number {
 /** The limit on the total text that aliases may expand to. Upstream limits only the number of nodes. */
 const MAX_ALIASED = 16 * 1024 * 1024;
 
+const NO_ALIAS = -1;
+
 export class YamlValues {
   value: unknown = null;
   done = false;
@@ -46,6 +49,7 @@ export class YamlValues {
   readonly duplicates: string[] = [];
 
   private readonly stack: YamlCollection[] = [];
+  /** The alias nodes that are currently being expanded. */
   private readonly aliases = new Set<number>();
   private reads = 1;
   private aliased = 0;
@@ -58,7 +62,7 @@ export class YamlValues {
   /** Processes the next node. */
   step(): void {
     const top = this.stack[this.stack.length - 1];
-    if (!top) this.readNode(0, -1);
+    if (!top) this.readNode(0, NO_ALIAS);
     else if (this.nodes.kinds[top.nextNode] === "end") this.finishCollection(top);
     else this.readNextItem(top);
   }
@@ -74,7 +78,7 @@ export class YamlValues {
       return;
     }
     top.line = nodes.lines[node];
-    this.readNode(node, -1);
+    this.readNode(node, NO_ALIAS);
   }
 
   private countNode(): void {
@@ -120,12 +124,17 @@ export class YamlValues {
       if (this.aliasedText > MAX_ALIASED) this.refuseAliases();
     }
     const kind = nodes.kinds[node];
-    const value: YamlScalar =
-      kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
+    let value: YamlScalar;
+    if (kind === "text") value = text;
+    else if (kind === "plain") value = resolvePlain(text);
+    else value = resolveTagged(nodes.name(node), text);
     const top = this.stack[this.stack.length - 1];
     if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
     else if (typeof value !== "number" || Number.isFinite(value)) this.addValue(value);
-    else throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf"}`);
+    else {
+      const infinity = value > 0 ? "+Inf" : "-Inf";
+      throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : infinity}`);
+    }
   }
 
   private addValue(value: unknown): void {
@@ -147,7 +156,7 @@ export class YamlValues {
   /** Closes the innermost collection. `value` is undefined for a mapping that was merged into another one. */
   private close(value: unknown): void {
     const { alias } = this.stack.pop() as YamlCollection;
-    if (alias >= 0) this.aliases.delete(alias);
+    if (alias !== NO_ALIAS) this.aliases.delete(alias);
     // values that are nested too deep stay text
     if (value !== undefined) this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
   }
@@ -168,14 +177,14 @@ export class YamlValues {
     const isMapping = (item: number): boolean =>
       nodes.kinds[nodes.kinds[item] === "alias" ? nodes.target(item) : item] === "mapping";
     if (isMapping(node)) {
-      this.readNode(node, -1, target);
+      this.readNode(node, NO_ALIAS, target);
       return;
     }
     if (nodes.kinds[node] !== "sequence") throw mergeError;
     // the collection that is opened last is read first
     for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
       if (!isMapping(item)) throw mergeError;
-      this.readNode(item, -1, target);
+      this.readNode(item, NO_ALIAS, target);
     }
   }
 }

@@ -8,7 +8,7 @@ import type { NonResourceRequest } from "../non-resource.js";
 import { plainNotFound, sendPlainText } from "../plain-text.js";
 import { type CpuProfile, toPprof } from "./profile.js";
 
-/** Records the CPU time until the promise ends. */
+/** Records a CPU profile until `ended` resolves. */
 export type ProfileRecorder = (ended: Promise<void>) => Promise<CpuProfile>;
 
 const INDEX = `<html>

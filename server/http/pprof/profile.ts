@@ -16,10 +16,29 @@ export interface CpuProfile {
 /** Microseconds between two samples. */
 export const PERIOD = 10_000;
 
+// The protobuf field numbers of the messages in profile.proto.
+const PROFILE = {
+  sampleType: 1,
+  sample: 2,
+  location: 4,
+  function: 5,
+  stringTable: 6,
+  durationNanos: 10,
+  periodType: 11,
+  period: 12,
+};
+const VALUE_TYPE = { type: 1, unit: 2 };
+const SAMPLE = { locationId: 1, value: 2 };
+const LINE = { functionId: 1, line: 2 };
+const LOCATION = { id: 1, line: 4 };
+const FUNCTION = { id: 1, name: 2, filename: 4 };
+
+/** V8's nodes that are not real functions. */
 const TOP = new Set(["(root)", "(program)", "(idle)"]);
 
 /** Converts a V8 CPU profile to the uncompressed pprof format. Source: github.com/google/pprof proto/profile.proto. */
 export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTime }: CpuProfile): Buffer {
+  // OpenApiWriter serves as a general protobuf writer here.
   const result = new OpenApiWriter();
   const strings = new Map([["", 0]]);
   const internString = (text: string): number => {
@@ -29,12 +48,12 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
   };
   const valueType = (type: string, unit: string): OpenApiWriter => {
     const writer = new OpenApiWriter();
-    writer.int(1, internString(type));
-    writer.int(2, internString(unit));
+    writer.int(VALUE_TYPE.type, internString(type));
+    writer.int(VALUE_TYPE.unit, internString(unit));
     return writer;
   };
-  result.message(1, valueType("samples", "count"));
-  result.message(1, valueType("cpu", "nanoseconds"));
+  result.message(PROFILE.sampleType, valueType("samples", "count"));
+  result.message(PROFILE.sampleType, valueType("cpu", "nanoseconds"));
 
   const parents = new Map(nodes.flatMap(({ id, children = [] }) => children.map((child) => [child, id] as const)));
   const names = new Map(nodes.map(({ id, callFrame }) => [id, callFrame.functionName]));
@@ -52,29 +71,29 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
       node !== undefined && !TOP.has(names.get(node) ?? "");
       node = parents.get(node)
     )
-      sample.int(1, node);
-    sample.int(2, count);
-    sample.int(2, time * 1000);
-    result.message(2, sample);
+      sample.int(SAMPLE.locationId, node);
+    sample.int(SAMPLE.value, count);
+    sample.int(SAMPLE.value, time * 1000);
+    result.message(PROFILE.sample, sample);
   }
   for (const { id, callFrame } of nodes) {
     const line = new OpenApiWriter();
-    line.int(1, id);
-    line.int(2, callFrame.lineNumber + 1);
+    line.int(LINE.functionId, id);
+    line.int(LINE.line, callFrame.lineNumber + 1);
     const location = new OpenApiWriter();
-    location.int(1, id);
-    location.message(4, line);
-    result.message(4, location);
+    location.int(LOCATION.id, id);
+    location.message(LOCATION.line, line);
+    result.message(PROFILE.location, location);
     const fn = new OpenApiWriter();
-    fn.int(1, id);
-    fn.int(2, internString(callFrame.functionName || "(anonymous)"));
-    fn.int(4, internString(callFrame.url));
-    result.message(5, fn);
+    fn.int(FUNCTION.id, id);
+    fn.int(FUNCTION.name, internString(callFrame.functionName || "(anonymous)"));
+    fn.int(FUNCTION.filename, internString(callFrame.url));
+    result.message(PROFILE.function, fn);
   }
   const period = valueType("cpu", "nanoseconds");
-  for (const text of strings.keys()) result.string(6, text);
-  result.int(10, (endTime - startTime) * 1000);
-  result.message(11, period);
-  result.int(12, PERIOD * 1000);
+  for (const text of strings.keys()) result.string(PROFILE.stringTable, text);
+  result.int(PROFILE.durationNanos, (endTime - startTime) * 1000);
+  result.message(PROFILE.periodType, period);
+  result.int(PROFILE.period, PERIOD * 1000);
   return result.finish();
 }
