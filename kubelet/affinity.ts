@@ -8,9 +8,9 @@ const MAX_SESSIONS = 10_000;
  */
 export function createAffinity(
   now: () => number,
-): (service: string, client: string, endpoints: readonly Place[], ms: number) => readonly Place[] {
+): (service: string, client: string, endpoints: readonly Place[], timeoutMs: number) => readonly Place[] {
   const sessions = new Map<string, Place & { readonly until: number }>();
-  return (service, client, endpoints, ms) => {
+  return (service, client, endpoints, timeoutMs) => {
     const key = `${service} ${client}`;
     const session = sessions.get(key);
     const isPrevious = ({ address, port }: Place): boolean => address === session?.address && port === session.port;
@@ -19,7 +19,7 @@ export function createAffinity(
     sessions.delete(key);
     if (!preferred) return endpoints;
     if (sessions.size === MAX_SESSIONS) sessions.delete(sessions.keys().next().value as string);
-    sessions.set(key, { ...preferred, until: now() + ms });
+    sessions.set(key, { ...preferred, until: now() + timeoutMs });
     return [preferred, ...endpoints.filter((endpoint) => endpoint !== preferred)];
   };
 }

@@ -18,10 +18,10 @@ import type { ContainerSpec } from "./runtime-manager/runtime.js";
  * Prefix of the annotations that control simulated pods, for all containers or, with the suffix `.<container>`, for
  * one. examples/failures/README.md has an example of each.
  */
-const ANNOTATION = "simulate.mockube.dev/";
+const ANNOTATION_PREFIX = "simulate.mockube.dev/";
 
 /** Matches image names and tags that simulate a missing image. */
-const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
+const MISSING_IMAGE = /does-?not-?exist|non-?existent|no-such|not-?found/;
 
 /** Reads a simulation annotation, preferring the container-specific key to the pod-wide key. */
 export const readContainerAnnotation = (
@@ -30,7 +30,7 @@ export const readContainerAnnotation = (
   key: string,
 ): string | undefined =>
   // This runs at every step of every pod, and most pods have no annotations.
-  annotations && (annotations[`${ANNOTATION}${key}.${name}`] ?? annotations[`${ANNOTATION}${key}`]);
+  annotations && (annotations[`${ANNOTATION_PREFIX}${key}.${name}`] ?? annotations[`${ANNOTATION_PREFIX}${key}`]);
 
 export function readContainerMode(pod: Pod, container: ContainerSpec): ContainerMode | undefined {
   const text = readContainerAnnotation(pod, container, "containers")?.trim();
@@ -42,7 +42,7 @@ const readSpecificAnnotation = (
   { metadata: { annotations } }: Pod,
   { name }: ContainerSpec,
   key: string,
-): string | undefined => annotations?.[`${ANNOTATION}${key}.${name}`];
+): string | undefined => annotations?.[`${ANNOTATION_PREFIX}${key}.${name}`];
 
 /** Parses a duration into seconds, treating `never` as Infinity. */
 const parseSecondsOrNever = (text: string | undefined): number | undefined =>
@@ -71,7 +71,7 @@ function missingImageError(image: string): string {
   const canonical = canonicalImage(image);
   // Remove the tag or digest.
   const [repository = ""] = canonical.split(/[:@][^/]*$/);
-  return canonical.startsWith("docker.io/") && MISSING.test(repository)
+  return canonical.startsWith("docker.io/") && MISSING_IMAGE.test(repository)
     ? describeMissingRepository(canonical)
     : describeMissingTag(canonical);
 }
@@ -87,15 +87,15 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
     pull(pod, container, isPresent): Pull {
       const message = readContainerAnnotation(pod, container, "pull-error");
       const { image = "", imagePullPolicy } = container;
-      if (!message && !MISSING.test(image)) return base.pull(pod, container, isPresent);
+      if (!message && !MISSING_IMAGE.test(image)) return base.pull(pod, container, isPresent);
       return imagePullPolicy === "Never"
         ? neverPulled(image)
         : { ok: false, message: message ?? missingImageError(image) };
     },
     run(pod, container): ContainerEnding | undefined {
       const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
-      const after = parseSeconds(readAnnotation(pod, container.spec, "oom"));
-      if (after !== undefined) return { exitCode: 137, seconds: after, reason: "OOMKilled" };
+      const oomAfterSeconds = parseSeconds(readAnnotation(pod, container.spec, "oom"));
+      if (oomAfterSeconds !== undefined) return { exitCode: 137, seconds: oomAfterSeconds, reason: "OOMKilled" };
       return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.run(pod, container);
     },
     readyAfter: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
@@ -110,7 +110,8 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
       // Return the failure window even if it is empty, so that the annotation, not the container's program, decides.
       return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
     },
-    evictedAfter: ({ metadata: { annotations } }) => annotations && parseSeconds(annotations[`${ANNOTATION}evict`]),
+    evictedAfter: ({ metadata: { annotations } }) =>
+      annotations && parseSeconds(annotations[`${ANNOTATION_PREFIX}evict`]),
     stopCode(pod, container): number | undefined {
       const text = readContainerAnnotation(pod, container.spec, "stop");
       return text?.trim() === "ignored" ? undefined : (parseExit(text)?.exitCode ?? base.stopCode(pod, container));

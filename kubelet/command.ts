@@ -29,20 +29,20 @@ const FOREGROUND: Readonly<Record<string, RegExp>> = {
 const INFO_OPTIONS = /^(?:-v|-V|-t|-h|--version|--help)$/;
 
 /** Whether a word is a wrapper that runs the command after it. Nested wrappers are not predicted. */
-const isPrefix = (word: string): boolean => word === "env" || word === "exec";
+const isWrapper = (word: string): boolean => word === "env" || word === "exec";
 
 const basename = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-function predictSleep(words: readonly string[]): ScriptOutcome {
+function predictSleep(args: readonly string[]): ScriptOutcome {
   let seconds = 0;
-  for (const word of words) {
+  for (const word of args) {
     if (word === "infinity" || word === "inf") return FOREVER;
     const [, number, unit = ""] = /^(\d+(?:\.\d*)?|\.\d+)([smhd]?)$/.exec(word) ?? [];
     // A plain word is an invalid duration. Anything else, such as a variable, cannot be predicted.
     if (number === undefined) return /^[a-z]+$/i.test(word) ? FAILED : UNKNOWN;
     seconds += Number(number) * UNITS[unit];
   }
-  return words.length > 0 ? { exitCode: 0, seconds } : FAILED;
+  return args.length > 0 ? { exitCode: 0, seconds } : FAILED;
 }
 
 function predictExit([code = "0"]: readonly string[]): ScriptOutcome {
@@ -57,25 +57,25 @@ function predictServer(name: string, args: readonly string[]): ScriptOutcome {
 }
 
 /** Predicts a single command without a shell around it. */
-function predict(words: readonly string[]): ScriptOutcome {
+function predict(argv: readonly string[]): ScriptOutcome {
   // Skip leading variable assignments, such as `FOO=bar`.
-  const start = words.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
+  const start = argv.findIndex((word) => !/^[A-Za-z_]\w*=/.test(word));
   if (start < 0) return DONE;
-  const [program = "", ...rest] = words.slice(start);
+  const [program = "", ...rest] = argv.slice(start);
   const name = basename(program);
   if (SHELLS.has(name)) return predictShell(rest, name === "bash");
   if (INSTANT_COMMANDS.has(name)) return DONE;
   if (SERVERS.has(name) || Object.hasOwn(FOREGROUND, name)) return predictServer(name, rest);
   switch (name) {
     case "env":
-      if (rest.some(isPrefix)) return UNKNOWN;
+      if (rest.some(isWrapper)) return UNKNOWN;
       return rest.length > 0 ? predict(rest) : DONE;
     case "false":
       return FAILED;
     case "exit":
       return predictExit(rest);
     case "exec":
-      if (rest.some(isPrefix)) return UNKNOWN;
+      if (rest.some(isWrapper)) return UNKNOWN;
       return rest.length > 0 ? { ...predict(rest), exits: true } : DONE;
     case "sleep":
       return predictSleep(rest);
@@ -99,30 +99,30 @@ export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
   SHELLS.has(basename(name)) && args.every((arg) => /^-[il]+$/.test(arg));
 
 /** Predicts the outcome of a container's command and arguments. */
-export function readCommand(words: readonly string[]): ScriptOutcome {
-  const { exits: _, ...ending } = predict(words);
+export function readCommand(argv: readonly string[]): ScriptOutcome {
+  const { exits: _, ...ending } = predict(argv);
   return ending;
 }
 
 /** Matches commands that only wait or exit, and the shells that may run them, with an optional absolute path. */
-const QUIET = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/;
+const QUIET_COMMAND = /^(?:\/\S*\/)?(?:sleep|tail|true|false|sh|ash|bash|dash)$/;
 /** Matches the shell keywords, options and durations that may accompany those commands. */
 const QUIET_ARGUMENT =
   /^(?:exit|exec|while|until|do|done|wait|:|-c|-f|-F|\/dev\/null|infinity|inf|\d+(?:\.\d+)?[smhd]?)$/;
 
 /** Whether the command writes nothing and changes nothing, so that it need not run. */
-export function isQuiet(words: readonly string[]): boolean {
-  const tokens = words.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
+export function isQuiet(argv: readonly string[]): boolean {
+  const tokens = argv.flatMap((word) => word.split(/[\s;&|]+/)).filter((word) => word !== "");
   return (
-    QUIET.test(words[0] ?? "") &&
-    tokens.every((word) => QUIET.test(word) || QUIET_ARGUMENT.test(word)) &&
-    !predict(words).unknown
+    QUIET_COMMAND.test(argv[0] ?? "") &&
+    tokens.every((word) => QUIET_COMMAND.test(word) || QUIET_ARGUMENT.test(word)) &&
+    !predict(argv).unknown
   );
 }
 
 /** Whether the command is known to succeed within `maxSeconds`. */
-export function succeedsWithin(words: readonly string[], maxSeconds = Number.POSITIVE_INFINITY): boolean {
-  if (!isQuiet(words)) return false;
-  const { exitCode, seconds } = predict(words);
+export function succeedsWithin(argv: readonly string[], maxSeconds = Number.POSITIVE_INFINITY): boolean {
+  if (!isQuiet(argv)) return false;
+  const { exitCode, seconds } = predict(argv);
   return exitCode === 0 && seconds < maxSeconds;
 }

@@ -51,8 +51,10 @@ function commandOutcome(command: ShellCommand, predictCommand: CommandPredictor)
     case "for": {
       const { words, body } = command;
       if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN;
-      const round = listOutcome(body, predictCommand);
-      return words.length === 0 ? DONE : { ...round, seconds: round.seconds * (round.exits ? 1 : words.length) };
+      const iteration = listOutcome(body, predictCommand);
+      return words.length === 0
+        ? DONE
+        : { ...iteration, seconds: iteration.seconds * (iteration.exits ? 1 : words.length) };
     }
     default:
       return UNKNOWN;
@@ -74,7 +76,7 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
   let stopsAtFailure = hasErrexit;
   let total = DONE;
   /** The time at which the last background command ends, in seconds from the start of the list. */
-  let background = 0;
+  let backgroundEndSeconds = 0;
   for (const { first, rest, isBackground } of list)
     for (const [i, pipeline] of [first, ...rest.map((next) => next.pipeline)].entries()) {
       // Skip the right side of `&&` after a failure, and that of `||` after a success.
@@ -83,12 +85,12 @@ function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErr
       stopsAtFailure ||= name === "set" && /^-[a-z]*e/.test(option);
       const outcome =
         name === "wait"
-          ? { ...DONE, seconds: Math.max(0, background - total.seconds) }
+          ? { ...DONE, seconds: Math.max(0, backgroundEndSeconds - total.seconds) }
           : pipelineOutcome(pipeline, predictCommand);
       const seconds = total.seconds + outcome.seconds;
       const unknown = total.unknown || outcome.unknown;
       if (isBackground) {
-        background = Math.max(background, seconds);
+        backgroundEndSeconds = Math.max(backgroundEndSeconds, seconds);
         total = { ...total, unknown };
         continue;
       }

@@ -18,9 +18,9 @@ const overlaps = (a: ParsedCIDR, b: ParsedCIDR): boolean => cidrContains(a, b.ip
 
 /** Creates the subnet numbering. `services` is the Service CIDR. */
 export function createSubnets(services = "10.96.0.0/16"): Subnets {
-  const used = parseCIDRSloppy(services);
+  const serviceRange = parseCIDRSloppy(services);
   const isFree = (second: number): boolean =>
-    !used || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, used);
+    !serviceRange || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, serviceRange);
   // Computed lazily: the first 256 subnets are always in 10.244.0.0/16, whatever the Service CIDR is.
   let cachedOctets: readonly number[] | undefined;
   /** The second octets of the usable /16 blocks: 244 first, then upwards modulo 256. */

@@ -37,8 +37,8 @@ function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: Traffi
       isHere: ({ hints }: Endpoint) => has(hints?.forZones, zone),
     },
   ];
-  for (const { isHinted, isHere } of hintKinds)
-    if (ready.every(isHinted) && ready.some(isHere)) return ready.filter(isHere);
+  for (const { isHinted, isHere: matchesClient } of hintKinds)
+    if (ready.every(isHinted) && ready.some(matchesClient)) return ready.filter(matchesClient);
   return ready;
 }
 

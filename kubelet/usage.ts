@@ -15,7 +15,7 @@ export interface ComputeUsage {
   readonly memory: number;
 }
 
-const NANO = -9;
+const NANO_EXPONENT = -9;
 
 /**
  * The fraction of its request that a container uses by default. It does not exceed typical autoscaler targets (50% and
@@ -26,7 +26,7 @@ const REQUEST_FRACTION = 0.5;
 /** The usage of a container without requests. */
 const IDLE_USAGE = { cpu: "1m", memory: "8Mi" } as const;
 
-const UNIT_EXPONENT = { cpu: NANO, memory: 0 } as const;
+const UNIT_EXPONENT = { cpu: NANO_EXPONENT, memory: 0 } as const;
 const parseUsageQuantity = (resource: keyof ComputeUsage, amount: unknown): number =>
   Number(inUnits(String(amount), UNIT_EXPONENT[resource]));
 

@@ -39,17 +39,17 @@ export function serveDefinitions(
     return strategy === "Webhook" && webhook ? convertBy(webhook) : undefined;
   };
   const sync = (key: string, entry: KeyValue | undefined): void => {
-    const before = served.get(key);
+    const previous = served.get(key);
     const definition = entry && decodeEntry(entry, customResourceDefinition);
     const shouldServe = definition !== undefined && isServed(definition);
-    if (before && shouldServe && definesSameKinds(before.definition, definition)) return;
-    const removed = before?.kinds ?? [];
+    if (previous && shouldServe && definesSameKinds(previous.definition, definition)) return;
+    const removed = previous?.kinds ?? [];
     // a definition cannot replace a built-in kind
     const canRegister = (kind: Kind): boolean => {
-      const holder =
+      const existing =
         catalogue.find(kind.group, kind.version, kind.resource) ??
         catalogue.findKind(kind.group, kind.version, kind.kind);
-      return holder === undefined || removed.includes(holder);
+      return existing === undefined || removed.includes(existing);
     };
     const added = shouldServe ? kindsOf(definition, conversionOf(definition)).filter(canRegister) : [];
     if (shouldServe) served.set(key, { definition, kinds: added });

@@ -177,8 +177,8 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   return statusError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
 }
 /** The error for a kube-apiserver feature that mockube does not implement. */
-export const notImplemented = (what: string): ApiError =>
-  statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
+export const notImplemented = (feature: string): ApiError =>
+  statusError(501, "NotImplemented", `mockube does not support ${feature}`, {});
 /** A 404 for a resource that mockube does not implement, with a message that explains why. */
 export const resourceNotImplemented = (resource: string): ApiError =>
   statusError(

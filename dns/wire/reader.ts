@@ -1,5 +1,5 @@
 export const HEADER_SIZE = 12;
-const MAX_NAME = 255;
+const MAX_NAME_BYTES = 255;
 const MAX_LABEL_BYTES = 63;
 const MAX_POINTERS = 126;
 /** A length byte with both top bits set starts a compression pointer. */
@@ -25,19 +25,19 @@ export class DnsReader {
     return this.offset === this.bytes.length;
   }
 
-  #need(end: number): void {
+  #requireBytesUpTo(end: number): void {
     if (end > this.bytes.length) throw new MalformedMessage(true);
   }
 
   /** Reads a 16-bit unsigned integer. */
   word(): number {
-    this.#need(this.offset + 2);
+    this.#requireBytesUpTo(this.offset + 2);
     this.offset += 2;
     return this.bytes.readUInt16BE(this.offset - 2);
   }
 
   octet(): number {
-    this.#need(this.offset + 1);
+    this.#requireBytesUpTo(this.offset + 1);
     return this.bytes[this.offset++];
   }
 
@@ -59,7 +59,7 @@ export class DnsReader {
   }
 
   skip(length: number): void {
-    this.#need(this.offset + length);
+    this.#requireBytesUpTo(this.offset + length);
     this.offset += length;
   }
 
@@ -67,29 +67,29 @@ export class DnsReader {
   name(): string[] {
     const labels: string[] = [];
     let offset = this.offset;
-    let after: number | undefined;
-    let size = 1;
+    let offsetAfterFirstPointer: number | undefined;
+    let nameBytes = 1;
     let pointers = 0;
     for (;;) {
-      this.#need(offset + 1);
+      this.#requireBytesUpTo(offset + 1);
       const length = this.bytes[offset++];
       if (length === 0) break;
       if (length >= POINTER_TAG) {
-        this.#need(offset + 1);
-        after ??= offset + 1;
+        this.#requireBytesUpTo(offset + 1);
+        offsetAfterFirstPointer ??= offset + 1;
         pointers++;
         if (pointers > MAX_POINTERS) throw new MalformedMessage();
         // The other 14 bits of the two bytes are the offset at which the name continues.
         offset = ((length & 0x3f) << 8) | this.bytes[offset];
         continue;
       }
-      size += length + 1;
-      if (length > MAX_LABEL_BYTES || size > MAX_NAME) throw new MalformedMessage();
-      this.#need(offset + length);
+      nameBytes += length + 1;
+      if (length > MAX_LABEL_BYTES || nameBytes > MAX_NAME_BYTES) throw new MalformedMessage();
+      this.#requireBytesUpTo(offset + length);
       labels.push(this.bytes.toString("latin1", offset, offset + length));
       offset += length;
     }
-    this.offset = after ?? offset;
+    this.offset = offsetAfterFirstPointer ?? offset;
     return labels;
   }
 }

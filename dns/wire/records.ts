@@ -161,11 +161,11 @@ export const emptyAnswer = (rcode: number, overrides: Partial<DnsAnswer> = {}): 
   ...overrides,
 });
 
-const SPECIAL = /[.\\]/;
+const NEEDS_ESCAPE = /[.\\]/;
 
 /** Joins labels with dots, escaping the dots and backslashes inside them. */
 export function joinLabels(labels: readonly string[]): string {
-  return labels.some((label) => SPECIAL.test(label))
+  return labels.some((label) => NEEDS_ESCAPE.test(label))
     ? labels.map((label) => label.replace(/[.\\]/g, "\\$&")).join(".")
     : labels.join(".");
 }

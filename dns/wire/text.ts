@@ -12,5 +12,5 @@ function dataText(data: RecordData): string {
 }
 
 /** A record in the format of zone files: `nginx.default.svc.cluster.local. 5 IN A 10.244.0.5`. */
-export const recordText = ({ name, class: of = CLASS_IN, ttl, data }: ResourceRecord): string =>
-  `${name}. ${ttl} ${className(of)} ${typeName(typeOf(data))} ${dataText(data)}`;
+export const recordText = ({ name, class: recordClass = CLASS_IN, ttl, data }: ResourceRecord): string =>
+  `${name}. ${ttl} ${className(recordClass)} ${typeName(typeOf(data))} ${dataText(data)}`;

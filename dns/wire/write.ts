@@ -74,9 +74,9 @@ export class DnsWriter {
       this.#plainName(name);
       return;
     }
-    for (let from = 0; from < name.length; ) {
+    for (let labelStart = 0; labelStart < name.length; ) {
       if (this.#names) {
-        const suffix = name.slice(from);
+        const suffix = name.slice(labelStart);
         const suffixOffset = this.#names.get(suffix);
         if (suffixOffset === undefined) {
           if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
@@ -86,10 +86,10 @@ export class DnsWriter {
         }
       }
       // The label ends at the next unescaped dot.
-      let to = from;
-      while (to < name.length && name[to] !== ".") to += name[to] === "\\" ? 2 : 1;
-      this.text(name.slice(from, to).replace(/\\(.)/gs, "$1"));
-      from = to + 1;
+      let labelEnd = labelStart;
+      while (labelEnd < name.length && name[labelEnd] !== ".") labelEnd += name[labelEnd] === "\\" ? 2 : 1;
+      this.text(name.slice(labelStart, labelEnd).replace(/\\(.)/gs, "$1"));
+      labelStart = labelEnd + 1;
     }
     this.octet(0);
   }
@@ -103,14 +103,14 @@ export class DnsWriter {
     this.#reserve(length + 2);
     const { bytes, offset } = this;
     bytes.write(name, offset + 1, "latin1");
-    let before = offset + length + 1;
-    bytes[before] = 0;
+    let labelEnd = offset + length + 1;
+    bytes[labelEnd] = 0;
     for (let i = offset + length; i > offset; i--) {
       if (bytes[i] !== DOT) continue;
-      bytes[i] = before - i - 1;
-      before = i;
+      bytes[i] = labelEnd - i - 1;
+      labelEnd = i;
     }
-    bytes[offset] = before - offset - 1;
+    bytes[offset] = labelEnd - offset - 1;
     this.offset += length + 2;
   }
 
@@ -120,10 +120,10 @@ export class DnsWriter {
     this.word(recordClass);
     this.long(ttl);
     // Reserve two bytes for the length of the data, and fill them in afterwards.
-    const length = this.offset;
+    const lengthOffset = this.offset;
     this.word(0);
     writeData(this, data);
-    this.bytes.writeUInt16BE(this.offset - length - 2, length);
+    this.bytes.writeUInt16BE(this.offset - lengthOffset - 2, lengthOffset);
   }
 
   edns({ size, ttl, options = NO_OPTIONS }: Edns): void {
@@ -158,10 +158,10 @@ function write(
   const counts = sections.map((records) => {
     let count = 0;
     for (const record of isComplete ? records : []) {
-      const before = writer.offset;
+      const recordStart = writer.offset;
       writer.record(record);
       if (writer.offset > maxBodySize) {
-        writer.offset = before;
+        writer.offset = recordStart;
         isComplete = false;
         break;
       }
@@ -173,8 +173,15 @@ function write(
   if (message.edns) writer.edns(message.edns);
   const bytes = writer.bytes.subarray(0, writer.offset);
   const flags = message.flags | (isComplete ? 0 : FLAG.tc);
-  const words = [message.id, flags, message.question ? 1 : 0, counts[0], counts[1], counts[2] + (message.edns ? 1 : 0)];
-  for (let i = 0; i < words.length; i++) bytes.writeUInt16BE(words[i], 2 * i);
+  const headerWords = [
+    message.id,
+    flags,
+    message.question ? 1 : 0,
+    counts[0],
+    counts[1],
+    counts[2] + (message.edns ? 1 : 0),
+  ];
+  for (let i = 0; i < headerWords.length; i++) bytes.writeUInt16BE(headerWords[i], 2 * i);
   return { bytes, isComplete };
 }
 

@@ -47,34 +47,34 @@ function parseNumber(word: string, max: number, type: string): number {
 }
 
 function parseRecordData(type: string, words: readonly string[]): RecordData {
-  const number = typeNumber(type);
-  if (number === undefined) throw new Error(`unknown RR type ${JSON.stringify(type)}`);
+  const typeCode = typeNumber(type);
+  if (typeCode === undefined) throw new Error(`unknown RR type ${JSON.stringify(type)}`);
   const expectCount = (expected: number): void => {
     if (words.length !== expected)
       throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
   };
-  if (number === TYPE.A || number === TYPE.AAAA) {
+  if (typeCode === TYPE.A || typeCode === TYPE.AAAA) {
     expectCount(1);
     const address = parseAddress(words[0]);
-    const mapped = number === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
-    if (!address || (address.family === 4) !== (number === TYPE.A) || mapped)
+    const isIPv4Mapped = typeCode === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
+    if (!address || (address.family === 4) !== (typeCode === TYPE.A) || isIPv4Mapped)
       throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
-    return { type: number, address };
+    return { type: typeCode, address };
   }
-  if (number === TYPE.TXT) {
+  if (typeCode === TYPE.TXT) {
     // Split long texts into strings of at most MAX_TEXT characters.
     const texts = words.map(unescapeText).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
     if (texts.length === 0) throw new Error("TXT needs a text");
-    return { type: number, texts };
+    return { type: typeCode, texts };
   }
-  if (!FIELDS[number]) throw new Error(`records of type ${type} are not supported`);
-  const fields = FIELDS[number];
+  if (!FIELDS[typeCode]) throw new Error(`records of type ${type} are not supported`);
+  const fields = FIELDS[typeCode];
   expectCount(fields.length);
   const values = fields.map(([field, kind], i) => [
     field,
     kind === "name" ? withoutTrailingDot(words[i]) : parseNumber(words[i], MAX_VALUE[kind], type),
   ]);
-  return { type: number, ...Object.fromEntries(values) } as RecordData;
+  return { type: typeCode, ...Object.fromEntries(values) } as RecordData;
 }
 
 /**
@@ -92,9 +92,9 @@ export function parseRecord(text: string): ResourceRecord {
   for (; index < words.length && !words[index].quoted; index++) {
     const word = words[index].text;
     const seconds = parseTtl(word);
-    const number = classNumber(word.toUpperCase());
+    const classCode = classNumber(word.toUpperCase());
     if (seconds !== undefined) ttl = seconds;
-    else if (number !== undefined) recordClass = number;
+    else if (classCode !== undefined) recordClass = classCode;
     else break;
   }
   const type = words[index];

@@ -15,7 +15,7 @@ export interface PodRejection {
   readonly message: string;
 }
 
-const predicate = (reason: string, cause: string): PodRejection => ({
+const predicateFailure = (reason: string, cause: string): PodRejection => ({
   reason,
   message: `Predicate ${reason} failed: ${cause}`,
 });
@@ -103,11 +103,11 @@ export function findRejection(
   const rejection = forbiddenSysctl(pod, features) ?? checkOs(pod, node) ?? checkResources(pod, demand, node, capacity);
   if (rejection) return rejection;
   if (!fitsNodeAffinity(pod.spec, { name: node.metadata.name ?? "", labels: node.metadata.labels ?? {} }))
-    return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
+    return predicateFailure("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
   if (!capacity.arePortsFree(pod.metadata.uid ?? "", demand.ports))
-    return predicate("NodePorts", "node(s) didn't have free ports for the requested pod ports");
+    return predicateFailure("NodePorts", "node(s) didn't have free ports for the requested pod ports");
   return (
     untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]) &&
-    predicate("TaintToleration", "node(s) had taints that the pod didn't tolerate")
+    predicateFailure("TaintToleration", "node(s) had taints that the pod didn't tolerate")
   );
 }

@@ -73,7 +73,7 @@ const conflicts = (a: HostPortMapping, b: HostPortMapping): boolean =>
 
 export class NodeCapacity {
   private readonly demands = new Map<string, PodDemand>();
-  private readonly withPorts = new Map<string, readonly HostPortMapping[]>();
+  private readonly portsByPod = new Map<string, readonly HostPortMapping[]>();
   private readonly used = new Map<string, number>();
   private cachedCapacity?: { readonly list: object; readonly amounts: ResourceTotals };
 
@@ -87,7 +87,7 @@ export class NodeCapacity {
   reserve(uid: string, demand: PodDemand): void {
     this.release(uid);
     this.demands.set(uid, demand);
-    if (demand.ports.length > 0) this.withPorts.set(uid, demand.ports);
+    if (demand.ports.length > 0) this.portsByPod.set(uid, demand.ports);
     for (const [name, amount] of Object.entries(demand.requests))
       this.used.set(name, this.totalRequested(name) + amount);
   }
@@ -97,7 +97,7 @@ export class NodeCapacity {
     const demand = this.demands.get(uid);
     if (!demand) return false;
     this.demands.delete(uid);
-    this.withPorts.delete(uid);
+    this.portsByPod.delete(uid);
     for (const [name, amount] of Object.entries(demand.requests))
       this.used.set(name, this.totalRequested(name) - amount);
     return true;
@@ -116,7 +116,7 @@ export class NodeCapacity {
   /** Whether no other pod uses any of the ports. */
   arePortsFree(uid: string, ports: readonly HostPortMapping[]): boolean {
     if (ports.length === 0) return true;
-    return ![...this.withPorts].some(
+    return ![...this.portsByPod].some(
       ([owner, taken]) => owner !== uid && taken.some((a) => ports.some((b) => conflicts(a, b))),
     );
   }

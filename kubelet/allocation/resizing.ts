@@ -81,7 +81,7 @@ export interface Resizing {
 }
 
 /** The resize condition; its transition time changes only with its reason. Source: updatedPodResizeCondition. */
-function condition(
+function resizeCondition(
   type: string,
   old: PodCondition | undefined,
   now: string,
@@ -107,9 +107,9 @@ const setResources = (container: ContainerRuntime, resources: ResourceRequiremen
  * computePodResizeAction.
  */
 function restartForResize(container: ContainerRuntime, now: string): PodEvent[] {
-  const before = container.state;
+  const previousState = container.state;
   stopContainer(container, container.prediction?.stopCode ?? 0, now);
-  if (container.state === before || container.state.kind !== "terminated") return [];
+  if (container.state === previousState || container.state.kind !== "terminated") return [];
   rememberExit(container);
   container.state = { kind: "waiting", reason: "ContainerCreating" };
   return [killingEvent(container, `Container ${container.spec.name} resize requires restart`)];
@@ -129,32 +129,35 @@ const toCondition = ({ due: _, ...condition }: NonNullable<Resize["progress"]>):
 export function createResizing({ pace, now, allocate }: ResizingOptions): Resizing {
   const resizes = new WeakMap<PodRuntime, Resize>();
   /** Deferred resizes, by pod UID. */
-  const waiting = new Map<string, PendingResize>();
+  const deferredResizes = new Map<string, PendingResize>();
 
   /** Source: handlePodResourcesResize. */
   const allocateOrDefer = (pod: Pod, resize: Resize): PodEvent[] => {
     const generation = pod.metadata.generation ?? 0;
     const rejection = allocate(pod);
-    waiting.delete(pod.metadata.uid ?? "");
+    deferredResizes.delete(pod.metadata.uid ?? "");
     if (!rejection) {
       delete resize.pending;
       resize.allocated = readRequestedAllocation(pod);
       resize.progress = {
-        ...condition(IN_PROGRESS, undefined, timestamp(now()), generation),
+        ...resizeCondition(IN_PROGRESS, undefined, timestamp(now()), generation),
         due: now() + atPace(RESIZE_DURATION, pace),
       };
       return [
         { type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) },
       ];
     }
-    const before = resize.pending;
+    const previousPending = resize.pending;
     // Defer the resize instead of rejecting it, because the node may have capacity later.
-    resize.pending = condition(PENDING, before, timestamp(now()), generation, {
+    resize.pending = resizeCondition(PENDING, previousPending, timestamp(now()), generation, {
       reason: "Deferred",
       message: rejection.message,
     });
-    waiting.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
-    if (before?.reason === resize.pending.reason && before?.observedGeneration === resize.pending.observedGeneration)
+    deferredResizes.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
+    if (
+      previousPending?.reason === resize.pending.reason &&
+      previousPending?.observedGeneration === resize.pending.observedGeneration
+    )
       return [];
     return [
       {
@@ -204,14 +207,14 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
       // This makes `isDue` true, so that the pod is synced.
       delete runtime.generation;
     },
-    isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || waiting.has(runtime.uid),
+    isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || deferredResizes.has(runtime.uid),
     sync(pod, runtime) {
       const resize = resizes.get(runtime);
       const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
       if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
         if (resize?.pending) runtime.dirty = true;
         delete resize?.pending;
-        waiting.delete(runtime.uid);
+        deferredResizes.delete(runtime.uid);
         return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
       }
       if (runtime.terminated || pod.metadata.deletionTimestamp)
@@ -242,11 +245,11 @@ export function createResizing({ pace, now, allocate }: ResizingOptions): Resizi
       return { at: resize.progress.due, apply: () => ({ events: actuate(pod, runtime, resize) }) };
     },
     waitingOn: (node) =>
-      [...waiting.values()]
+      [...deferredResizes.values()]
         .filter(({ pod }) => pod.spec.nodeName === node)
         .sort(byUrgency)
         .map(({ pod }) => pod),
-    forget: (pod) => void waiting.delete(pod.metadata.uid ?? ""),
+    forget: (pod) => void deferredResizes.delete(pod.metadata.uid ?? ""),
     podForStatus(pod, runtime) {
       const resize = resizes.get(runtime);
       if (!resize) return pod;

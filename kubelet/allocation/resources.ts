@@ -16,13 +16,16 @@ const isSame = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boo
  * All but ephemeral containers can be resized (InPlacePodVerticalScalingInitContainers, on in 1.36). Source:
  * allocation_manager.go IsResizableContainer.
  */
-const resizable = ({ spec }: Pod): Container[] => [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+const resizableContainers = ({ spec }: Pod): Container[] => [
+  ...(spec?.initContainers ?? []),
+  ...(spec?.containers ?? []),
+];
 
 /** Source: allocationFromPod. */
 export const readRequestedAllocation = (pod: Pod): PodAllocation =>
   new Map([
     [POD_LEVEL, pod.spec?.resources ?? {}],
-    ...resizable(pod).map((container): [string, ResourceRequirements] => [
+    ...resizableContainers(pod).map((container): [string, ResourceRequirements] => [
       container.name ?? "",
       container.resources ?? {},
     ]),

@@ -19,10 +19,10 @@ const rsa = (modulusLength: number): PodKeyType => ({
   algorithm: [oid("1.2.840.113549.1.1.11"), NULL],
 });
 
-const ecdsa = (namedCurve: string, hash: string, algorithm: string): PodKeyType => ({
+const ecdsa = (namedCurve: string, hash: string, signatureOid: string): PodKeyType => ({
   generate: () => generate("ec", { namedCurve }),
   hash,
-  algorithm: [oid(algorithm)],
+  algorithm: [oid(signatureOid)],
 });
 
 const KEY_TYPES: Readonly<Record<string, PodKeyType>> = {

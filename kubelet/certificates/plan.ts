@@ -46,8 +46,8 @@ function toCredential(
   // If the cluster's clock was fast-forwarded, a signer that uses the machine's clock issues certificates that look
   // old. Shift their times to the cluster's clock, or they would be due for refresh at once.
   const isSignerOnClusterTime = notBefore > createdAt - MAX_CLOCK_SKEW_MS && notBefore < now + MAX_CLOCK_SKEW_MS;
-  const offset = isSignerOnClusterTime ? 0 : now - notBefore;
-  const refreshAt = beginRefreshAt + offset;
+  const clockOffsetMs = isSignerOnClusterTime ? 0 : now - notBefore;
+  const refreshAt = beginRefreshAt + clockOffsetMs;
   return {
     bundle: privateKey + normalizeCertificates(status.certificateChain ?? "").join(""),
     refreshAt,
@@ -57,7 +57,7 @@ function toCredential(
         reason: "CertificateOverdueForRefresh",
         message: "PodCertificate refresh overdue",
       },
-      { at: notAfter + offset, reason: "CertificateExpired", message: "PodCertificate expired" },
+      { at: notAfter + clockOffsetMs, reason: "CertificateExpired", message: "PodCertificate expired" },
     ],
   };
 }

@@ -26,10 +26,10 @@ function findClaimedDevices(
     const reference = entry && resolvePodClaim(pod, entry);
     const results =
       (typeof reference === "object" && findClaim(reference.name)?.status?.allocation?.devices?.results) || [];
-    const [base] = (request ?? "").split("/");
+    const [parentRequest] = (request ?? "").split("/");
     return [
       request ? `${name}/${request}` : name,
-      results.filter((result) => !request || result.request.split("/")[0] === base),
+      results.filter((result) => !request || result.request.split("/")[0] === parentRequest),
     ];
   });
 }
@@ -89,13 +89,13 @@ export function containerGPUs(
   const { claims, limits } = container.resources ?? {};
   const limit = amountOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];
-  const present = nodeGPUs(node);
+  const gpusOnNode = nodeGPUs(node);
   const extended = extendedDevices(pod, container, findClaim);
   const devices = [...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found), ...(extended ?? [])];
-  const names = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
+  const claimedGpuNames = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
   // If a claim for extended resources serves the limit, its GPUs are already included above.
   const fromLimit = Array.from({ length: extended ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) }, (_, i) =>
-    makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, present[0]?.model),
+    makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
   );
-  return [...present.filter((_, i) => names.has(`gpu-${i}`)), ...fromLimit];
+  return [...gpusOnNode.filter((_, i) => claimedGpuNames.has(`gpu-${i}`)), ...fromLimit];
 }

@@ -19,9 +19,9 @@ import {
 } from "./runtime.js";
 
 /** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
-const SYNC_MS = 10_000;
+const RETRY_MS = 10_000;
 /** containerd's start time for a container that could not start. */
-const NEVER = "1970-01-01T00:00:00Z";
+const ZERO_START_TIME = "1970-01-01T00:00:00Z";
 
 /** The images of a container, mounted ones first. Source: kuberuntime_manager.go getImageVolumes. */
 function neededImages({ spec }: Pod, { image = "", imagePullPolicy, volumeMounts = [] }: ContainerSpec): NeededImage[] {
@@ -64,7 +64,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     view.runtimes.checkEnvironment(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
   const fault = configError ?? view.runtimes.checkCreation(pod, container);
   if (fault !== undefined) {
-    container.configRetryAt = now + SYNC_MS;
+    container.configRetryAt = now + RETRY_MS;
     container.state = {
       kind: "waiting",
       reason: configError === undefined ? "CreateContainerError" : "CreateContainerConfigError",
@@ -81,7 +81,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     view.runner?.afterStart(runtime, container);
     return [...events, ...startedEvents(container)];
   }
-  container.state = { kind: "running", startedAt: NEVER };
+  container.state = { kind: "running", startedAt: ZERO_START_TIME };
   stopContainer(container, NOT_STARTED, timestamp(now), START_ERROR, startError);
   return [...events, ...startFailedEvents(container, startError)];
 }

@@ -39,7 +39,7 @@ export function endPod(view: PodView): void {
 }
 
 /** How long a container's preStop hook takes, in milliseconds. */
-function hookMs({ spec: { lifecycle } }: ContainerRuntime): number {
+function preStopHookMs({ spec: { lifecycle } }: ContainerRuntime): number {
   const { exec, sleep } = lifecycle?.preStop ?? {};
   return sleep ? milliseconds(sleep.seconds ?? 0) : 1000 * (exec ? readCommand([...(exec.command ?? [])]).seconds : 0);
 }
@@ -54,19 +54,25 @@ const MIN_GRACE_MS = 2000;
  * Computes how long a container takes to stop, in milliseconds. `shutdownMs` is the usual time from SIGTERM to exit. At
  * pace `real`, a container that ignores SIGTERM uses its entire grace period.
  */
-export function stopMs(view: PodView, container: ContainerRuntime, grace: number, pace: Pace, ms: number): number {
+export function stopMs(
+  view: PodView,
+  container: ContainerRuntime,
+  graceMs: number,
+  pace: Pace,
+  shutdownMs: number,
+): number {
   if (container.state.kind !== "running") return 0;
-  const code = view.behaviour.stopCode(view.pod, container);
+  const exitCode = view.behaviour.stopCode(view.pod, container);
   const stopping = container.program?.stopping;
-  const termMs = stopping ? (stopping.termMs ?? grace) : Math.min(grace, hookMs(container));
-  const longest = Math.max(grace, termMs + MIN_GRACE_MS);
+  const untilSigtermMs = stopping ? (stopping.termMs ?? graceMs) : Math.min(graceMs, preStopHookMs(container));
+  const untilSigkillMs = Math.max(graceMs, untilSigtermMs + MIN_GRACE_MS);
   if (
-    code === undefined ||
+    exitCode === undefined ||
     stopping?.isBusy ||
-    (pace === "real" && container.prediction?.ignoresSigterm && code === KILLED)
+    (pace === "real" && container.prediction?.ignoresSigterm && exitCode === KILLED)
   )
-    return longest;
-  return Math.min(longest, termMs + ms);
+    return untilSigkillMs;
+  return Math.min(untilSigkillMs, untilSigtermMs + shutdownMs);
 }
 
 /** The time (ms) at which a container that is being stopped individually will have exited. */
@@ -84,10 +90,13 @@ export function stoppedAt(view: PodView, container: ContainerRuntime): number | 
  */
 const STOP_ALIGNMENT_MS = 100;
 
-const stopTime = (view: PodView): PacedDuration => {
-  const grace = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
-  const slowestStopMs = (pace: Pace, ms: number): number =>
-    allContainers(view.runtime).reduce((max, container) => Math.max(max, stopMs(view, container, grace, pace, ms)), 0);
+const podStopDuration = (view: PodView): PacedDuration => {
+  const graceMs = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+  const slowestStopMs = (pace: Pace, shutdownMs: number): number =>
+    allContainers(view.runtime).reduce(
+      (max, container) => Math.max(max, stopMs(view, container, graceMs, pace, shutdownMs)),
+      0,
+    );
   return {
     instant: slowestStopMs("instant", view.shortestStopMs),
     brisk: slowestStopMs("brisk", 300),
@@ -112,10 +121,10 @@ export const STOPPING: readonly PodStage[] = [
   {
     name: "stopped",
     match: ({ runtime }) => !runtime.terminated,
-    duration: stopTime,
+    duration: podStopDuration,
     // A pod without running containers stops immediately, even on a manual clock.
     notBefore: (view) => {
-      const duration = view.shortestStopMs > 0 ? atPace(stopTime(view), view.pace) : 0;
+      const duration = view.shortestStopMs > 0 ? atPace(podStopDuration(view), view.pace) : 0;
       return duration > 0 ? Math.ceil((view.runtime.since + duration) / STOP_ALIGNMENT_MS) * STOP_ALIGNMENT_MS : 0;
     },
     apply: (view) => {

@@ -84,18 +84,18 @@ export function parsePath({ url = "/" }: IncomingMessage): {
 } {
   const queryStart = url.indexOf("?");
   const path = decodeURIComponent(queryStart < 0 ? url : url.slice(0, queryStart));
-  const words = path.split("/").slice(1);
+  const segments = path.split("/").slice(1);
   return {
     path,
-    words: words.length > 1 && words.at(-1) === "" ? words.slice(0, -1) : words,
+    words: segments.length > 1 && segments.at(-1) === "" ? segments.slice(0, -1) : segments,
     query: new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1)),
   };
 }
 
 async function routeRequest(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
   const { method = "GET" } = request;
-  const { path, words, query } = parsePath(request);
-  const [root = "", ...rest] = words;
+  const { path, words: segments, query } = parsePath(request);
+  const [root = "", ...rest] = segments;
   if (UNSUPPORTED_PATHS.includes(root)) return text(`mockube does not support /${root} of a kubelet\n`, 501);
   const route = Object.hasOwn(ROUTES, root) ? ROUTES[root] : undefined;
   if (!route) return NOT_FOUND;

@@ -34,14 +34,14 @@ export function resourceMetrics(host: KubeletHost): string {
     labels: { pod: pod.podRef.name, namespace: pod.podRef.namespace },
     used: pod,
   }));
-  const ofContainers = pods.flatMap(({ podRef, containers }) =>
+  const containerSamples = pods.flatMap(({ podRef, containers }) =>
     containers.map((container) => ({
       labels: { container: container.name, pod: podRef.name, namespace: podRef.namespace },
       used: container,
     })),
   );
-  const all = { node: [{ labels: {}, used: node }], pod: podSamples, container: ofContainers };
-  const families = Object.entries(all).flatMap(([scope, list]): MetricFamily[] => [
+  const samplesByScope = { node: [{ labels: {}, used: node }], pod: podSamples, container: containerSamples };
+  const families = Object.entries(samplesByScope).flatMap(([scope, list]): MetricFamily[] => [
     counter(
       `${scope}_cpu_usage_seconds_total`,
       `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`,
@@ -58,7 +58,7 @@ export function resourceMetrics(host: KubeletHost): string {
     gauge(
       "container_start_time_seconds",
       "[STABLE] Start time of the container since unix epoch in seconds",
-      ofContainers.map(({ labels, used }) => ({ labels, value: secondsOf(used.startTime) })),
+      containerSamples.map(({ labels, used }) => ({ labels, value: secondsOf(used.startTime) })),
     ),
     gauge("resource_scrape_error", "[STABLE] 1 if there was an error while getting container metrics, 0 otherwise", [
       { value: 0 },
@@ -70,11 +70,11 @@ export function resourceMetrics(host: KubeletHost): string {
 function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly<Record<string, string>> {
   const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
   const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";
-  const qos = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
-  const slice = `kubepods${qos}`;
+  const qosSuffix = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
+  const slice = `kubepods${qosSuffix}`;
   const uid = (metadata.uid ?? "").replaceAll("-", "_");
   const image = containerStatus?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
-  const parents = qos ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
+  const parents = qosSuffix ? `/kubepods.slice/${slice}.slice` : "/kubepods.slice";
   return {
     // The container's cgroup path.
     id: `${parents}/${slice}-pod${uid}.slice/cri-containerd-${id}.scope`,
@@ -90,19 +90,23 @@ function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly
 export function cadvisorMetrics(host: KubeletHost): string {
   const time = host.clock.now();
   const { nodeInfo, capacity } = host.node.status ?? {};
-  const none = { cadvisorRevision: "", cadvisorVersion: "", dockerVersion: "" };
-  const versions = { ...none, kernelVersion: nodeInfo?.kernelVersion ?? "", osVersion: nodeInfo?.osImage ?? "" };
+  const emptyVersions = { cadvisorRevision: "", cadvisorVersion: "", dockerVersion: "" };
+  const versions = {
+    ...emptyVersions,
+    kernelVersion: nodeInfo?.kernelVersion ?? "",
+    osVersion: nodeInfo?.osImage ?? "",
+  };
   const machine = {
     boot_id: nodeInfo?.bootID ?? "",
     machine_id: nodeInfo?.machineID ?? "",
     system_uuid: nodeInfo?.systemUUID ?? "",
   };
-  const containers = buildSummary(host).pods.flatMap(({ podRef, containers: all }) => {
+  const containers = buildSummary(host).pods.flatMap(({ podRef, containers: containerStats }) => {
     const pod = host.pods.find(({ metadata }) => metadata.uid === podRef.uid) as Pod;
-    return all.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
+    return containerStats.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
   });
   type ContainerSample = (typeof containers)[number];
-  const ofContainers = (name: string, help: string, value: (sample: ContainerSample) => number): MetricFamily =>
+  const containerGauge = (name: string, help: string, value: (sample: ContainerSample) => number): MetricFamily =>
     gauge(
       `container_${name}`,
       help,
@@ -123,19 +127,19 @@ export function cadvisorMetrics(host: KubeletHost): string {
         time,
       })),
     ),
-    ofContainers("last_seen", "Last time a container was seen by the exporter", () => Math.floor(time / 1000)),
-    ofContainers("memory_rss", "Size of RSS in bytes.", ({ used }) => used.memory.rssBytes),
-    ofContainers(
+    containerGauge("last_seen", "Last time a container was seen by the exporter", () => Math.floor(time / 1000)),
+    containerGauge("memory_rss", "Size of RSS in bytes.", ({ used }) => used.memory.rssBytes),
+    containerGauge(
       "memory_usage_bytes",
       "Current memory usage in bytes, including all memory regardless of when it was accessed",
       ({ used }) => used.memory.usageBytes,
     ),
-    ofContainers(
+    containerGauge(
       "memory_working_set_bytes",
       "Current working set in bytes.",
       ({ used }) => used.memory.workingSetBytes,
     ),
-    ofContainers("start_time_seconds", "Start time of the container since unix epoch in seconds.", ({ used }) =>
+    containerGauge("start_time_seconds", "Start time of the container since unix epoch in seconds.", ({ used }) =>
       secondsOf(used.startTime),
     ),
     gauge("machine_cpu_cores", "Number of logical CPU cores.", [

@@ -66,9 +66,9 @@ function podStats(
   const statuses = statusesOf(pod);
   const specs = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
   const containers = [...usage].map(([container, containerUsage]) => {
-    const since = statuses.find((status) => status.name === container)?.state?.running?.startedAt ?? startTime;
+    const startedAt = statuses.find((status) => status.name === container)?.state?.running?.startedAt ?? startTime;
     const limit = specs.find((spec) => spec.name === container)?.resources?.limits?.memory;
-    return { name: container, startTime: since, ...buildUsageStats(containerUsage, since, now, limit) };
+    return { name: container, startTime: startedAt, ...buildUsageStats(containerUsage, startedAt, now, limit) };
   });
   const volumes = collectVolumeStats(pod, formatTime(now), volumeUsage);
   const totals = buildUsageStats(sumOfUsage(usage.values()), startTime, now, undefined);
@@ -86,18 +86,21 @@ export function buildSummary({
   pods,
   clock,
   usage,
-  volumeUsage: room,
+  volumeUsage,
 }: Pick<KubeletHost, "node" | "pods" | "clock" | "usage" | "volumeUsage">): Summary {
   const now = clock.now();
   const startTime = node.metadata.creationTimestamp ?? formatTime(now);
-  const used = new Map(pods.map((pod) => [pod, usage.containers(pod)]));
-  const sum = usage.node(node, sumOfUsage([...used.values()].flatMap((containers) => [...containers.values()])));
+  const usageByPod = new Map(pods.map((pod) => [pod, usage.containers(pod)]));
+  const nodeUsage = usage.node(
+    node,
+    sumOfUsage([...usageByPod.values()].flatMap((containers) => [...containers.values()])),
+  );
   return {
     node: {
       nodeName: node.metadata.name ?? "",
       startTime,
-      ...buildUsageStats(sum, startTime, now, node.status?.capacity?.memory),
+      ...buildUsageStats(nodeUsage, startTime, now, node.status?.capacity?.memory),
     },
-    pods: [...used].flatMap(([pod, containers]) => podStats(pod, containers, now, room) ?? []),
+    pods: [...usageByPod].flatMap(([pod, containers]) => podStats(pod, containers, now, volumeUsage) ?? []),
   };
 }

@@ -40,13 +40,13 @@ export interface Sharing {
   stop(): Promise<void>;
 }
 
-const RENEWING_MS = 1000;
-const SHARING_MS = 2000;
+const RENEWAL_CHECK_INTERVAL_MS = 1000;
+const REBALANCE_INTERVAL_MS = 2000;
 /** Renewals are spread over this time. */
 const SPREAD_MS = 10_000;
 /** The label that marks membership Leases. */
-const MEMBER = "mockube.dev/nodes";
-const BY_KIND = "sharing/member";
+const MEMBER_LABEL = "mockube.dev/nodes";
+const MEMBER_INDEX = "sharing/member";
 /** A failed renewal is retried at a random moment within this time. */
 const RETRY_MS = 5000;
 const MAX_CONCURRENT_RENEWALS = 50;
@@ -64,15 +64,17 @@ export function shareByLeases({
   const now = (): number => clock.now();
   const nodes = informers.informer<Node>(NODES);
   const leases = informers.informer<NodeLease>(LEASES);
-  leases.addIndex(BY_KIND, ({ metadata }) => (metadata.labels?.[MEMBER] === undefined ? [] : [MEMBER]));
-  const held = new HeldLeases({ client, informer: leases, identity, now });
-  const member = new HeldLeases({ client, informer: leases, identity, now });
+  leases.addIndex(MEMBER_INDEX, ({ metadata }) =>
+    metadata.labels?.[MEMBER_LABEL] === undefined ? [] : [MEMBER_LABEL],
+  );
+  const nodeLeases = new HeldLeases({ client, informer: leases, identity, now });
+  const memberLease = new HeldLeases({ client, informer: leases, identity, now });
   const memberName = `mockube-process-${identity}`;
   const expiry = new Expiry(now, memberName);
   let isStopping = false;
 
   const dropNode = (name: string): void => {
-    held.forget(name);
+    nodeLeases.forget(name);
     own.delete(name);
   };
   const renew = async (name: string): Promise<void> => {
@@ -80,10 +82,10 @@ export function shareByLeases({
     // A stopped node's Lease is not renewed, but the node stays assigned to this process.
     if (isStopping || (node && isStopped(node))) return;
     try {
-      const isStillHeld = node && (await held.renew(name, ownedBy(node)));
+      const isStillHeld = node && (await nodeLeases.renew(name, ownedBy(node)));
       if (!isStillHeld) dropNode(name);
     } catch (error) {
-      held.postpone(name, random() * RETRY_MS);
+      nodeLeases.postpone(name, random() * RETRY_MS);
       log.warn({ node: name, error: describeError(error) }, "cannot renew the Lease of a node");
     }
   };
@@ -91,19 +93,19 @@ export function shareByLeases({
   const limit = createLimiter(MAX_CONCURRENT_RENEWALS);
   /** Starts the due renewals without awaiting them, so that a hanging request does not delay other nodes. */
   const startRenewals = async (): Promise<void> => {
-    for (const name of held.due()) {
+    for (const name of nodeLeases.due()) {
       if (renewals.has(name)) continue;
       const renewal = limit(() => renew(name)).finally(() => renewals.delete(name));
       renewals.set(name, renewal);
     }
   };
   const renewMember = async (): Promise<void> => {
-    const metadata = { labels: { [MEMBER]: "member" } };
-    if (!member.has(memberName)) await member.acquire(memberName, metadata);
-    else if (member.due().length > 0) await member.renew(memberName, metadata);
+    const metadata = { labels: { [MEMBER_LABEL]: "member" } };
+    if (!memberLease.has(memberName)) await memberLease.acquire(memberName, metadata);
+    else if (memberLease.due().length > 0) await memberLease.renew(memberName, metadata);
     // Delete expired membership Leases. Otherwise a newly started process would count dead members as alive for a full
     // lease duration.
-    const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isExpired(lease));
+    const expired = leases.byIndex(MEMBER_INDEX, MEMBER_LABEL).filter((lease) => expiry.isExpired(lease));
     await forEachConcurrently(expired, ({ metadata: { name = "", resourceVersion } }) =>
       client
         .delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } })
@@ -113,34 +115,34 @@ export function shareByLeases({
 
   const holderOf = (node: Node): string | undefined => {
     const { name = "" } = node.metadata;
-    if (held.has(name)) return identity;
-    const lease = held.find(name);
+    if (nodeLeases.has(name)) return identity;
+    const lease = nodeLeases.find(name);
     return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
   };
   const rebalance = async (): Promise<void> => {
     const shared = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
-    const seen = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
+    const holders = shared.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
     // Adopt the nodes that another process has handed over.
-    for (const { name, holder } of seen) {
-      const lease = holder === identity && !held.has(name) ? held.find(name) : undefined;
+    for (const { name, holder } of holders) {
+      const lease = holder === identity && !nodeLeases.has(name) ? nodeLeases.find(name) : undefined;
       if (!lease) continue;
-      held.track(name, lease, 0);
+      nodeLeases.track(name, lease, 0);
       await own.add(name);
     }
     const members = leases
-      .byIndex(BY_KIND, MEMBER)
+      .byIndex(MEMBER_INDEX, MEMBER_LABEL)
       .flatMap((lease) => (expiry.isExpired(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
-    const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
+    const { take, pass } = shareNodes(holders, [...new Set([identity, ...members])], identity);
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
       if (!node || isStopping) return;
-      const isAcquired = await held.acquire(name, ownedBy(node), random() * SPREAD_MS);
+      const isAcquired = await nodeLeases.acquire(name, ownedBy(node), random() * SPREAD_MS);
       if (isAcquired) await own.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
       // Stop the node's pods here before the other process starts them.
       own.delete(node);
-      await held.handOver(node, to);
+      await nodeLeases.handOver(node, to);
     });
   };
 
@@ -148,26 +150,26 @@ export function shareByLeases({
     add: (lease) => expiry.observe(lease),
     update(lease) {
       expiry.observe(lease);
-      if (held.isLost(lease)) dropNode(lease.metadata.name ?? "");
+      if (nodeLeases.isLost(lease)) dropNode(lease.metadata.name ?? "");
     },
     delete: (lease) => expiry.forget(lease),
   });
-  const membership = repeat(renewMember, RENEWING_MS, "cannot renew the Lease of this process", timing);
-  const renewing = repeat(startRenewals, RENEWING_MS, "cannot renew the Leases of nodes", timing);
+  const membership = repeat(renewMember, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Lease of this process", timing);
+  const renewing = repeat(startRenewals, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Leases of nodes", timing);
   const sharing = membership.firstRun.then(() =>
-    repeat(rebalance, SHARING_MS, "cannot share the nodes with other processes", timing),
+    repeat(rebalance, REBALANCE_INTERVAL_MS, "cannot share the nodes with other processes", timing),
   );
   return {
-    firstRun: sharing.then(({ firstRun: begun }) => begun),
+    firstRun: sharing.then(({ firstRun }) => firstRun),
     async stop() {
       isStopping = true;
       await Promise.all([sharing.then(({ stop }) => stop()), membership.stop(), renewing.stop(), ...renewals.values()]);
       unsubscribe();
-      const names = held.names();
+      const names = nodeLeases.names();
       for (const name of names) own.delete(name);
       try {
         await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
-        await forEachConcurrently(names, (name) => held.handOver(name, undefined));
+        await forEachConcurrently(names, (name) => nodeLeases.handOver(name, undefined));
       } catch (error) {
         // Log the cause as `reason`, because lines with an `error` field are suppressed during an outage.
         log.warn(

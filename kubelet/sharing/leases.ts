@@ -101,9 +101,9 @@ export class HeldLeases {
       if (isNotFound(error)) trackIfStillHeld(await this.create(name, metadata));
       else if (!isConflict(error)) throw error;
       else {
-        const now = await client.get(LEASE_NAMESPACE, name);
-        if (now.spec?.holderIdentity !== identity) return false;
-        trackIfStillHeld(now, 0);
+        const latest = await client.get(LEASE_NAMESPACE, name);
+        if (latest.spec?.holderIdentity !== identity) return false;
+        trackIfStillHeld(latest, 0);
       }
     }
     return true;

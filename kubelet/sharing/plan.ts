@@ -19,30 +19,33 @@ interface SharePlan {
  * process, are not moved.
  */
 export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], identity: string): SharePlan {
-  const held = new Map<string, string[]>(members.map((member) => [member, []]));
+  const nodesByMember = new Map<string, string[]>(members.map((member) => [member, []]));
   const free: string[] = [];
   for (const { name, holder } of nodes) {
     if (holder === undefined) free.push(name);
-    else held.get(holder)?.push(name);
+    else nodesByMember.get(holder)?.push(name);
   }
-  const count = (member: string): number => held.get(member)?.length ?? 0;
+  const count = (member: string): number => nodesByMember.get(member)?.length ?? 0;
   // The remainder goes to the processes with the most nodes, which avoids needless moves.
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
-  const share = (rank: number): number => Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
+  const fairShare = (rank: number): number =>
+    Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
   // Lists each process once for every node that it lacks. The free nodes fill these vacancies in order, followed by the
   // surplus nodes.
   const vacancies = ranked.flatMap((member, rank) =>
-    Array<string>(Math.max(0, share(rank) - count(member))).fill(member),
+    Array<string>(Math.max(0, fairShare(rank) - count(member))).fill(member),
   );
-  const surplus = ranked.flatMap((member, rank) => [...(held.get(member) ?? [])].sort().slice(share(rank)));
+  const surplus = ranked.flatMap((member, rank) =>
+    [...(nodesByMember.get(member) ?? [])].sort().slice(fairShare(rank)),
+  );
   free.sort();
-  const mine = new Set(held.get(identity));
+  const ownNodes = new Set(nodesByMember.get(identity));
   return {
     take: free.filter((_, i) => vacancies[i] === identity),
     pass: surplus.flatMap((node, i) => {
       const to = vacancies[free.length + i];
-      return to !== undefined && mine.has(node) ? [{ node, to }] : [];
+      return to !== undefined && ownNodes.has(node) ? [{ node, to }] : [];
     }),
   };
 }

@@ -66,20 +66,25 @@ function containersReady(runtime: PodRuntime, phase: string): ConditionState {
  * Computes the Ready condition. `otherConditions` are the conditions that readiness gates can refer to. Source:
  * GeneratePodReadyCondition.
  */
-function ready(pod: Pod, runtime: PodRuntime, phase: string, otherConditions: readonly PodCondition[]): ConditionState {
+function readyConditionState(
+  pod: Pod,
+  runtime: PodRuntime,
+  phase: string,
+  otherConditions: readonly PodCondition[],
+): ConditionState {
   const containers = containersReady(runtime, phase);
   if (containers.status !== "True") return containers;
-  const missing: string[] = [];
+  const gateProblems: string[] = [];
   for (const gate of pod.spec.readinessGates ?? []) {
     const gateCondition = otherConditions.find((condition) => condition.type === gate.conditionType);
     if (!gateCondition)
-      missing.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
+      gateProblems.push(`corresponding condition of pod readiness gate "${gate.conditionType}" does not exist.`);
     else if (gateCondition.status !== "True")
-      missing.push(
+      gateProblems.push(
         `the status of pod readiness gate "${gate.conditionType}" is not "True", but ${gateCondition.status}`,
       );
   }
-  return missing.length > 0 ? falseBecause("ReadinessGatesNotReady", missing.join(", ")) : TRUE;
+  return gateProblems.length > 0 ? falseBecause("ReadinessGatesNotReady", gateProblems.join(", ")) : TRUE;
 }
 
 /** Source: GenerateAllContainersRestartingCondition. */
@@ -132,7 +137,7 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
       : []),
     buildCondition("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
     buildCondition("Initialized", initializedCondition(runtime, phase)),
-    buildCondition("Ready", ready(pod, runtime, phase, otherConditions)),
+    buildCondition("Ready", readyConditionState(pod, runtime, phase, otherConditions)),
     buildCondition("ContainersReady", containersReady(runtime, phase)),
     buildCondition("PodScheduled", TRUE),
   ];

@@ -11,8 +11,8 @@ import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (runtime.failure) return "Failed";
   const policy: string = pod.spec?.restartPolicy ?? "Always";
-  const terminal = runtime.terminated;
-  const started = runtime.containers.some(
+  const isPodStopped = runtime.terminated;
+  const hasMainStarted = runtime.containers.some(
     (container) => container.role === "main" && container.state.kind !== "waiting",
   );
   let pendingInit = 0;
@@ -22,15 +22,15 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
   let stopped = 0;
   let stoppedPermanently = 0;
   let succeeded = 0;
-  const isPermanent = (container: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
+  const willNotRestart = (container: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
     reason !== RESTARTING_ALL && !container.forceRestart && !shouldRestartContainer(container, policy, exitCode);
   for (const container of runtime.containers) {
-    let ended: ContainerExit | undefined;
-    if (container.state.kind === "terminated") ended = container.state;
-    else if (container.state.kind === "waiting") ended = container.last;
+    let lastExit: ContainerExit | undefined;
+    if (container.state.kind === "terminated") lastExit = container.state;
+    else if (container.state.kind === "waiting") lastExit = container.last;
     if (container.role === "init") {
-      if (!ended) pendingInit++;
-      else if (ended.exitCode !== 0 && isPermanent(container, ended)) return "Failed";
+      if (!lastExit) pendingInit++;
+      else if (lastExit.exitCode !== 0 && willNotRestart(container, lastExit)) return "Failed";
     } else if (container.role === "sidecar") {
       if (container.state.kind === "running") {
         running++;
@@ -40,18 +40,18 @@ export function podPhase(pod: Pod, runtime: PodRuntime): string {
         waiting++;
       }
     } else if (container.state.kind === "running") running++;
-    else if (ended) {
+    else if (lastExit) {
       stopped++;
-      if (isPermanent(container, ended)) stoppedPermanently++;
-      if (container.state.kind === "terminated" && ended.exitCode === 0) succeeded++;
+      if (willNotRestart(container, lastExit)) stoppedPermanently++;
+      if (container.state.kind === "terminated" && lastExit.exitCode === 0) succeeded++;
     } else waiting++;
   }
   // status_manager.go TerminatePod: a pod that stops before all its containers have run is Failed.
-  if (terminal && (pendingInit > 0 || waiting > 0)) return "Failed";
-  if (pendingInit > 0 || (pendingSidecars > 0 && !started) || waiting > 0) return "Pending";
+  if (isPodStopped && (pendingInit > 0 || waiting > 0)) return "Failed";
+  if (pendingInit > 0 || (pendingSidecars > 0 && !hasMainStarted) || waiting > 0) return "Pending";
   if (running > 0) return "Running";
   if (stopped === 0) return "Pending";
-  if (terminal) return stopped === succeeded ? "Succeeded" : "Failed";
+  if (isPodStopped) return stopped === succeeded ? "Succeeded" : "Failed";
   if (stopped !== stoppedPermanently) return "Running";
   return stopped === succeeded ? "Succeeded" : "Failed";
 }

@@ -9,7 +9,7 @@ import { quote } from "../../api/machinery/field.js";
 type HostPathKind = "directory" | "file";
 type HostPath = NonNullable<Volume["hostPath"]>;
 
-const SYSTEM = [
+const SYSTEM_DIRECTORIES = [
   "/bin",
   "/boot",
   "/dev",
@@ -27,7 +27,7 @@ const SYSTEM = [
 ];
 /** Paths of other container runtimes, which do not exist. */
 const ABSENT = ["/run/docker.sock", "/var/run/docker.sock", "/var/lib/docker", "/run/crio", "/var/run/crio"];
-const ROOTS = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
+const EMPTY_DIRECTORIES = new Set(["/", "/media", "/mnt", "/opt", "/root", "/srv", "/tmp"]);
 
 const TYPE_DESCRIPTIONS: Readonly<Record<string, string>> = {
   Directory: "a directory",
@@ -44,7 +44,7 @@ const cleanPath = (path: string): string => path.replace(/\/+/g, "/").replace(/(
 const parentOf = (path: string): string => path.slice(0, path.lastIndexOf("/")) || "/";
 const isBelow = (path: string, trees: readonly string[]): boolean =>
   trees.some((tree) => path === tree || path.startsWith(`${tree}/`));
-const isSystem = (path: string): boolean => isBelow(path, SYSTEM) && !isBelow(path, ABSENT);
+const isSystem = (path: string): boolean => isBelow(path, SYSTEM_DIRECTORIES) && !isBelow(path, ABSENT);
 
 export class NodeDisk {
   /** Paths that exist only in the simulation, not on the host's disk. */
@@ -97,15 +97,15 @@ export class NodeDisk {
     const real = this.stat(path);
     // the target of the link is not checked
     if (real === "link") return "any";
-    const made = real ?? this.simulatedPaths.get(path);
-    if (made) return made;
-    if (ROOTS.has(path)) return "directory";
+    const knownKind = real ?? this.simulatedPaths.get(path);
+    if (knownKind) return knownKind;
+    if (EMPTY_DIRECTORIES.has(path)) return "directory";
     return isSystem(path) ? "any" : undefined;
   }
 
   private createPath(path: string, kind: HostPathKind): void {
     this.create(path, kind);
-    for (let normalized = path; this.kindOf(normalized) === undefined; normalized = parentOf(normalized))
-      this.simulatedPaths.set(normalized, normalized === path ? kind : "directory");
+    for (let ancestor = path; this.kindOf(ancestor) === undefined; ancestor = parentOf(ancestor))
+      this.simulatedPaths.set(ancestor, ancestor === path ? kind : "directory");
   }
 }

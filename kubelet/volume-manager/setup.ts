@@ -32,15 +32,21 @@ interface SetUpContext extends VolumeLookup {
 }
 
 /** The PersistentVolume behind a volume of the pod, if there is one. */
-const findPersistentVolume = (pod: Pod, v: Volume, { claim, volume }: VolumeLookup): PersistentVolume | undefined =>
-  volume(claim(claimOf(pod, v) ?? "")?.spec?.volumeName ?? "");
+const findPersistentVolume = (
+  pod: Pod,
+  podVolume: Volume,
+  { claim, volume }: VolumeLookup,
+): PersistentVolume | undefined => volume(claim(claimOf(pod, podVolume) ?? "")?.spec?.volumeName ?? "");
 
 /**
  * A registered CSIDriver counts as installed on every node. Source: csi_mounter.go SetUpAt,
  * supportsVolumeLifecycleMode.
  */
-function validateInlineVolume({ driver: name }: CSIVolumeSource, find: SetUpContext["driver"]): string | undefined {
-  const driver = find(name);
+function validateInlineVolume(
+  { driver: name }: CSIVolumeSource,
+  findDriver: SetUpContext["driver"],
+): string | undefined {
+  const driver = findDriver(name);
   if (!driver)
     return `kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: driver name ${name} not found in the list of registered CSI drivers`;
   const modes = driver.spec.volumeLifecycleModes ?? ["Persistent"];
@@ -87,18 +93,18 @@ function findFailedStep(
   )
     return [`${isBlock ? "MapVolume" : "MountVolume"}.NodeAffinity check`, "no matching NodeSelectorTerms"];
   const folder = userFolderOf(volume);
-  const missing = folder && context.disk.checkLocal(folder);
-  if (missing && !context.isProvisionedPath(volume)) return ["MountVolume.NewMounter initialization", missing];
+  const pathError = folder && context.disk.checkLocal(folder);
+  if (pathError && !context.isProvisionedPath(volume)) return ["MountVolume.NewMounter initialization", pathError];
   if (isForOnePod(volume) && context.isMountedElsewhere(claim))
     return [
       isBlock ? "MapVolume.SetUpDevice" : "MountVolume.SetUp",
       "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
     ];
   if (isBlock) return undefined;
-  const stage = validateSecret("NodeStageSecretRef", csi?.nodeStageSecretRef, context);
-  if (stage) return ["MountVolume.MountDevice", stage];
-  const publish = validateSecret("NodePublishSecretRef", csi?.nodePublishSecretRef, context);
-  return publish ? ["MountVolume.SetUp", publish] : undefined;
+  const stageError = validateSecret("NodeStageSecretRef", csi?.nodeStageSecretRef, context);
+  if (stageError) return ["MountVolume.MountDevice", stageError];
+  const publishError = validateSecret("NodePublishSecretRef", csi?.nodePublishSecretRef, context);
+  return publishError ? ["MountVolume.SetUp", publishError] : undefined;
 }
 
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
@@ -118,7 +124,7 @@ export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure
   });
 }
 
-const KUBELET = "/var/lib/kubelet";
+const KUBELET_DIRECTORY = "/var/lib/kubelet";
 
 /**
  * Creates missing hostPath directories, and returns the events of block devices. Source: operation_generator.go
@@ -136,8 +142,8 @@ export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk
     if (persistent?.spec.volumeMode !== "Block" || !translateToCsi(persistent)) return [];
     const name = persistent.metadata.name;
     const paths = [
-      `globalMapPath "${KUBELET}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,
-      `volumeMapPath "${KUBELET}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,
+      `globalMapPath "${KUBELET_DIRECTORY}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,
+      `volumeMapPath "${KUBELET_DIRECTORY}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,
     ];
     return paths.map(
       (location): PodEvent => ({

@@ -126,14 +126,14 @@ function validateVolume(
   if (name === undefined) return undefined;
   const { namespace, name: podName, uid } = pod.metadata;
   const claim = lookup.claim(name);
-  const unbound = validateClaim(name, claim);
-  if (!claim || unbound !== undefined) return `error processing PVC ${namespace}/${name}: ${unbound}`;
+  const claimError = validateClaim(name, claim);
+  if (!claim || claimError !== undefined) return `error processing PVC ${namespace}/${name}: ${claimError}`;
   if (podVolume.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
     return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
   const volumeName = claim.spec?.volumeName ?? "";
   const volume = lookup.volume(volumeName);
-  const unmatched = validateBinding(volumeName, volume, claim.metadata.uid);
-  if (unmatched !== undefined) return `error processing PVC ${namespace}/${name}: ${unmatched}`;
+  const bindingError = validateBinding(volumeName, volume, claim.metadata.uid);
+  if (bindingError !== undefined) return `error processing PVC ${namespace}/${name}: ${bindingError}`;
   const mode = volume?.spec.volumeMode ?? "Filesystem";
   if (mounts.has(podVolume.name) && mode !== "Filesystem")
     return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeMounts`;

@@ -7,9 +7,9 @@ import type { APIResource } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ProxyTransport } from "../proxy/exchange.js";
 import { get } from "./request.js";
 
-const LIST = "as=APIGroupDiscoveryList";
+const DISCOVERY_LIST_PARAMETER = "as=APIGroupDiscoveryList";
 const ACCEPT = ["v2", "v2beta1"]
-  .map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};${LIST}`)
+  .map((version) => `application/json;g=apidiscovery.k8s.io;v=${version};${DISCOVERY_LIST_PARAMETER}`)
   .join(",");
 
 interface Subresource {
@@ -31,12 +31,12 @@ interface AggregatedGroup {
   readonly versions?: readonly { readonly version: string; readonly resources?: readonly AggregatedResource[] }[];
 }
 
-const EMPTY = { group: "", version: "", kind: "" };
+const EMPTY_GVK = { group: "", version: "", kind: "" };
 const toGroupVersionKind = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
 /** Adds an empty responseKind, because some clients fail without the field. */
 const withKind = <T extends Subresource>(resource: T): T => ({
   ...resource,
-  responseKind: resource.responseKind ?? EMPTY,
+  responseKind: resource.responseKind ?? EMPTY_GVK,
 });
 
 /** Source: apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery. */
@@ -77,7 +77,7 @@ export async function discover(
 ): Promise<DiscoveredVersion> {
   const transport = getTransport();
   const rootResponse = await get(transport, "/apis", ACCEPT);
-  if (rootResponse.status === 200 && rootResponse.type.includes(LIST)) {
+  if (rootResponse.status === 200 && rootResponse.type.includes(DISCOVERY_LIST_PARAMETER)) {
     const { items = [] } = JSON.parse(rootResponse.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
     const discoveredVersion = items
       .find(({ metadata }) => metadata?.name === group)

@@ -209,7 +209,7 @@ export class Aggregator {
 
   /** Deletes a namespace's objects from aggregated APIs, and reports the remaining objects. */
   async empty(namespace: string): Promise<RemainingContent> {
-    const all = await Promise.all(
+    const results = await Promise.all(
       this.availableServices().map(async (spec): Promise<RemainingContent> => {
         const cached = await this.discovered(spec.group, spec.version);
         return cached
@@ -218,8 +218,8 @@ export class Aggregator {
       }),
     );
     return {
-      remaining: new Map(all.flatMap(({ remaining }) => [...remaining])),
-      errors: all.flatMap(({ errors }) => errors),
+      remaining: new Map(results.flatMap(({ remaining }) => [...remaining])),
+      errors: results.flatMap(({ errors }) => errors),
     };
   }
 

@@ -23,9 +23,9 @@ export interface AuditRecord {
 export const FORMATS = {
   // Joins the parts into one JSON object, by dropping the closing brace of `head` and the opening brace of `tail`.
   json: ({ head, requestObject, responseObject, tail }: AuditRecord): string =>
-    `${goJson(head).slice(0, -1)}${member("requestObject", requestObject)}${member("responseObject", responseObject)},${goJson(tail).slice(1)}\n`,
+    `${goJson(head).slice(0, -1)}${jsonMember("requestObject", requestObject)}${jsonMember("responseObject", responseObject)},${goJson(tail).slice(1)}\n`,
   legacy({ head, tail }: AuditRecord): string {
-    const { user, impersonatedUser: other, objectRef, responseStatus, sourceIPs } = head;
+    const { user, impersonatedUser, objectRef, responseStatus, sourceIPs } = head;
     const list = (groups: readonly string[]): string => groups.map(quote).join(",");
     const fields = {
       id: head.auditID,
@@ -34,14 +34,14 @@ export const FORMATS = {
       method: head.verb,
       user: user.username || "<none>",
       groups: user.username && user.groups?.length ? list(user.groups) : "<none>",
-      as: other ? (other.username ?? "") : "<self>",
-      asgroups: other?.groups ? list(other.groups) : "<lookup>",
+      as: impersonatedUser ? (impersonatedUser.username ?? "") : "<self>",
+      asgroups: impersonatedUser?.groups ? list(impersonatedUser.groups) : "<lookup>",
       "user-agent": head.userAgent ?? "",
       namespace: objectRef?.namespace || "<none>",
       uri: head.requestURI,
     };
-    const words = Object.entries(fields).map(([name, value]) => `${name}=${quote(value)}`);
-    return `${shortTime(tail.requestReceivedTimestamp ?? "")} AUDIT: ${words.join(" ")} response="${responseStatus?.code ?? "<deferred>"}"\n`;
+    const pairs = Object.entries(fields).map(([name, value]) => `${name}=${quote(value)}`);
+    return `${shortTime(tail.requestReceivedTimestamp ?? "")} AUDIT: ${pairs.join(" ")} response="${responseStatus?.code ?? "<deferred>"}"\n`;
   },
 } as const;
 
@@ -50,7 +50,7 @@ export type AuditFormat = keyof typeof FORMATS;
 /** Converts an audit record to a plain Event object. */
 export const toAuditEvent = (event: AuditRecord): Event => JSON.parse(FORMATS.json(event));
 
-const member = (name: string, text: string | undefined): string => (text === undefined ? "" : `,"${name}":${text}`);
+const jsonMember = (name: string, text: string | undefined): string => (text === undefined ? "" : `,"${name}":${text}`);
 
 /** Removes the trailing zeros of a timestamp's fraction. Source: time.RFC3339Nano. */
 const shortTime = (time: string): string => time.replace(/\.?0+Z$/, "Z");
@@ -67,10 +67,10 @@ export function microTime(ms: number): string {
   return cachedText;
 }
 
-const users = new WeakMap<UserInfo, AuditUser>();
+const auditUserCache = new WeakMap<UserInfo, AuditUser>();
 
 export function toAuditUser(user: UserInfo): AuditUser {
-  let auditUser = users.get(user);
+  let auditUser = auditUserCache.get(user);
   if (!auditUser) {
     const { name, uid, groups, extra } = user;
     auditUser = {
@@ -79,7 +79,7 @@ export function toAuditUser(user: UserInfo): AuditUser {
       groups: groups.length ? [...groups] : undefined,
       extra: extra && Object.keys(extra).length ? sorted(extra as Record<string, string[]>) : undefined,
     };
-    users.set(user, auditUser);
+    auditUserCache.set(user, auditUser);
   }
   return auditUser;
 }

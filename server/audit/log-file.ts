@@ -55,10 +55,10 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   // wait until the file is open, or a long first line would rotate it before being written to it
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
   // Only the first error is reported, until the stream drains again.
-  let failed = false;
+  let hasReportedError = false;
   const fail = (error: Error): void => {
-    if (!failed) onError(error);
-    failed = true;
+    if (!hasReportedError) onError(error);
+    hasReportedError = true;
   };
   stream.on("error", (error) => {
     // let stdout's existing listeners handle errors such as a closed pipe
@@ -67,7 +67,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   });
   stream.on("drop", () => fail(new Error("the disk is too slow for the audit log: events were lost")));
   stream.on("drain", () => {
-    failed = false;
+    hasReportedError = false;
   });
 
   await opened;
@@ -77,7 +77,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     await rename(file, backupName(file, new Date()));
     stream.reopen();
     size = 0;
-    await removeOld(options, Date.now());
+    await removeOldBackups(options, Date.now());
   };
   return {
     write(line) {
@@ -106,7 +106,7 @@ function backupName(file: string, time: Date): string {
   return path.join(dir, `${name}-${time.toISOString().slice(0, -1).replaceAll(":", "-")}${ext}`);
 }
 
-async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {
+async function removeOldBackups({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {
   const { dir, name, ext } = path.parse(file);
   const backups = (await readdir(dir || "."))
     .filter((other) => other.startsWith(`${name}-`) && other.endsWith(ext))

@@ -46,8 +46,8 @@ export function createPolicyEvaluator({
       omitManagedFields: rule.omitManagedFields ?? omitManagedFields,
     },
   }));
-  const otherwise: RequestAuditConfig = { level: "None", omitStages, omitManagedFields };
-  return (request) => verdicts.find(({ rule }) => ruleMatches(rule, request))?.verdict ?? otherwise;
+  const defaultConfig: RequestAuditConfig = { level: "None", omitStages, omitManagedFields };
+  return (request) => verdicts.find(({ rule }) => ruleMatches(rule, request))?.verdict ?? defaultConfig;
 }
 
 /** Whether a rule's list restricts anything. An empty list matches every request. */

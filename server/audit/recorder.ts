@@ -37,7 +37,7 @@ const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "po
  * authn_audit.go, pkg/audit request.go and context.go.
  */
 export class AuditRecorder implements AuditRecord {
-  private readonly received: number;
+  private readonly receivedAt: number;
   private config: RequestAuditConfig | undefined;
   private user: UserInfo | undefined;
   private verb = "";
@@ -56,14 +56,14 @@ export class AuditRecorder implements AuditRecord {
     private readonly sink: AuditSink,
     private readonly auditRequest: AuditRequest,
   ) {
-    this.received = sink.now();
+    this.receivedAt = sink.now();
   }
 
   /** Records the authenticated user. */
   authenticated(user: UserInfo): void {
     this.evaluatePolicy(user);
     this.user = user;
-    this.emit("RequestReceived", this.received);
+    this.emit("RequestReceived", this.receivedAt);
   }
 
   /** Records the impersonated user. */
@@ -203,7 +203,7 @@ export class AuditRecorder implements AuditRecord {
   get tail(): AuditRecord["tail"] {
     const { annotations } = this;
     return {
-      requestReceivedTimestamp: microTime(this.received),
+      requestReceivedTimestamp: microTime(this.receivedAt),
       stageTimestamp: microTime(this.stageTime),
       annotations: Object.keys(annotations).length ? sorted(annotations) : undefined,
     };

@@ -91,7 +91,7 @@ export function createAuthenticator({
   const authenticateToken = (token: string, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
     then(
       firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate)),
-      (owner) => owner?.user ?? rejectToken(),
+      (result) => result?.user ?? rejectToken(),
     );
   // cache the last parsed header, because a connection's requests all repeat it
   let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
@@ -131,7 +131,7 @@ export function createAuthenticator({
       if (bearerToken === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
       return then(
         firstSuccess([rejectLoopbackToken, ...tokens], (authenticate) => authenticate(bearerToken, audiences)),
-        (owner = rejectToken()) => ({ ...owner, user: addAuthenticatedGroup(owner.user) }),
+        (result = rejectToken()) => ({ ...result, user: addAuthenticatedGroup(result.user) }),
       );
     },
   };

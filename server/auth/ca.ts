@@ -29,10 +29,10 @@ export interface Certificates {
 }
 
 const HOUR_MS = 3600_000;
-const TEN_YEARS = 10 * 365 * 24 * 3600;
-const COMMON_NAME = "2.5.4.3";
-const KEY_ID = "2.5.29.14";
-const subjectWithCommonName = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
+const TEN_YEARS_SECONDS = 10 * 365 * 24 * 3600;
+const COMMON_NAME_OID = "2.5.4.3";
+const SUBJECT_KEY_ID_OID = "2.5.29.14";
+const subjectWithCommonName = (name: string) => subjectOf(new Map([[COMMON_NAME_OID, [name]]]));
 
 /** Creates a new authority, and a server certificate for these names and addresses. `now` is in milliseconds. */
 export function generateCertificates(
@@ -49,7 +49,7 @@ export function generateCertificates(
   const issuer = {
     name: writeSubject(subjectWithCommonName("mockube-ca")),
     keyId,
-    notAfter: new Date(now + TEN_YEARS * 1000),
+    notAfter: new Date(now + TEN_YEARS_SECONDS * 1000),
   };
   const ca = { key, cert: createAuthorityCertificate(privateKey, issuer, now) };
   return { ca, server: issueServerCertificate(ca, names, addresses, now, issuer) };
@@ -83,7 +83,7 @@ export function issueServerCertificate(
     key,
     cert: issueCertificate(ca, holder, {
       usages: ["digital signature", "server auth"],
-      seconds: TEN_YEARS,
+      seconds: TEN_YEARS_SECONDS,
       now,
       backdateMs: HOUR_MS,
       issuer,
@@ -106,13 +106,13 @@ function createAuthorityCertificate(
   const certificate = writeCertificate(key, name, {
     serial: randomBytes(16),
     notBefore: new Date(now - HOUR_MS),
-    notAfter: new Date(now + TEN_YEARS * 1000),
+    notAfter: new Date(now + TEN_YEARS_SECONDS * 1000),
     subject: name,
     key: createPublicKey(key),
     extensions: [
       ...usagesExtensions(["digital signature", "cert sign", "crl sign"]),
       { type: BASIC_CONSTRAINTS, critical: true, value: sequence([TRUE]) },
-      { type: KEY_ID, value: element(TAG.octetString, [keyId]) },
+      { type: SUBJECT_KEY_ID_OID, value: element(TAG.octetString, [keyId]) },
     ],
   });
   return certificatePem(certificate);

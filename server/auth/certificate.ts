@@ -52,7 +52,7 @@ const encodeExtension = ({ type, critical, value }: CertificateExtension): Buffe
 
 /** Encodes and signs a certificate. `key` is the CA's private key, and `issuer` is the CA's subject. */
 export function writeCertificate(key: string | KeyObject, issuer: Buffer, contents: CertificateFields): Buffer {
-  const tbs = sequence([
+  const toBeSigned = sequence([
     VERSION_3,
     unsigned(contents.serial),
     ECDSA_WITH_SHA256,
@@ -62,5 +62,5 @@ export function writeCertificate(key: string | KeyObject, issuer: Buffer, conten
     contents.key.export({ format: "der", type: "spki" }),
     context(3, sequence(contents.extensions.map(encodeExtension)), true),
   ]);
-  return sequence([tbs, ECDSA_WITH_SHA256, bitString(sign("sha256", tbs, key))]);
+  return sequence([toBeSigned, ECDSA_WITH_SHA256, bitString(sign("sha256", toBeSigned, key))]);
 }

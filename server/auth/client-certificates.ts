@@ -98,7 +98,7 @@ function verifyClientCertificate(
   return { user: userFromCertificate(certificate), authorities, from, until };
 }
 
-const UID = "1.3.6.1.4.1.57683.2";
+const UID_ATTRIBUTE_OID = "1.3.6.1.4.1.57683.2";
 
 /**
  * Extracts the user from a certificate, or returns undefined if it has no common name. Source:
@@ -107,7 +107,7 @@ const UID = "1.3.6.1.4.1.57683.2";
 function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undefined {
   const { commonName, organization } = subjectOf(attributes);
   if (commonName === "") return undefined;
-  const uids = attributes.get(UID) ?? [];
+  const uids = attributes.get(UID_ATTRIBUTE_OID) ?? [];
   if (uids.length > 1) throw new InvalidCredentialsError(`expected 1 UID, but found multiple: [${uids.join(" ")}]`);
   if (uids[0] === "") throw new InvalidCredentialsError("UID cannot be an empty string");
   const id = createHash("sha256").update(raw).digest("hex");

@@ -34,24 +34,24 @@ export function hasImpersonationHeaders(headers: object): boolean {
 }
 
 /** Parses the impersonation headers from Node's `rawHeaders` list. Throws a 400 if the user name is missing. */
-export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
+export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo | undefined {
   // `rawHeaders` alternates names and values.
-  const values = (target: string): string[] =>
-    raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === target);
+  const values = (headerName: string): string[] =>
+    rawHeaders.filter((_, i) => i % 2 === 1 && rawHeaders[i - 1]?.toLowerCase() === headerName);
   const name = values("impersonate-user")[0] ?? "";
   const uid = values("impersonate-uid")[0] ?? "";
   const groups = values("impersonate-group");
-  const keys = new Map<string, string[]>();
-  for (let i = 0; i < raw.length; i += 2) {
-    const header = raw[i].toLowerCase();
+  const extraByKey = new Map<string, string[]>();
+  for (let i = 0; i < rawHeaders.length; i += 2) {
+    const header = rawHeaders[i].toLowerCase();
     if (!header.startsWith(EXTRA_HEADER)) continue;
     const key = unescaped(header.slice(EXTRA_HEADER.length));
-    const existingValues = keys.get(key);
-    if (existingValues) existingValues.push(raw[i + 1]);
-    else keys.set(key, [raw[i + 1]]);
+    const existingValues = extraByKey.get(key);
+    if (existingValues) existingValues.push(rawHeaders[i + 1]);
+    else extraByKey.set(key, [rawHeaders[i + 1]]);
   }
-  const extra: UserExtra = Object.fromEntries(keys);
-  const hasExtra = keys.size > 0;
+  const extra: UserExtra = Object.fromEntries(extraByKey);
+  const hasExtra = extraByKey.size > 0;
   if (name) return { name, ...(uid ? { uid } : {}), groups, ...(hasExtra ? { extra } : {}) };
   if (!uid && !groups.length && !hasExtra) return undefined;
   const error = badRequest(
@@ -89,11 +89,11 @@ interface ImpersonationMode {
 }
 
 const MODES: readonly ImpersonationMode[] = [
-  { name: "associated-node", applies: (target, requestor) => nameOnly(target) && isOwnNode(requestor, target.name) },
-  { name: "arbitrary-node", applies: (target) => nameOnly(target) && parseNodeUsername(target.name) !== undefined },
+  { name: "associated-node", applies: (target, requestor) => hasOnlyName(target) && isOwnNode(requestor, target.name) },
+  { name: "arbitrary-node", applies: (target) => hasOnlyName(target) && parseNodeUsername(target.name) !== undefined },
   {
     name: "serviceaccount",
-    applies: (target) => nameOnly(target) && splitServiceAccountUsername(target.name) !== undefined,
+    applies: (target) => hasOnlyName(target) && splitServiceAccountUsername(target.name) !== undefined,
   },
   {
     name: "user-info",
@@ -163,15 +163,15 @@ function authorizeImpersonation(
     ...overrides,
   });
   // legacy impersonation looks up users, groups and service accounts in the core API group
-  const legacy = mode ? {} : { group: "" };
+  const legacyOverrides = mode ? {} : { group: "" };
 
   const account = splitServiceAccountUsername(target.name);
   const node = mode ? parseNodeUsername(target.name) : undefined;
-  if (account) check(permission("serviceaccounts", account.name, { ...legacy, namespace: account.namespace }));
+  if (account) check(permission("serviceaccounts", account.name, { ...legacyOverrides, namespace: account.namespace }));
   else if (node !== undefined) check(permission("nodes", mode === "associated-node" ? "*" : node));
-  else check(permission("users", target.name, legacy));
+  else check(permission("users", target.name, legacyOverrides));
   if (target.uid) check(permission("uids", target.uid));
-  checkGroups(target.groups, mode !== "", (name) => permission("groups", name, legacy), check);
+  checkGroups(target.groups, mode !== "", (name) => permission("groups", name, legacyOverrides), check);
   checkExtra(
     target.extra ?? {},
     mode !== "",
@@ -191,7 +191,7 @@ function authorizeImpersonation(
     : { ...target, groups };
 }
 
-const allowed = (
+const passesCheck = (
   check: (attributes: AuthorizationAttributes) => void,
   attributes: AuthorizationAttributes,
 ): boolean => {
@@ -214,7 +214,7 @@ function checkGroups(
       throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
     if (groups.includes(PRIVILEGED_GROUP))
       throw forbiddenStatusError(permission(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
-    if (groups.length >= WILDCARD_CHECK_THRESHOLD && allowed(check, permission("*"))) return;
+    if (groups.length >= WILDCARD_CHECK_THRESHOLD && passesCheck(check, permission("*"))) return;
   }
   for (const group of groups) check(permission(group));
 }
@@ -232,7 +232,7 @@ function checkExtra(
     const triesWildcard =
       entries.length >= WILDCARD_CHECK_THRESHOLD ||
       entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
-    if (triesWildcard && allowed(check, permission("*", "*"))) return;
+    if (triesWildcard && passesCheck(check, permission("*", "*"))) return;
   }
   for (const [key, values] of entries) for (const value of values) check(permission(value, key));
 }
@@ -249,7 +249,7 @@ function validateExtra(entries: readonly (readonly [string, readonly string[]])[
   return undefined;
 }
 
-const nameOnly = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
+const hasOnlyName = ({ uid, groups, extra }: UserInfo): boolean => !uid && groups.length === 0 && !extra;
 
 /** Source: serviceaccount.SplitUsername. */
 export function splitServiceAccountUsername(

@@ -22,7 +22,7 @@ interface CertificateTemplate {
 
 /** Certificates are backdated to allow for clock skew. As upstream, the expiry of long-lived ones moves back too. */
 const BACKDATE_MS = 5 * 60_000;
-const SHORT_SECONDS = 8 * 3600;
+const SHORT_LIFETIME_SECONDS = 8 * 3600;
 
 /** Bits of KeyUsage. */
 const KEY_USAGES: Readonly<Record<string, number>> = {
@@ -63,11 +63,11 @@ const NO_SUBJECT = sequence([]);
 /** Encodes key usages as a DER named bit list, without trailing zeros. */
 function keyUsage(bits: number): Buffer {
   // DER puts usage 0 in the most significant bit of the first byte.
-  const reversed = Array.from({ length: 16 }, (_, i) => (bits >> i) & 1);
-  const last = reversed.lastIndexOf(1);
-  const bytes = [0, 8].map((from) => reversed.slice(from, from + 8).reduce((byte, bit) => byte * 2 + bit, 0));
-  const byteCount = last < 8 ? 1 : 2;
-  const unusedBits = 7 - (last % 8);
+  const bitsLowestFirst = Array.from({ length: 16 }, (_, i) => (bits >> i) & 1);
+  const lastSetBit = bitsLowestFirst.lastIndexOf(1);
+  const bytes = [0, 8].map((from) => bitsLowestFirst.slice(from, from + 8).reduce((byte, bit) => byte * 2 + bit, 0));
+  const byteCount = lastSetBit < 8 ? 1 : 2;
+  const unusedBits = 7 - (lastSetBit % 8);
   return bitString(Buffer.from(bytes.slice(0, byteCount)), unusedBits);
 }
 
@@ -102,7 +102,7 @@ export function issueCertificate(
   const issuer = explicitIssuer ?? parseIssuer(ca);
   if (issuer.notAfter.getTime() <= now)
     throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
-  const end = now + seconds * 1000 - (seconds < SHORT_SECONDS ? 0 : BACKDATE_MS);
+  const end = now + seconds * 1000 - (seconds < SHORT_LIFETIME_SECONDS ? 0 : BACKDATE_MS);
   const subject = writeSubject(holder.subject);
   const names = holder.names && writeNames(holder.names);
   const certificate = writeCertificate(ca.key, issuer.name, {

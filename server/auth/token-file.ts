@@ -29,9 +29,9 @@ function* parseCsvRecords(text: string, file: string): Generator<readonly string
   while (FIELD.lastIndex < text.length || record.length > 0) {
     const match = FIELD.exec(text);
     if (!match) throw new Error(`token file '${file}' is no CSV: a quote where none can be`);
-    const [, quoted, unquoted = "", end] = match;
+    const [, quoted, unquoted = "", separator] = match;
     record.push(quoted?.replaceAll('""', '"') ?? unquoted);
-    if (end === ",") continue;
+    if (separator === ",") continue;
     if (record.length > 1 || record[0] !== "" || quoted !== undefined) yield record;
     record = [];
   }

@@ -21,7 +21,7 @@ import type { Services } from "../pipeline/types.js";
 const API_VERSION = "flowcontrol.apiserver.k8s.io/v1";
 const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
-const CONDITION = 'f:status f:conditions k:{"type":"Dangling"}';
+const CONDITION_PATH = 'f:status f:conditions k:{"type":"Dangling"}';
 
 /**
  * Creates the flow schemas and priority levels of a new cluster, with the status that their controller would write.
@@ -41,13 +41,13 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 }
 
 /** Lists a spec's managed field paths, whose FieldsV1 keys are separated by spaces. Structs are expanded, and lists are atomic. */
-function managedFieldPaths(value: unknown, path: string, structs: readonly string[]): string[] {
+function managedFieldPaths(value: unknown, path: string, optionalStructs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];
   const members = Object.entries(value).flatMap(([field, value]) =>
-    managedFieldPaths(value, `${path} f:${field}`, structs),
+    managedFieldPaths(value, `${path} f:${field}`, optionalStructs),
   );
   // an optional struct also gets a "." entry, which marks ownership of the struct itself
-  return structs.some((field) => path.endsWith(` f:${field}`)) ? [`${path} .`, ...members] : members;
+  return optionalStructs.some((field) => path.endsWith(` f:${field}`)) ? [`${path} .`, ...members] : members;
 }
 const OPTIONAL_STRUCTS = ["distinguisherMethod", "limited", "exempt", "limitResponse", "queuing"];
 
@@ -67,8 +67,8 @@ function bootstrapObject(
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
   if (!("priorityLevelConfiguration" in spec)) return { metadata: { ...metadata, managedFields }, spec, status: {} };
   const fields = [
-    `${CONDITION} .`,
-    ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION} f:${f}`),
+    `${CONDITION_PATH} .`,
+    ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION_PATH} f:${f}`),
   ];
   managedFields.unshift(seedManager(services, CONSUMER, API_VERSION, fields, "Apply"));
   const object: FlowSchema = { metadata: { ...metadata, managedFields }, spec };

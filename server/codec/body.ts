@@ -57,7 +57,7 @@ export const expectKind = (kind: Kind): ExpectedType => ({
 });
 
 /** The Go type into which upstream reads apiVersion and kind, as its error messages print it. */
-const ANONYMOUS =
+const GO_TYPE_META_STRUCT =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /**
@@ -69,10 +69,12 @@ function interpretTypeMeta(text: {
   readonly value: ExactJson;
 }): GroupVersionKind {
   const typeMeta = { apiVersion: "", kind: "" };
-  const fail = (what: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${what}`);
+  const fail = (cause: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${cause}`);
   const entries = text.entries();
   if (!entries && text.value !== null)
-    throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
+    throw fail(
+      `json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${GO_TYPE_META_STRUCT}`,
+    );
   let firstError: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
     let field: "apiVersion" | "kind" | undefined;
@@ -150,9 +152,9 @@ export async function decodeBody(
       checkConvertible(gvk, expected);
     } else {
       // a custom object must state its own kind and apiVersion
-      const input = source.gvk(EMPTY_GVK);
-      if (input.kind === "") throw missing("Kind");
-      gvk = input;
+      const declaredGvk = source.gvk(EMPTY_GVK);
+      if (declaredGvk.kind === "") throw missing("Kind");
+      gvk = declaredGvk;
       decoded = source.decode(expected.schema, gvk);
     }
     const strictErrors = [...source.strictErrors, ...decoded.strictErrors];
@@ -252,11 +254,13 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
  * the same name in the same group or its successor.
  */
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
-  const from = internalPackage(gvk.group);
+  const bodyPackage = internalPackage(gvk.group);
   // each group once had a Scale of its own
   const isExpectedKind =
     gvk.kind === expected.kind &&
-    (from === internalPackage(expected.group) || from === "extensions" || (gvk.kind === "Scale" && from === "apps"));
+    (bodyPackage === internalPackage(expected.group) ||
+      bodyPackage === "extensions" ||
+      (gvk.kind === "Scale" && bodyPackage === "apps"));
   if (!isExpectedKind)
     throw new DecodeError(
       `converting (${gvk.version}.${gvk.kind}) to (${internalPackage(expected.group)}.${expected.kind}): unknown conversion`,

@@ -46,10 +46,10 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
  */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);
-  const empty = bytes.length <= "{}".length;
-  const result = Buffer.allocUnsafe(prefix.length + bytes.length + (empty ? -1 : 0));
+  const isEmptyObject = bytes.length <= "{}".length;
+  const result = Buffer.allocUnsafe(prefix.length + bytes.length + (isEmptyObject ? -1 : 0));
   prefix.copy(result);
-  if (empty) result[prefix.length] = CLOSING_BRACE_BYTE;
+  if (isEmptyObject) result[prefix.length] = CLOSING_BRACE_BYTE;
   else {
     // The stored opening brace becomes the comma.
     bytes.copy(result, prefix.length);

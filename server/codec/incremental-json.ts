@@ -44,7 +44,7 @@ export class IncrementalJsonParser {
   /** Up to offset `#sameUntil`, byte i of this text equals byte i + `#shift` of the previous one. */
   #shift = 0;
   #sameUntil = -1;
-  readonly #recent = new Array<string>(STRING_CACHE_SIZE).fill("");
+  readonly #stringCache = new Array<string>(STRING_CACHE_SIZE).fill("");
 
   /** Parses JSON, with the same results and errors as JSON.parse. */
   parse(bytes: Buffer): unknown {
@@ -66,15 +66,15 @@ export class IncrementalJsonParser {
   }
 
   /** Parses a changed value into `part`, whose old value starts at `previousOffset` in the previous text. */
-  #parseValue(part: ParsedValueNode, from: number): void {
+  #parseValue(part: ParsedValueNode, previousOffset: number): void {
     const start = this.#offset;
     const firstByte = this.#bytes[start];
     if (firstByte !== part.firstByte) {
       part.firstByte = firstByte;
-      shorten(part, 0);
+      truncateMembers(part, 0);
     }
-    if (firstByte === OPEN_OBJECT) part.value = this.#parseObject(part, from + 1);
-    else if (firstByte === OPEN_LIST) part.value = this.#parseList(part, from + 1);
+    if (firstByte === OPEN_OBJECT) part.value = this.#parseObject(part, previousOffset + 1);
+    else if (firstByte === OPEN_LIST) part.value = this.#parseList(part, previousOffset + 1);
     else part.value = this.#parseScalar();
     part.length = this.#offset - start;
   }
@@ -82,29 +82,29 @@ export class IncrementalJsonParser {
   #parseList(list: ParsedValueNode, start: number): unknown[] {
     let count = 0;
     this.#offset++;
-    for (let from = start; this.#bytes[this.#offset] !== CLOSE_LIST; count++) {
+    for (let previousOffset = start; this.#bytes[this.#offset] !== CLOSE_LIST; count++) {
       if (count > 0) this.#expect(COMMA);
-      from = this.#parseMember(list, count, from);
+      previousOffset = this.#parseMember(list, count, previousOffset);
     }
     this.#offset++;
-    if (count < list.parts.length) shorten(list, count);
+    if (count < list.parts.length) truncateMembers(list, count);
     return list.values.slice();
   }
 
   #parseObject(object: ParsedValueNode, start: number): object {
     const { keys, keyLengths, parts, values } = object;
-    const known = parts.length;
+    const previousCount = parts.length;
     let count = 0;
     this.#offset++;
-    for (let from = start; this.#bytes[this.#offset] !== CLOSE_OBJECT; count++) {
+    for (let previousOffset = start; this.#bytes[this.#offset] !== CLOSE_OBJECT; count++) {
       if (count > 0) this.#expect(COMMA);
-      const keyLength = count < known ? keyLengths[count] : 0;
-      if (count < known && this.#matchesPrevious(from, keyLength - 1)) this.#offset += keyLength;
+      const keyLength = count < previousCount ? keyLengths[count] : 0;
+      if (count < previousCount && this.#matchesPrevious(previousOffset, keyLength - 1)) this.#offset += keyLength;
       else this.#parseKey(object, count);
-      from = this.#parseMember(object, count, from + keyLength);
+      previousOffset = this.#parseMember(object, count, previousOffset + keyLength);
     }
     this.#offset++;
-    if (count < known) shorten(object, count);
+    if (count < previousCount) truncateMembers(object, count);
     const result: Record<string, unknown> = {};
     for (let i = 0; i < count; i++) setOwnProperty(result, keys[i], values[i]);
     return result;
@@ -119,37 +119,37 @@ export class IncrementalJsonParser {
   }
 
   /** Reads a member or an item. Returns where the next one begins in the previous text. */
-  #parseMember({ parts, values }: ParsedValueNode, index: number, from: number): number {
+  #parseMember({ parts, values }: ParsedValueNode, index: number, previousOffset: number): number {
     if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
     const { length } = part;
-    if (length > 0 && this.#matchesPrevious(from, length)) this.#offset += length;
+    if (length > 0 && this.#matchesPrevious(previousOffset, length)) this.#offset += length;
     else {
-      this.#parseValue(part, from);
+      this.#parseValue(part, previousOffset);
       values[index] = part.value;
     }
-    return from + length + 1;
+    return previousOffset + length + 1;
   }
 
   /**
    * Whether the next bytes equal those at `previousOffset` in the previous text. One more byte is compared, because a number may
    * continue.
    */
-  #matchesPrevious(from: number, length: number): boolean {
-    const shift = from - this.#offset;
+  #matchesPrevious(previousOffset: number, length: number): boolean {
+    const shift = previousOffset - this.#offset;
     if (shift !== this.#shift || this.#sameUntil < this.#offset) this.#findCommonRun(shift);
     return this.#offset + length < this.#sameUntil;
   }
 
   /** Sets `#sameUntil` to the next offset at which this text differs from the shifted previous one. */
   #findCommonRun(shift: number): void {
-    const words = this.#view;
-    const before = this.#previousView;
+    const view = this.#view;
+    const previousView = this.#previousView;
     const end = Math.min(this.#bytes.length, this.#previous.length - shift);
     let i = this.#offset;
     // Equal doubles have equal bytes, except for +0 and -0, which cannot occur because JSON has no zero bytes.
-    while (i + 8 <= end && words.getFloat64(i, true) === before.getFloat64(i + shift, true)) i += 8;
-    while (i < end && words.getUint8(i) === before.getUint8(i + shift)) i++;
+    while (i + 8 <= end && view.getFloat64(i, true) === previousView.getFloat64(i + shift, true)) i += 8;
+    while (i < end && view.getUint8(i) === previousView.getUint8(i + shift)) i++;
     this.#shift = shift;
     this.#sameUntil = i;
   }
@@ -185,14 +185,14 @@ export class IncrementalJsonParser {
   /** Interns ASCII strings, because times, addresses and volume names repeat within a pod. */
   #internAscii(start: number, end: number, slot: number): string {
     const bytes = this.#bytes;
-    const cached = this.#recent[slot];
+    const cached = this.#stringCache[slot];
     let commonLength = 0;
     if (cached.length === end - start)
       while (commonLength < cached.length && cached.charCodeAt(commonLength) === bytes[start + commonLength])
         commonLength++;
     if (commonLength !== cached.length || commonLength !== end - start)
-      this.#recent[slot] = bytes.toString("latin1", start, end);
-    return this.#recent[slot];
+      this.#stringCache[slot] = bytes.toString("latin1", start, end);
+    return this.#stringCache[slot];
   }
 
   /** Consumes the given byte, or throws. Undefined expects the end of the text. */
@@ -201,6 +201,6 @@ export class IncrementalJsonParser {
   }
 }
 
-function shorten({ keys, keyLengths, parts, values }: ParsedValueNode, count: number): void {
+function truncateMembers({ keys, keyLengths, parts, values }: ParsedValueNode, count: number): void {
   for (const list of [keys, keyLengths, parts, values]) if (list.length > count) list.length = count;
 }

@@ -137,7 +137,7 @@ interface JsonContainer {
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they may not stand in a string
-const SPECIAL = /[\\\x00-\x1f]/;
+const ESCAPE_OR_CONTROL = /[\\\x00-\x1f]/;
 
 /** Reads tokens, with the errors of Go's scanner. */
 class JsonScanner {
@@ -172,7 +172,7 @@ class JsonScanner {
     // most strings contain no characters that need a check
     const end = text.indexOf('"', this.offset);
     const simple = text.slice(this.offset, Math.max(end, this.offset));
-    if (end >= 0 && !SPECIAL.test(simple)) {
+    if (end >= 0 && !ESCAPE_OR_CONTROL.test(simple)) {
       this.offset = end + 1;
       return simple;
     }
@@ -251,7 +251,7 @@ function objectFromEntries(entries: [string, ExactJson][]): ExactJson {
 
 /** Parses JSON text exactly, without recursion. Throws DecodeError with the message of Go's scanner. */
 export function parseExactly(text: string): ExactJson {
-  const scan = new JsonScanner(text);
+  const scanner = new JsonScanner(text);
   const stack: JsonContainer[] = [];
   let root: ExactJson | undefined;
 
@@ -262,55 +262,60 @@ export function parseExactly(text: string): ExactJson {
     else if (top.entries) top.entries.push([top.key, value]);
     else top.items.push(value);
   };
-  const close = (): void => {
+  const closeContainer = (): void => {
     const { entries, items, start } = stack.pop() as JsonContainer;
-    scan.offset++;
+    scanner.offset++;
     const depth = stack.length + 1;
     // The outermost container beyond the limit becomes raw text. Deeper ones are part of that text, so null stands in
     // for them.
     if (depth > MAX_PARSED_DEPTH)
-      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.offset))) : null);
+      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scanner.offset))) : null);
     else addValue(entries ? objectFromEntries(entries) : items);
   };
   const readKey = (top: JsonContainer): void => {
-    scan.skipWhitespace();
-    if (text[scan.offset] !== '"') throw scan.syntaxError("looking for beginning of object key string");
-    top.key = scan.readString();
-    scan.skipWhitespace();
-    if (text[scan.offset] !== ":") throw scan.syntaxError("after object key");
-    scan.offset++;
+    scanner.skipWhitespace();
+    if (text[scanner.offset] !== '"') throw scanner.syntaxError("looking for beginning of object key string");
+    top.key = scanner.readString();
+    scanner.skipWhitespace();
+    if (text[scanner.offset] !== ":") throw scanner.syntaxError("after object key");
+    scanner.offset++;
   };
 
   for (;;) {
-    scan.skipWhitespace();
-    const char = text[scan.offset];
+    scanner.skipWhitespace();
+    const char = text[scanner.offset];
     if (char === "{" || char === "[") {
-      if (stack.length >= MAX_DEPTH) throw scan.syntaxError("exceeded max depth");
-      const top: JsonContainer = { start: scan.offset++, entries: char === "{" ? [] : undefined, items: [], key: "" };
+      if (stack.length >= MAX_DEPTH) throw scanner.syntaxError("exceeded max depth");
+      const top: JsonContainer = {
+        start: scanner.offset++,
+        entries: char === "{" ? [] : undefined,
+        items: [],
+        key: "",
+      };
       stack.push(top);
-      scan.skipWhitespace();
-      if (text[scan.offset] !== (char === "{" ? "}" : "]")) {
+      scanner.skipWhitespace();
+      if (text[scanner.offset] !== (char === "{" ? "}" : "]")) {
         if (char === "{") readKey(top);
         continue;
       }
-      close();
-    } else addValue(scan.readScalar());
+      closeContainer();
+    } else addValue(scanner.readScalar());
     // a value is followed by a comma or by the end of its container
     for (;;) {
-      scan.skipWhitespace();
+      scanner.skipWhitespace();
       const top = stack[stack.length - 1];
       if (!top) {
-        if (scan.offset < text.length) throw scan.syntaxError("after top-level value");
+        if (scanner.offset < text.length) throw scanner.syntaxError("after top-level value");
         return root as ExactJson;
       }
-      if (text[scan.offset] === ",") {
-        scan.offset++;
+      if (text[scanner.offset] === ",") {
+        scanner.offset++;
         if (top.entries) readKey(top);
         break;
       }
-      if (text[scan.offset] !== (top.entries ? "}" : "]"))
-        throw scan.syntaxError(top.entries ? "after object key:value pair" : "after array element");
-      close();
+      if (text[scanner.offset] !== (top.entries ? "}" : "]"))
+        throw scanner.syntaxError(top.entries ? "after object key:value pair" : "after array element");
+      closeContainer();
     }
   }
 }

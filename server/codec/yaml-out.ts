@@ -38,38 +38,38 @@ interface AllowedStyles {
 function analyze(chars: readonly string[]): AllowedStyles {
   if (chars.length === 0) return { multiline: false, plain: true, single: true, block: false };
   const start = chars.slice(0, 3).join("");
-  let indicators = start === "---" || start === "...";
+  let hasIndicator = start === "---" || start === "...";
   let multiline = false;
-  let special = false;
-  let breakSpace = false;
-  let spaceBreak = false;
-  let before: string | undefined = " ";
+  let hasUnprintable = false;
+  let hasSpaceAfterBreak = false;
+  let hasSpaceBeforeBreak = false;
+  let previous: string | undefined = " ";
   for (const [i, char] of chars.entries()) {
     const blankAfter = i + 1 >= chars.length || chars[i + 1] === " " || chars[i + 1] === "\t";
-    if (i === 0 && "#,[]{}&*!|>'\"%@`".includes(char)) indicators = true;
-    if ((char === ":" || (i === 0 && (char === "?" || char === "-"))) && blankAfter) indicators = true;
-    if (char === "#" && isBlankOrEnd(before)) indicators = true;
-    if (!isPrintable(char)) special = true;
-    if (char === " " && isBreak(before) && i > 0) breakSpace = true;
+    if (i === 0 && "#,[]{}&*!|>'\"%@`".includes(char)) hasIndicator = true;
+    if ((char === ":" || (i === 0 && (char === "?" || char === "-"))) && blankAfter) hasIndicator = true;
+    if (char === "#" && isBlankOrEnd(previous)) hasIndicator = true;
+    if (!isPrintable(char)) hasUnprintable = true;
+    if (char === " " && isBreak(previous) && i > 0) hasSpaceAfterBreak = true;
     if (isBreak(char)) {
       multiline = true;
-      if (before === " " && i > 0) spaceBreak = true;
+      if (previous === " " && i > 0) hasSpaceBeforeBreak = true;
     }
-    before = char;
+    previous = char;
   }
   const isSpaceOrBreak = (char: string | undefined): boolean => char === " " || isBreak(char);
-  const needsDoubleQuotes = special || spaceBreak;
+  const needsDoubleQuotes = hasUnprintable || hasSpaceBeforeBreak;
   return {
     multiline,
     plain: !(
       needsDoubleQuotes ||
       multiline ||
-      indicators ||
-      breakSpace ||
+      hasIndicator ||
+      hasSpaceAfterBreak ||
       isSpaceOrBreak(chars[0]) ||
       isSpaceOrBreak(chars.at(-1))
     ),
-    single: !(needsDoubleQuotes || breakSpace),
+    single: !(needsDoubleQuotes || hasSpaceAfterBreak),
     block: !(needsDoubleQuotes || chars.at(-1) === " "),
   };
 }
@@ -119,9 +119,9 @@ class Emitter {
   private readonly parts: string[] = [];
   private column = 0;
   /** Whether the last character written was whitespace. */
-  private whitespace = true;
+  private isAfterWhitespace = true;
   /** Whether the current line has only indentation and the indicators `-`, `?` and `:` so far. */
-  private indention = true;
+  private isInIndentation = true;
 
   text(): string {
     return this.parts.join("");
@@ -138,18 +138,19 @@ class Emitter {
   }
 
   indentTo(indent: number): void {
-    if (!this.indention || this.column > indent || (this.column === indent && !this.whitespace)) this.newline();
+    if (!this.isInIndentation || this.column > indent || (this.column === indent && !this.isAfterWhitespace))
+      this.newline();
     if (this.column < indent) this.parts.push(" ".repeat(indent - this.column));
     this.column = Math.max(this.column, indent);
-    this.whitespace = true;
-    this.indention = true;
+    this.isAfterWhitespace = true;
+    this.isInIndentation = true;
   }
 
-  writeIndicator(text: string, needSpace: boolean, keepsIndention = false): void {
-    if (needSpace && !this.whitespace) this.put(" ");
+  writeIndicator(text: string, needSpace: boolean, keepsIndentation = false): void {
+    if (needSpace && !this.isAfterWhitespace) this.put(" ");
     for (const char of text) this.put(char);
-    this.whitespace = false;
-    this.indention = this.indention && keepsIndention;
+    this.isAfterWhitespace = false;
+    this.isInIndentation = this.isInIndentation && keepsIndentation;
   }
 
   writeNode(value: unknown, position: YamlPosition): void {
@@ -167,7 +168,7 @@ class Emitter {
       return;
     }
     // A list that follows its key is not indented further.
-    const childIndent = inMapping && !this.indention ? indent : indent + 2;
+    const childIndent = inMapping && !this.isInIndentation ? indent : indent + 2;
     for (const item of items) {
       this.indentTo(childIndent);
       this.writeIndicator("-", true, true);
@@ -221,7 +222,7 @@ class Emitter {
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
   private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
     if (quoted) this.writeIndicator("'", true);
-    else if (!this.whitespace) this.put(" ");
+    else if (!this.isAfterWhitespace) this.put(" ");
     let afterSpace = false;
     let afterBreak = false;
     for (const [i, char] of chars.entries()) {
@@ -233,20 +234,20 @@ class Emitter {
       } else if (isBreak(char)) {
         if (!afterBreak && char === "\n") this.newline();
         this.newline(char);
-        this.indention = true;
+        this.isInIndentation = true;
         afterBreak = true;
       } else {
         if (afterBreak) this.indentTo(indent);
         if (quoted && char === "'") this.put("'");
         this.put(char);
-        this.indention = false;
+        this.isInIndentation = false;
         afterSpace = false;
         afterBreak = false;
       }
     }
     if (quoted) this.writeIndicator("'", false);
-    this.whitespace = false;
-    this.indention = false;
+    this.isAfterWhitespace = false;
+    this.isInIndentation = false;
   }
 
   private writeDoubleQuoted(chars: readonly string[], indent: number, mayBreak: boolean): void {
@@ -283,18 +284,18 @@ class Emitter {
     if (!isBreak(last)) this.writeIndicator("-", false);
     else if (chars.length === 1 || isBreak(chars.at(-2))) this.writeIndicator("+", false);
     this.newline();
-    this.indention = true;
-    this.whitespace = true;
+    this.isInIndentation = true;
+    this.isAfterWhitespace = true;
     let afterBreak = true;
     for (const char of chars) {
       if (isBreak(char)) {
         this.newline(char);
-        this.indention = true;
+        this.isInIndentation = true;
         afterBreak = true;
       } else {
         if (afterBreak) this.indentTo(indent);
         this.put(char);
-        this.indention = false;
+        this.isInIndentation = false;
         afterBreak = false;
       }
     }

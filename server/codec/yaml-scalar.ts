@@ -1,14 +1,15 @@
 /** The type of a plain scalar in YAML 1.1. Source: go.yaml.in/yaml/v2 resolve.go. */
 
-const WORDS = new Map<string, boolean | null>();
-for (const word of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]) WORDS.set(word, true);
-for (const word of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]) WORDS.set(word, false);
-for (const word of ["", "~", "null", "Null", "NULL"]) WORDS.set(word, null);
+const KEYWORDS = new Map<string, boolean | null>();
+for (const word of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "On", "ON"]) KEYWORDS.set(word, true);
+for (const word of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"])
+  KEYWORDS.set(word, false);
+for (const word of ["", "~", "null", "Null", "NULL"]) KEYWORDS.set(word, null);
 
 /** Parses a YAML boolean or null keyword. Returns undefined for other strings. */
-export const parseKeyword = (text: string): boolean | null | undefined => WORDS.get(text);
+export const parseKeyword = (text: string): boolean | null | undefined => KEYWORDS.get(text);
 
-const INT64 = 2n ** 63n;
+const INT64_LIMIT = 2n ** 63n;
 
 /** Parses an int64 or uint64 like strconv.ParseInt with base 0 (0x, 0o, 0b, 0777). Returns undefined if invalid. */
 export function parseYamlInteger(text: string): bigint | undefined {
@@ -25,7 +26,7 @@ export function parseYamlInteger(text: string): bigint | undefined {
   else magnitude = BigInt(decimal);
   const value = sign === "-" ? -magnitude : magnitude;
   // A number without a sign may use the range of uint64.
-  return value >= -INT64 && value < (sign === "" ? INT64 * 2n : INT64) ? value : undefined;
+  return value >= -INT64_LIMIT && value < (sign === "" ? INT64_LIMIT * 2n : INT64_LIMIT) ? value : undefined;
 }
 
 export const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
@@ -69,7 +70,7 @@ export function needsQuoting(text: string): boolean {
   const first = text[0];
   // Only these characters can start a number or a keyword.
   if (first !== undefined && !/[-+0-9yYnNtTfFoO~.]/.test(first)) return false;
-  if (WORDS.has(text) || INFINITE.test(text)) return true;
+  if (KEYWORDS.has(text) || INFINITE.test(text)) return true;
   if (first === ".") return /^\.\d+([eE][-+]?\d+)?$/.test(text) && Number.isFinite(Number(text));
   if (!/[-+0-9]/.test(first ?? "")) return false;
   if (isTimestamp(text)) return true;

@@ -34,7 +34,7 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
       throw new Error("refusing to use HTTP_PROXY value in CGI environment; see golang.org/s/cgihttpproxy");
     const ip = parseHostAddress(host);
     if (host === "localhost" || (ip && isLoopback(ip))) return undefined;
-    const name = ascii(host).toLowerCase().trim();
+    const name = toAscii(host).toLowerCase().trim();
     return exceptions.some((matches) => matches(name, String(port), ip)) ? undefined : proxy;
   };
 }
@@ -64,16 +64,16 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
   const [, address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
   const host = address ?? name;
   if (host === "") return undefined;
-  const isPort = (port: string): boolean => entryPort === "" || entryPort === port;
+  const matchesPort = (port: string): boolean => entryPort === "" || entryPort === port;
   const entryIp = parseHostAddress(host);
   if (entryIp)
     return (_host, port, ip) =>
-      ip !== undefined && entryIp.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
+      ip !== undefined && entryIp.bytes.every((byte, i) => byte === ip.bytes[i]) && matchesPort(port);
   // `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains.
   const domain = host.replace(/^\*\./, ".");
-  const suffix = ascii(domain.startsWith(".") ? domain : `.${domain}`);
+  const suffix = toAscii(domain.startsWith(".") ? domain : `.${domain}`);
   const isItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
-  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isItself(name)) && isPort(port);
+  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isItself(name)) && matchesPort(port);
 }
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {
@@ -87,4 +87,4 @@ const isLoopback = ({ bytes, is4 }: ParsedIP): boolean =>
 
 /** Converts an internationalized host name to Punycode for comparison. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII is meant
-const ascii = (name: string): string => (/^[\x00-\x7f]*$/.test(name) ? name : domainToASCII(name) || name);
+const toAscii = (name: string): string => (/^[\x00-\x7f]*$/.test(name) ? name : domainToASCII(name) || name);

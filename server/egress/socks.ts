@@ -16,7 +16,7 @@ const PASSWORD = 2;
 const NO_ACCEPTABLE_METHODS = 0xff;
 const CONNECT = 1;
 const IPV4 = 1;
-const NAME = 3;
+const DOMAIN_NAME = 3;
 const IPV6 = 4;
 
 /** The messages for reply codes 1 to 8. */
@@ -41,23 +41,23 @@ export async function socksHandshake(
   const methods = login ? [NO_LOGIN, PASSWORD] : [NO_LOGIN];
   socket.write(Buffer.from([VERSION, methods.length, ...methods]));
   const [version, method] = await reader.readBytes(2);
-  check(version);
+  checkVersion(version);
   if (method === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
   if (login && method === PASSWORD) await logIn(socket, reader, login);
   else if (method !== NO_LOGIN) throw new Error(`unsupported authentication method ${method}`);
   // The third byte is reserved, and the port is big-endian.
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
-  const [replyVersion, status = 0, , kind = 0] = await reader.readBytes(4);
-  check(replyVersion);
+  const [replyVersion, status = 0, , addressType = 0] = await reader.readBytes(4);
+  checkVersion(replyVersion);
   if (status !== 0) throw new Error(`unknown error ${REPLY_ERRORS[status - 1] ?? `unknown code: ${status}`}`);
   // skip the proxy's bound address and port
   const sizes: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
-  const size = kind === NAME ? (await reader.readBytes(1))[0] : sizes[kind];
-  if (size === undefined) throw new Error(`unknown address type ${kind}`);
+  const size = addressType === DOMAIN_NAME ? (await reader.readBytes(1))[0] : sizes[addressType];
+  if (size === undefined) throw new Error(`unknown address type ${addressType}`);
   await reader.readBytes(size + 2);
 }
 
-function check(version: number | undefined): void {
+function checkVersion(version: number | undefined): void {
   if (version !== VERSION) throw new Error(`unexpected protocol version ${version}`);
 }
 
@@ -77,5 +77,5 @@ function addressBytes(host: string): number[] {
   if (ip) return ip.is4 ? [IPV4, ...ip.bytes.slice(12)] : [IPV6, ...ip.bytes];
   const name = Buffer.from(host);
   if (name.length > 255) throw new Error("FQDN too long");
-  return [NAME, name.length, ...name];
+  return [DOMAIN_NAME, name.length, ...name];
 }

@@ -17,7 +17,7 @@ export interface HowOften {
 
 export const HOW_OFTEN = ["times", "skip", "chance"] as const;
 
-export const invalidFault = (what: string): Error => badRequest(what);
+export const invalidFault = (message: string): Error => badRequest(message);
 
 /** Formats alternatives as `a, b or c`. */
 export const oneOf = (list: readonly string[]): string =>

@@ -56,8 +56,8 @@ const anyOf = (
 function namePattern(text: string): (name: string) => boolean {
   const wanted = text.toLowerCase().replace(/\.$/, "");
   if (!wanted.startsWith("*") || wanted === "*") return compilePattern(wanted);
-  const end = wanted.slice(1);
-  return (name) => name.endsWith(end);
+  const suffix = wanted.slice(1);
+  return (name) => name.endsWith(suffix);
 }
 
 /** Compiles a DNS fault. Throws a 400 if it is invalid. `possible` lists the allowed failure modes. */

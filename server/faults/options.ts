@@ -162,16 +162,17 @@ const WRITES: readonly RequestVerb[] = ["create", "update", "patch", "delete", "
 const MAX_DELAY_MS = 24 * 3_600_000;
 
 /** Maps option aliases with a unit suffix to their canonical names. */
-const UNITS = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
+const UNIT_ALIASES = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
 
-/** Replaces the aliases in `UNITS` with the plain option names. Throws a 400 if both are set. */
+/** Replaces the aliases in `UNIT_ALIASES` with the plain option names. Throws a 400 if both are set. */
 export function withoutUnits<F extends object>(fault: F): F {
   const options = { ...fault } as Record<string, unknown>;
-  for (const [name, plain] of Object.entries(UNITS)) {
+  for (const [name, canonicalName] of Object.entries(UNIT_ALIASES)) {
     if (options[name] === undefined) continue;
-    if (options[plain] !== undefined) throw invalidFault(`${name} and ${plain} are equivalent: use only one`);
+    if (options[canonicalName] !== undefined)
+      throw invalidFault(`${name} and ${canonicalName} are equivalent: use only one`);
     if (!Number.isFinite(options[name])) throw invalidFault(`${name} must be a number`);
-    options[plain] = options[name];
+    options[canonicalName] = options[name];
     delete options[name];
   }
   return options as F;

@@ -12,14 +12,14 @@ export interface FaultTarget extends Selectable {
 }
 
 /** A fault's definition, and the revision at which it was added. */
-interface Hit {
+interface AddedFault {
   readonly fault: RequestFault;
   /** The store's revision when the fault was added. */
   readonly revision: number;
 }
 
 /** A fault that was triggered by a request. */
-export type TriggeredRequestFault = FaultHit<Hit>;
+export type TriggeredRequestFault = FaultHit<AddedFault>;
 
 /** A watch that a client has open. */
 export interface OpenWatch {
@@ -31,7 +31,7 @@ export interface OpenWatch {
 
 /** Faults for requests. They can also hit open watches, which are registered here. */
 export class RequestFaults {
-  private readonly faults: Faults<FaultTarget, Hit>;
+  private readonly faults: Faults<FaultTarget, AddedFault>;
   private readonly watches = new Set<OpenWatch>();
 
   /** `kinds` provides the kinds that the cluster currently serves. */
@@ -76,7 +76,11 @@ export class RequestFaults {
   }
 }
 
-function compileFaultRule(fault: RequestFault, revision: number, kinds: ServedKinds): FaultRule<FaultTarget, Hit> {
+function compileFaultRule(
+  fault: RequestFault,
+  revision: number,
+  kinds: ServedKinds,
+): FaultRule<FaultTarget, AddedFault> {
   const { times, skip, chance, user, stale } = fault;
   const matches = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, kinds);
   return {

@@ -25,33 +25,33 @@ type ResourceMatcher = (request: RequestedResource) => boolean;
 
 /** Splits `pods/status` into resource and subresource. */
 const splitSubresource = (text: string): readonly [string, string | undefined] => {
-  const [word = "", subresourceName] = text.split("/", 2);
-  return [word, subresourceName];
+  const [resourceName = "", subresourceName] = text.split("/", 2);
+  return [resourceName, subresourceName];
 };
 
 /** Splits `deployments.v1.apps` into `deployments` and `v1.apps`. */
-const splitGroup = (word: string): readonly [string, string | undefined] => {
-  const dot = word.indexOf(".");
-  return dot < 0 ? [word, undefined] : [word.slice(0, dot), word.slice(dot + 1)];
+const splitGroup = (resourceName: string): readonly [string, string | undefined] => {
+  const dot = resourceName.indexOf(".");
+  return dot < 0 ? [resourceName, undefined] : [resourceName.slice(0, dot), resourceName.slice(dot + 1)];
 };
 
 /** Matches a resource by its plural name, which may end with a wildcard. */
-function matchPlural(word: string): ResourceMatcher {
-  const [name, qualifier] = splitGroup(word);
+function matchPlural(resourceName: string): ResourceMatcher {
+  const [name, qualifier] = splitGroup(resourceName);
   const resource = compilePattern(name);
   const group = qualifier === undefined ? () => true : compilePattern(qualifier);
   return (request) => resource(request.resource) && group(request.group);
 }
 
 /** Matches a resource name as kubectl resolves it. A name without a group matches in every group. */
-function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatcher {
-  const qualifier = splitGroup(word)[1]?.toLowerCase();
+function matchKubectlName(resourceName: string, servedKinds: ServedKinds): ResourceMatcher {
+  const qualifier = splitGroup(resourceName)[1]?.toLowerCase();
   let resolvedAgainst: readonly Kind[] | undefined;
   let kind: Kind | undefined;
   return ({ group, version, resource }) => {
     if (resolvedAgainst !== servedKinds.all) {
       resolvedAgainst = servedKinds.all;
-      kind = kindNamed(resolvedAgainst, word);
+      kind = kindNamed(resolvedAgainst, resourceName);
     }
     if (kind?.resource !== resource) return false;
     return (
@@ -63,9 +63,9 @@ function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatch
 
 /** Compiles a resource pattern such as `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale` or `pod*`. */
 export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
-  const [word, subresourceName] = splitSubresource(text);
-  const byPlural = matchPlural(word);
-  const matchesAlias = word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds);
+  const [resourceName, subresourceName] = splitSubresource(text);
+  const byPlural = matchPlural(resourceName);
+  const matchesAlias = resourceName.endsWith("*") ? () => false : matchKubectlName(resourceName, servedKinds);
   const subresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
   return (request) => subresource(request.subresource) && (byPlural(request) || matchesAlias(request));
 }
@@ -80,9 +80,9 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
  * Suggests the built-in kind that a misspelt name refers to. Returns undefined if the name could be a custom kind that
  * is defined later.
  */
-function suggestBuiltIn(kinds: readonly Kind[], word: string): string | undefined {
+function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | undefined {
   const builtInKinds = kinds.filter(({ schema }) => schema.builtIn);
-  const [first, qualifier] = splitGroup(word.toLowerCase());
+  const [first, qualifier] = splitGroup(resourceName.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
@@ -100,14 +100,16 @@ function suggestBuiltIn(kinds: readonly Kind[], word: string): string | undefine
   return similar && withGroup(name, similar.group);
 }
 
-function checkResourceName(word: string, kinds: readonly Kind[]): void {
-  if (word === "") throw invalidFault("resource must name a resource, such as pods");
-  if (word.endsWith("*") || kindNamed(kinds, word)) return;
-  const suggestion = suggestBuiltIn(kinds, word);
+function checkResourceName(resourceName: string, kinds: readonly Kind[]): void {
+  if (resourceName === "") throw invalidFault("resource must name a resource, such as pods");
+  if (resourceName.endsWith("*") || kindNamed(kinds, resourceName)) return;
+  const suggestion = suggestBuiltIn(kinds, resourceName);
   if (suggestion === undefined) return;
-  const custom = word.includes(".") ? "" : ` A kind that is defined later is named with its group: ${word}.example.com`;
+  const customKindHint = resourceName.includes(".")
+    ? ""
+    : ` A kind that is defined later is named with its group: ${resourceName}.example.com`;
   throw invalidFault(
-    `the server doesn't have a resource type ${JSON.stringify(word)}. Did you mean ${JSON.stringify(suggestion)}?${custom}`,
+    `the server doesn't have a resource type ${JSON.stringify(resourceName)}. Did you mean ${JSON.stringify(suggestion)}?${customKindHint}`,
   );
 }
 
@@ -116,10 +118,10 @@ function checkResourceName(word: string, kinds: readonly Kind[]): void {
  * match.
  */
 export function checkResource(text: string, { all }: ServedKinds): void {
-  const [word, subresourceName] = splitSubresource(text);
-  checkResourceName(word, all);
+  const [resourceName, subresourceName] = splitSubresource(text);
+  checkResourceName(resourceName, all);
   if (subresourceName === undefined) return;
-  const kind = word.endsWith("*") ? undefined : kindNamed(all, word);
+  const kind = resourceName.endsWith("*") ? undefined : kindNamed(all, resourceName);
   if (!kind?.schema.builtIn) {
     checkSubresource(subresourceName, { all });
     return;

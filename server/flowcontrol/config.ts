@@ -77,14 +77,14 @@ export function computeSeats(
 }
 
 function compileFlowConfig(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
-  const known = decodeWithMandatory<PriorityLevelConfigurationSpec>(
+  const levelObjects = decodeWithMandatory<PriorityLevelConfigurationSpec>(
     levelEntries,
     priorityLevelConfiguration,
     MANDATORY_LEVELS,
   );
-  const bounds = computeSeatBounds(known.map(({ spec }) => spec));
+  const bounds = computeSeatBounds(levelObjects.map(({ spec }) => spec));
   const levels = new Map(
-    known.map((object, i): [string, LevelConfig] => [object.name, { ...object, bounds: bounds[i] }]),
+    levelObjects.map((object, i): [string, LevelConfig] => [object.name, { ...object, bounds: bounds[i] }]),
   );
   const sorted = decodeWithMandatory<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {

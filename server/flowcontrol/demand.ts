@@ -39,9 +39,9 @@ export class Demand implements SeatDemand {
     const variance = elapsed > 0 ? this.sumOfSquares / elapsed - average ** 2 : 0;
     // The time-weighted average plus one standard deviation.
     const envelope = average + Math.sqrt(Math.max(0, variance));
-    const kept = SMOOTHING_COEFFICIENT ** periods;
+    const oldWeight = SMOOTHING_COEFFICIENT ** periods;
     // The smoothed demand rises at once, but decays exponentially.
-    this.smoothed = Math.max(envelope, kept * this.smoothed + (1 - kept) * envelope);
+    this.smoothed = Math.max(envelope, oldWeight * this.smoothed + (1 - oldWeight) * envelope);
     this.peak = this.periodPeak;
     this.periodStart = now;
     this.periodPeak = this.current;

@@ -27,7 +27,7 @@ interface FlowCandidate {
 export class FlowControl {
   /** Cleared whenever the configuration changes. */
   private cachedConfig: FlowConfig | undefined;
-  private readonly users = new Map<
+  private readonly candidatesByUser = new Map<
     string,
     { readonly groups: readonly string[]; readonly candidates: readonly FlowCandidate[] }
   >();
@@ -81,17 +81,17 @@ export class FlowControl {
   /** Returns the rules that can match a user's requests, in order. They are cached until flow schemas change. */
   private rulesFor(user: UserInfo, schemas: readonly FlowSchemaConfig[]): readonly FlowCandidate[] {
     const { name, groups } = user;
-    const cached = this.users.get(name);
+    const cached = this.candidatesByUser.get(name);
     if (cached?.groups.length === groups.length && cached.groups.every((group, i) => group === groups[i]))
       return cached.candidates;
     const all = schemas.flatMap((schema) =>
       schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
     );
     // Rules after one that matches every request can never apply.
-    const last = all.findIndex(({ rule }) => rule.isForAll);
-    const candidates = last < 0 ? all : all.slice(0, last + 1);
-    if (this.users.size >= MAX_CACHED_USERS) this.users.clear();
-    this.users.set(name, { groups, candidates });
+    const matchAllIndex = all.findIndex(({ rule }) => rule.isForAll);
+    const candidates = matchAllIndex < 0 ? all : all.slice(0, matchAllIndex + 1);
+    if (this.candidatesByUser.size >= MAX_CACHED_USERS) this.candidatesByUser.clear();
+    this.candidatesByUser.set(name, { groups, candidates });
     return candidates;
   }
 
@@ -106,7 +106,7 @@ export class FlowControl {
       this.isWatching = true;
       const onEvents = (): void => {
         this.cachedConfig = undefined;
-        this.users.clear();
+        this.candidatesByUser.clear();
       };
       for (const prefix of [schemas, levels]) this.store.watch({ prefix, after: this.store.revision, onEvents });
     }

@@ -33,7 +33,7 @@ export interface FlowRequest {
 
 interface QueuedRequest extends FlowRequest {
   /** The level's virtual time when the request arrived. */
-  readonly arrived: number;
+  readonly virtualArrival: number;
   admit(seat: FlowSeat): void;
 }
 
@@ -58,7 +58,7 @@ function incrementCount(counts: Map<string, number>, schema: string): void {
   counts.set(schema, (counts.get(schema) ?? 0) + 1);
 }
 
-function bySchema(requests: readonly FlowRequest[]): ReadonlyMap<string, number> {
+function countBySchema(requests: readonly FlowRequest[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { flow } of requests) incrementCount(counts, flow.schema);
   return counts;
@@ -106,10 +106,10 @@ export class PriorityLevel {
 
   /** The number of queued requests per flow schema. */
   get inQueue(): ReadonlyMap<string, number> {
-    return bySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
+    return countBySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
   }
   get executing(): ReadonlyMap<string, number> {
-    return bySchema([...this.seated, ...this.allocatedQueues.flatMap(({ seated }) => [...seated])]);
+    return countBySchema([...this.seated, ...this.allocatedQueues.flatMap(({ seated }) => [...seated])]);
   }
 
   /** Counts a request. */
@@ -132,10 +132,10 @@ export class PriorityLevel {
   /** The level's queues, created lazily. Waiting requests keep their queue even if the queue count is reduced. */
   get queues(): readonly FlowQueue[] {
     const { allocatedQueues } = this;
-    const wanted = this.queuing?.queues ?? 0;
-    while (allocatedQueues.length < wanted) allocatedQueues.push({ waiting: [], seated: new Set(), next: 0 });
+    const queueCount = this.queuing?.queues ?? 0;
+    while (allocatedQueues.length < queueCount) allocatedQueues.push({ waiting: [], seated: new Set(), next: 0 });
     while (
-      allocatedQueues.length > wanted &&
+      allocatedQueues.length > queueCount &&
       allocatedQueues.at(-1)?.waiting.length === 0 &&
       allocatedQueues.at(-1)?.seated.size === 0
     )
@@ -173,7 +173,7 @@ export class PriorityLevel {
       const waiter: QueuedRequest = {
         flow,
         since: now,
-        arrived: this.virtualTime,
+        virtualArrival: this.virtualTime,
         admit: (seat) => {
           this.clock.clearTimeout(timer);
           resolve(seat);
@@ -217,7 +217,7 @@ export class PriorityLevel {
         .filter((candidate) => candidate.waiting.length > 0)
         .reduce((a, b) => (this.virtualStart(b) < this.virtualStart(a) ? b : a));
       const waiter = queue.waiting.shift() as QueuedRequest;
-      queue.next = Math.max(queue.next, waiter.arrived) + ESTIMATED_DURATION_MS;
+      queue.next = Math.max(queue.next, waiter.virtualArrival) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;
       waiter.admit(this.occupySeat(waiter.flow, queue, waiter.since));
     }
@@ -225,7 +225,7 @@ export class PriorityLevel {
 
   /** Returns a queue's virtual start time. It is never before the request's arrival, so idle queues earn no credit. */
   private virtualStart({ next, waiting }: FlowQueue): number {
-    return Math.max(next, waiting[0]?.arrived ?? 0);
+    return Math.max(next, waiting[0]?.virtualArrival ?? 0);
   }
 
   private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {
@@ -262,8 +262,9 @@ export class PriorityLevel {
   /** Advances the virtual time of fair queuing. */
   private advanceVirtualTime(now: number): void {
     const active = this.queues.filter(({ waiting, seated }) => waiting.length + seated.size > 0);
-    const wanted = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);
-    if (active.length) this.virtualTime += ((now - this.lastAdvanced) * Math.min(wanted, this.limit)) / active.length;
+    const requestCount = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);
+    if (active.length)
+      this.virtualTime += ((now - this.lastAdvanced) * Math.min(requestCount, this.limit)) / active.length;
     this.lastAdvanced = now;
   }
 }

@@ -21,14 +21,14 @@ export class RetryAfter {
 
   /** Doubles the retry delay after many rejections, and reduces it by a second after few. */
   private adjust(second: number): void {
-    let recent = 0;
+    let recentRejections = 0;
     for (const [at, count] of this.rejectionsBySecond) {
       if (second - at > MAX_SECONDS) this.rejectionsBySecond.delete(at);
-      else if (at < second && second - at <= this.seconds) recent += count;
+      else if (at < second && second - at <= this.seconds) recentRejections += count;
     }
-    if (second - this.lastRaisedAt >= this.seconds && recent >= 3 * this.seconds) {
+    if (second - this.lastRaisedAt >= this.seconds && recentRejections >= 3 * this.seconds) {
       this.seconds = Math.min(2 * this.seconds, MAX_SECONDS);
       this.lastRaisedAt = second;
-    } else if (recent < this.seconds && this.seconds > 1) this.seconds--;
+    } else if (recentRejections < this.seconds && this.seconds > 1) this.seconds--;
   }
 }

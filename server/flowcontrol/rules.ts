@@ -21,7 +21,7 @@ export interface FlowRule extends PolicyRulesWithSubjects {
 
 /** Whether a list is `["*"]`. Validation forbids combining a wildcard with other items. */
 const isWildcard = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
-const has = (list: readonly string[] | null | undefined, value: string): boolean =>
+const matchesValue = (list: readonly string[] | null | undefined, value: string): boolean =>
   isWildcard(list) || list?.includes(value) === true;
 
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
@@ -70,10 +70,10 @@ function coversResource(
   { verb, group, resource, subresource, namespace }: ResourceAttributes,
 ): boolean {
   return (
-    has(rule.verbs, verb) &&
-    has(rule.resources, subresource ? `${resource}/${subresource}` : resource) &&
-    has(rule.apiGroups, group) &&
-    (namespace ? has(rule.namespaces, namespace) : rule.clusterScope === true)
+    matchesValue(rule.verbs, verb) &&
+    matchesValue(rule.resources, subresource ? `${resource}/${subresource}` : resource) &&
+    matchesValue(rule.apiGroups, group) &&
+    (namespace ? matchesValue(rule.namespaces, namespace) : rule.clusterScope === true)
   );
 }
 
@@ -82,8 +82,10 @@ function coversPath(
   { verb, path }: NonResourceAuthAttributes,
 ): boolean {
   const isBelow = (url: string): boolean => {
-    const folder = url.replace(/\*$/, "");
-    return path.startsWith(folder.endsWith("/") ? folder : `${folder}/`);
+    const prefix = url.replace(/\*$/, "");
+    return path.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`);
   };
-  return has(verbs, verb) && nonResourceURLs?.some((url) => url === "*" || url === path || isBelow(url)) === true;
+  return (
+    matchesValue(verbs, verb) && nonResourceURLs?.some((url) => url === "*" || url === path || isBelow(url)) === true
+  );
 }

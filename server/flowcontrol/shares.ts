@@ -36,8 +36,9 @@ export function computeSeatBounds(
     const { lendablePercent = 0 } = level.limited ?? level.exempt ?? {};
     const { borrowingLimitPercent } = level.limited ?? {};
     const nominal = Math.ceil((seats * sharesOf(level)) / sum);
-    const borrowed = borrowingLimitPercent === undefined ? seats : Math.round((nominal * borrowingLimitPercent) / 100);
-    return { nominal, least: nominal - Math.round((nominal * lendablePercent) / 100), most: nominal + borrowed };
+    const borrowable =
+      borrowingLimitPercent === undefined ? seats : Math.round((nominal * borrowingLimitPercent) / 100);
+    return { nominal, least: nominal - Math.round((nominal * lendablePercent) / 100), most: nominal + borrowable };
   });
 }
 
@@ -50,15 +51,16 @@ export function allocate(
   const demands = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const minimums = levels.map(({ least }) => least);
-  const rest = total - Math.max(exempt.least, exempt.peak);
+  const availableSeats = total - Math.max(exempt.least, exempt.peak);
   const minimumSum = sumOf(minimums);
   const demandSum = sumOf(demands);
-  if (rest <= minimumSum) return minimums;
+  if (availableSeats <= minimumSum) return minimums;
   // If the seats do not cover all demands, each level gets the same fraction of its demand above its minimum.
-  if (rest <= demandSum)
+  if (availableSeats <= demandSum)
     return levels.map(
       (level, i) =>
-        level.least + Math.round(((demands[i] - level.least) * (rest - minimumSum)) / (demandSum - minimumSum)),
+        level.least +
+        Math.round(((demands[i] - level.least) * (availableSeats - minimumSum)) / (demandSum - minimumSum)),
     );
   // Otherwise share the seats by smoothed demand. A target must be positive, because it is used as a divisor.
   const bounded = levels.map((level, i) => {
@@ -81,11 +83,13 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const total = (multiple: number): number => share(multiple).reduce((a, b) => a + b, 0);
   // Find the multiple of the targets at which the total equals `sum`. At each breakpoint a level reaches one of its
   // bounds. In between, the total grows linearly, so the multiple can be interpolated.
-  const marks = levels.flatMap(({ lower, upper, target }) => [lower / target, upper / target]).sort((a, b) => a - b);
-  const next = marks.findIndex((mark) => total(mark) >= sum);
-  if (next < 0) return share(marks.at(-1) ?? 0);
-  const from = marks[next - 1] ?? 0;
-  const to = marks[next];
+  const breakpoints = levels
+    .flatMap(({ lower, upper, target }) => [lower / target, upper / target])
+    .sort((a, b) => a - b);
+  const next = breakpoints.findIndex((breakpoint) => total(breakpoint) >= sum);
+  if (next < 0) return share(breakpoints.at(-1) ?? 0);
+  const from = breakpoints[next - 1] ?? 0;
+  const to = breakpoints[next];
   const low = total(from);
   const high = total(to);
   return share(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);

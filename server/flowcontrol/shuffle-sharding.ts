@@ -6,14 +6,14 @@ import { createHash } from "node:crypto";
 
 /** Chooses `size` different queues. */
 export function dealHand(schema: string, flow: string, queues: number, size: number): number[] {
-  let rest = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
+  let remainingHash = createHash("sha256").update(`${schema}\0${flow}`).digest().readBigUInt64LE();
   const drawn: number[] = [];
-  for (let left = queues; drawn.length < size; left--) {
-    drawn.push(Number(rest % BigInt(left)));
-    rest /= BigInt(left);
+  for (let undrawnCount = queues; drawn.length < size; undrawnCount--) {
+    drawn.push(Number(remainingHash % BigInt(undrawnCount)));
+    remainingHash /= BigInt(undrawnCount);
   }
   // each index counts only the queues not yet drawn, so convert it to an absolute one
   return drawn.map((index, at) =>
-    drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), index),
+    drawn.slice(0, at).reduceRight((queue, earlierDraw) => (queue >= earlierDraw ? queue + 1 : queue), index),
   );
 }

@@ -12,10 +12,10 @@ interface RegisteredVersion {
   readonly priority: Priority;
 }
 
-const FIRST: Priority = { group: Number.MAX_SAFE_INTEGER, version: 1 };
+const HIGHEST_PRIORITY: Priority = { group: Number.MAX_SAFE_INTEGER, version: 1 };
 
 const priorityOf = ({ release }: KindCatalogue, group: string, version: string): Priority =>
-  builtInPriority(group, version, release) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
+  builtInPriority(group, version, release) ?? (group === apiService.group ? HIGHEST_PRIORITY : CUSTOM_PRIORITY);
 
 /**
  * Returns built-in and APIService groups in priority order. Aggregated discovery omits unavailable versions and breaks

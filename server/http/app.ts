@@ -212,10 +212,10 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
     const impersonated = hasImpersonationHeaders(request.headers)
       ? parseImpersonatedUser(request.raw.rawHeaders)
       : undefined;
-    let cached: AuthorizationAttributes | undefined;
+    let cachedAttributes: AuthorizationAttributes | undefined;
     const getAttributes = (): AuthorizationAttributes => {
-      cached ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
-      return cached;
+      cachedAttributes ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
+      return cachedAttributes;
     };
     const { user, constraint } = impersonated
       ? impersonate(getAttributes(), impersonated)
@@ -300,8 +300,8 @@ async function routeRequest(
   const { kinds } = options.services;
   const [head, ...rest] = parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
   const [group = "", version = ""] = rest;
-  const served = kinds.hasVersion(group, version);
-  if (!served && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
+  const isServedLocally = kinds.hasVersion(group, version);
+  if (!isServedLocally && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
     const forward = (): Promise<void> =>
       options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
     return flowControl ? flowControl.waitExternal(forward) : forward();
@@ -317,7 +317,7 @@ async function routeRequest(
   if (!kinds.isBuiltInGroup(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
   // upstream routes HEAD and OPTIONS only for the proxy subresource
   const methods = parsed.path.subresource === "proxy" ? METHODS : RESOURCE_METHODS;
-  if (served && kinds.isBuiltInGroup(group) && !methods.includes(request.method)) throw methodNotSupported();
+  if (isServedLocally && kinds.isBuiltInGroup(group) && !methods.includes(request.method)) throw methodNotSupported();
   const { faults, replicas } = options;
   const apiRequest: ResourceRequest = { user, path: parsed.path, query, request, reply };
   const run = (dispatchServices: DispatchServices): Promise<void> => {

@@ -45,7 +45,7 @@ export function integerParameter(query: URLSearchParams, name: string): number |
 }
 
 /** Converts an integer beyond 2^53 to a bigint, as body decoding does. */
-const exact = (value: number | undefined, text: string | null): number | bigint | undefined =>
+const toExactInteger = (value: number | undefined, text: string | null): number | bigint | undefined =>
   value === undefined || text === null || Number.isSafeInteger(value) ? value : BigInt(text.replace("+", ""));
 
 /** ListOptions from the URL. */
@@ -68,7 +68,7 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   const resourceVersion = query.get("resourceVersion") ?? "";
   let sendInitialEvents = booleanParameter(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
-  const token = query.get("continue") ?? "";
+  const continueToken = query.get("continue") ?? "";
   // a watch from "0" or without a version begins with the current state and marks its end (SetListOptionsDefaults); the
   // legacy paths do not set `watch`
   if (
@@ -84,8 +84,8 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
   const errors = watch
-    ? validateWatchOptions(match, token, sendInitialEvents, hasWatchList)
-    : validateListOptions(match, token, resourceVersion, sendInitialEvents);
+    ? validateWatchOptions(match, continueToken, sendInitialEvents, hasWatchList)
+    : validateListOptions(match, continueToken, resourceVersion, sendInitialEvents);
   // an invalid selector is reported first, because upstream fails to decode it
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
   throwIfInvalid("ListOptions", errors);
@@ -94,7 +94,7 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
     labelSelector,
     fieldSelector,
     limit: integerParameter(query, "limit") ?? 0,
-    continue: token,
+    continue: continueToken,
     resourceVersion,
     resourceVersionMatch: match,
     timeoutSeconds: integerParameter(query, "timeoutSeconds"),
@@ -105,35 +105,36 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
 
 function validateListOptions(
   match: string,
-  token: string,
+  continueToken: string,
   version: string,
-  initial: boolean | undefined,
+  sendInitialEvents: boolean | undefined,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
   if (match) {
     if (!version) errors.push(forbidden(path, "resourceVersionMatch is forbidden unless resourceVersion is provided"));
-    if (token) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
+    if (continueToken) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
     if (match !== "Exact" && match !== "NotOlderThan")
       errors.push(notSupported(path, match, ["Exact", "NotOlderThan", ""]));
     if (match === "Exact" && version === "0")
       errors.push(forbidden(path, 'resourceVersionMatch "exact" is forbidden for resourceVersion "0"'));
   }
-  if (initial !== undefined) errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
+  if (sendInitialEvents !== undefined)
+    errors.push(forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list"));
   return errors;
 }
 
 function validateWatchOptions(
   match: string,
-  token: string,
-  initial: boolean | undefined,
+  continueToken: string,
+  sendInitialEvents: boolean | undefined,
   hasWatchList: boolean,
 ): FieldError[] {
   const errors: FieldError[] = [];
   const path = "resourceVersionMatch";
-  if (initial !== undefined && match !== "NotOlderThan")
+  if (sendInitialEvents !== undefined && match !== "NotOlderThan")
     errors.push(forbidden(path, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan"));
-  if (initial !== undefined && !hasWatchList)
+  if (sendInitialEvents !== undefined && !hasWatchList)
     errors.push(
       forbidden(
         "sendInitialEvents",
@@ -141,10 +142,10 @@ function validateWatchOptions(
       ),
     );
   if (match) {
-    if (initial === undefined)
+    if (sendInitialEvents === undefined)
       errors.push(forbidden(path, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided"));
     if (match !== "NotOlderThan") errors.push(notSupported(path, match, ["NotOlderThan"]));
-    if (token) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
+    if (continueToken) errors.push(forbidden(path, "resourceVersionMatch is forbidden when continue is provided"));
   }
   return errors;
 }
@@ -181,15 +182,15 @@ export function parseWriteQuery(
     if (!applying && force !== undefined) errors.push(forbidden("force", "may not be specified for non-apply patch"));
   }
   errors.push(...validateFieldManager(fieldManager, "fieldManager"));
-  const dry = query.getAll("dryRun");
-  errors.push(...validateDryRun(dry));
+  const dryRunValues = query.getAll("dryRun");
+  errors.push(...validateDryRun(dryRunValues));
   const validation = query.get("fieldValidation") ?? "";
   if (!["", "Ignore", "Warn", "Strict"].includes(validation))
     errors.push(notSupportedText("fieldValidation", validation, ["", "Ignore", "Strict", "Warn"]));
   throwIfInvalid(kind, errors);
   const options = { ...(fieldManager ? { fieldManager } : {}), ...(validation ? { fieldValidation: validation } : {}) };
   return {
-    dryRun: dry.length > 0,
+    dryRun: dryRunValues.length > 0,
     fieldManager,
     fieldValidation: (validation || "Warn") as FieldValidation,
     force,
@@ -213,7 +214,7 @@ export function parseDeleteQuery(
   release = DEFAULT_RELEASE,
 ): { options: DeleteParameters; dryRun: boolean } {
   const source = body ?? {
-    gracePeriodSeconds: exact(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
+    gracePeriodSeconds: toExactInteger(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
     preconditions: parsePreconditions(query),
     propagationPolicy: query.get("propagationPolicy") ?? undefined,
     orphanDependents: booleanParameter(query, "orphanDependents"),
@@ -224,7 +225,7 @@ export function parseDeleteQuery(
   };
   const options = source as DeleteParameters & { dryRun?: string[] };
   // a body replaces the URL's options, dryRun included
-  const dry = options.dryRun ?? [];
+  const dryRunValues = options.dryRun ?? [];
   throwIfInvalid("DeleteOptions", validateDeleteOptions(options));
-  return { options, dryRun: dry.length > 0 };
+  return { options, dryRun: dryRunValues.length > 0 };
 }

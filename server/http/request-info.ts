@@ -25,14 +25,16 @@ const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 export function parsePath(pathname: string): ParsedPath {
   // a double slash at the start makes another path; slashes at the end are ignored
   if (pathname.startsWith("//")) return { type: "other", parts: [""] };
-  const input = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split("/");
-  const parts = pathname.includes("%") ? input.map(decodeURIComponent) : input;
-  const legacy = parts[0] === "api";
-  const head = legacy ? 2 : 3;
-  if ((!legacy && parts[0] !== "apis") || parts.length <= head) return { type: "other", parts };
-  const group = legacy ? "" : parts[1];
-  const version = parts[head - 1];
-  let tail = parts.slice(head);
+  const rawParts = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split(
+    "/",
+  );
+  const parts = pathname.includes("%") ? rawParts.map(decodeURIComponent) : rawParts;
+  const isCoreGroup = parts[0] === "api";
+  const prefixLength = isCoreGroup ? 2 : 3;
+  if ((!isCoreGroup && parts[0] !== "apis") || parts.length <= prefixLength) return { type: "other", parts };
+  const group = isCoreGroup ? "" : parts[1];
+  const version = parts[prefixLength - 1];
+  let tail = parts.slice(prefixLength);
   const watch = tail[0] === "watch" && tail.length > 1;
   if (watch) tail = tail.slice(1);
   let namespace = "";

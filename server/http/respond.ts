@@ -65,16 +65,16 @@ async function send(
   const protobufEncoder = getProtobufEncoder(accepted.mediaType);
   const encoded =
     protobufEncoder && body.protobuf(protobufEncoder instanceof Promise ? await protobufEncoder : protobufEncoder);
-  const typed = (type: string): FastifyReply =>
+  const replyWithType = (type: string): FastifyReply =>
     reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
-  if (encoded) return sendBytes(typed("application/vnd.kubernetes.protobuf"), encoded);
+  if (encoded) return sendBytes(replyWithType("application/vnd.kubernetes.protobuf"), encoded);
   if (accepted.mediaType === "application/yaml") {
     const { jsonToYaml } = await yamlCodec();
-    return sendBytes(typed("application/yaml"), Buffer.from(jsonToYaml(body.json().toString("utf8"))));
+    return sendBytes(replyWithType("application/yaml"), Buffer.from(jsonToYaml(body.json().toString("utf8"))));
   }
   const json = body.json();
   return sendBytes(
-    typed("application/json"),
+    replyWithType("application/json"),
     accepted.pretty || isPrettyPrint(reply.request)
       ? Buffer.from(indentJson(json.toString("utf8")))
       : Buffer.concat([json, NEWLINE]),
@@ -127,9 +127,9 @@ export function sendResponse(
     const body: ResponseBody = {
       status: response.kind === "Status" ? (response.object as unknown as Status) : undefined,
       json() {
-        const isMap = kind?.kind === response.kind && !kind.schema.builtIn;
-        if (entry) return isMap ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, response.kind);
-        return valueBody(isMap ? withSortedKeys(response.object) : response.object).json();
+        const isCustomObject = kind?.kind === response.kind && !kind.schema.builtIn;
+        if (entry) return isCustomObject ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, response.kind);
+        return valueBody(isCustomObject ? withSortedKeys(response.object) : response.object).json();
       },
       protobuf: (encoder) =>
         entry && kind?.kind === response.kind
@@ -249,8 +249,8 @@ export async function sendStatus(
   accepted: NegotiatedMediaType | undefined,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const retry = status.details?.retryAfterSeconds;
-  if (retry) reply.header("retry-after", String(retry));
+  const retryAfterSeconds = status.details?.retryAfterSeconds;
+  if (retryAfterSeconds) reply.header("retry-after", String(retryAfterSeconds));
   for (const [name, value] of Object.entries(headers)) reply.header(name, value);
   return accepted
     ? send(reply, status.code ?? 500, accepted, valueBody(status))

@@ -46,20 +46,20 @@ export const isInProcessSocket = (socket: Socket | undefined): boolean =>
 const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
 export function createTlsTerminator(options: TlsOptions): TlsTerminator {
-  const secure = createTlsServer(tlsSettings(options));
-  trackClientCertificates(secure, options);
+  const tlsServer = createTlsServer(tlsSettings(options));
+  trackClientCertificates(tlsServer, options);
   // identifies a connection across its TCP socket and the TLS socket that wraps it
   const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
     `${localPort} ${remoteAddress} ${remotePort}`;
   const serversByAddress = new Map<string, { readonly server: Server }>();
   /** In-process connections are tracked by identity, because simulated addresses can repeat across clusters. */
   const serversBySocket = new WeakMap<Socket, { readonly server: Server }>();
-  secure.on("secureConnection", (socket) => {
+  tlsServer.on("secureConnection", (socket) => {
     const target = serversBySocket.get(socket) ?? serversByAddress.get(addressKey(socket));
     if (target) target.server.emit(target.server instanceof TlsServer ? "secureConnection" : "connection", socket);
     else socket.destroy();
   });
-  secure.on("tlsClientError", handleClientError);
+  tlsServer.on("tlsClientError", handleClientError);
   let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
   /** the context is slow to create, so it is cached until the client CAs change */
   const getSecureContext = (): SecureContext => {
@@ -75,7 +75,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       serversByAddress.set(key, registration);
       // Delete only this registration, because a newer connection may have reused the addresses.
       socket.once("close", () => serversByAddress.get(key) === registration && serversByAddress.delete(key));
-      secure.emit("connection", socket);
+      tlsServer.emit("connection", socket);
     },
     acceptInProcess(connection, server) {
       const settings = { ...tlsSettings(options), isServer: true, secureContext: getSecureContext() };
@@ -91,7 +91,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       socket.once("error", onHandshakeError);
       socket.once("secure", () => {
         socket.off("error", onHandshakeError);
-        secure.emit("secureConnection", socket);
+        tlsServer.emit("secureConnection", socket);
       });
     },
   };

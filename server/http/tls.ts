@@ -56,21 +56,22 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
 
 /** Caches clients' intermediate certificates, because a resumed TLS session provides only the leaf. */
 class CertificateChainCache {
-  readonly #sent = new Map<string, readonly Buffer[]>();
+  readonly #intermediatesByFingerprint = new Map<string, readonly Buffer[]>();
   /** The cache size. Beyond it, some TLS sessions cannot be resumed. Sessions expire after minutes. */
   static readonly #MAX_ENTRIES = 1000;
 
   getIntermediates(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {
     const { fingerprint256 } = certificate;
-    if (resumed) return (this.#sent.get(fingerprint256) ?? []).map((raw) => new X509Certificate(raw));
+    if (resumed)
+      return (this.#intermediatesByFingerprint.get(fingerprint256) ?? []).map((raw) => new X509Certificate(raw));
     const intermediates: X509Certificate[] = [];
     for (let next = certificate.issuerCertificate; next; next = next.issuerCertificate) intermediates.push(next);
-    this.#sent.delete(fingerprint256);
+    this.#intermediatesByFingerprint.delete(fingerprint256);
     if (intermediates.length === 0) return intermediates;
     const raw = intermediates.map((other) => other.raw);
-    this.#sent.set(fingerprint256, raw);
-    if (this.#sent.size > CertificateChainCache.#MAX_ENTRIES)
-      this.#sent.delete(this.#sent.keys().next().value as string);
+    this.#intermediatesByFingerprint.set(fingerprint256, raw);
+    if (this.#intermediatesByFingerprint.size > CertificateChainCache.#MAX_ENTRIES)
+      this.#intermediatesByFingerprint.delete(this.#intermediatesByFingerprint.keys().next().value as string);
     return intermediates;
   }
 }

@@ -38,18 +38,18 @@ export function warnFirstClient(server: Server, texts: readonly string[]): void 
  */
 export class Warnings {
   private readonly texts = new Set<string>();
-  private written = 0;
+  private writtenCharacters = 0;
   private truncating = false;
   constructor(private readonly reply: FastifyReply) {}
 
   add(text: string): void {
-    if (text === "" || this.texts.has(text) || (this.truncating && this.written >= TRUNCATE_TOTAL)) return;
+    if (text === "" || this.texts.has(text) || (this.truncating && this.writtenCharacters >= TRUNCATE_TOTAL)) return;
     this.texts.add(text);
     const runes = [...text].length;
-    if (!this.truncating && this.written + runes > TRUNCATE_TOTAL) {
+    if (!this.truncating && this.writtenCharacters + runes > TRUNCATE_TOTAL) {
       // Replace the warnings added so far with truncated versions.
       this.truncating = true;
-      this.written = 0;
+      this.writtenCharacters = 0;
       this.reply.removeHeader("warning");
       for (const earlier of this.texts) this.write(earlier);
     } else this.write(text);
@@ -60,8 +60,8 @@ export class Warnings {
     const truncated = this.truncating && runes.length > TRUNCATE_ITEM ? runes.slice(0, TRUNCATE_ITEM) : runes;
     const header = formatWarningHeader(truncated.join(""));
     if (header === undefined) return;
-    this.written += truncated.length;
-    const before = this.reply.getHeader("warning");
-    this.reply.header("warning", before === undefined ? header : [before, header].flat());
+    this.writtenCharacters += truncated.length;
+    const existingHeaders = this.reply.getHeader("warning");
+    this.reply.header("warning", existingHeaders === undefined ? header : [existingHeaders, header].flat());
   }
 }

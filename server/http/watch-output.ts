@@ -97,12 +97,12 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
 }
 
 /** The origins that url.ParseRequestURI accepts. */
-const ADDRESS = /^([a-z][a-z0-9+.-]*:|\/)/i;
+const VALID_ORIGIN = /^([a-z][a-z0-9+.-]*:|\/)/i;
 /** The length prefix of a protobuf event, which WebSocket messages omit. */
 const FRAME_BYTES = 4;
 const NORMAL_CLOSURE = 1000;
 
-const library = loadOnce(() => import("ws"));
+const loadWs = loadOnce(() => import("ws"));
 
 /**
  * Sends each event as a WebSocket message: JSON as text, protobuf as binary. Rejects the handshake and returns
@@ -117,13 +117,13 @@ export async function webSocketOutput(
   const request = response.req;
   const { origin, "sec-websocket-protocol": protocols = "" } = request.headers;
   let errorStatus: string | undefined;
-  if (!ADDRESS.test(origin ?? "")) errorStatus = "403 Forbidden";
+  if (!VALID_ORIGIN.test(origin ?? "")) errorStatus = "403 Forbidden";
   else if (protocols.includes(",")) errorStatus = "400 Bad Request";
   if (errorStatus) {
     socket.end(`HTTP/1.1 ${errorStatus}\r\n\r\n`);
     return undefined;
   }
-  const { WebSocketServer } = await library();
+  const { WebSocketServer } = await loadWs();
   let client: import("ws").WebSocket | undefined;
   return {
     begin() {

@@ -148,18 +148,18 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   const version = accepted.version ?? "v1";
   const encodeEvent = (type: string, object: object): Buffer =>
     protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object);
-  const bookmarkMeta = (revision: number, end: boolean) => ({
+  const bookmarkMeta = (revision: number, isInitialEventsEnd: boolean) => ({
     resourceVersion: String(revision),
-    ...(end ? { annotations: INITIAL_END } : {}),
+    ...(isInitialEventsEnd ? { annotations: INITIAL_END } : {}),
   });
   if (accepted.as === "Table") {
     const includeObject = request.includeObject();
     let isFirstEvent = true;
-    const table = (object: { metadata: object }, rv: string | undefined) => {
+    const table = (object: { metadata: object }, resourceVersion: string | undefined) => {
       const value = toTable(
         kind,
         [object],
-        { resourceVersion: rv },
+        { resourceVersion: resourceVersion },
         { now: now(), includeObject, version, withoutColumns: !isFirstEvent },
       );
       isFirstEvent = false;
@@ -167,8 +167,11 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     };
     return {
       item: ({ type, entry }) => encodeEvent(type, table(decodeEntry(entry, kind), String(entry.revision))),
-      bookmark: (revision, end) =>
-        encodeEvent("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
+      bookmark: (revision, isInitialEventsEnd) =>
+        encodeEvent(
+          "BOOKMARK",
+          table({ metadata: { ...bookmarkMeta(revision, isInitialEventsEnd) } }, String(revision)),
+        ),
     };
   }
   // a watch event cannot be converted to a list, so upstream silently drops every event
@@ -176,8 +179,11 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   if (accepted.as)
     return {
       item: ({ type, entry }) => encodeEvent(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
-      bookmark: (revision, end) =>
-        encodeEvent("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
+      bookmark: (revision, isInitialEventsEnd) =>
+        encodeEvent(
+          "BOOKMARK",
+          toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, isInitialEventsEnd) }, version),
+        ),
     };
   const encode = (type: string, entry: KeyValue): Buffer =>
     protobuf
@@ -191,16 +197,16 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   const cacheKeyPrefix = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
   return {
     item: ({ type, entry, encoded }) => {
-      const slot = cacheKeyPrefix + type;
-      const cached = encoded?.get(slot);
+      const cacheKey = cacheKeyPrefix + type;
+      const cached = encoded?.get(cacheKey);
       if (cached) return cached;
       const bytes = encode(type, entry);
-      encoded?.set(slot, bytes);
+      encoded?.set(cacheKey, bytes);
       return bytes;
     },
     // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
-    bookmark(revision, end) {
-      const object = canonicalize(kind, { metadata: bookmarkMeta(revision, end) });
+    bookmark(revision, isInitialEventsEnd) {
+      const object = canonicalize(kind, { metadata: bookmarkMeta(revision, isInitialEventsEnd) });
       return encodeEvent("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
     },
   };

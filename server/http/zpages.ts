@@ -60,8 +60,10 @@ export class ZPages {
 
   async status(call: NonResourceRequest): Promise<void> {
     const { now, started, goVersion, version, paths } = this.options;
-    const folders = new Set(paths().map((path) => path.split("/")[1]));
-    const pages = [...folders].filter((folder) => folder && !UNLISTED_PATHS.has(folder)).map((folder) => `/${folder}`);
+    const firstSegments = new Set(paths().map((path) => path.split("/")[1]));
+    const pages = [...firstSegments]
+      .filter((segment) => segment && !UNLISTED_PATHS.has(segment))
+      .map((segment) => `/${segment}`);
     const uptimeSeconds = Math.max(0, Math.floor((now() - started) / 1000));
     const fields = {
       startTime: timestamp(started),

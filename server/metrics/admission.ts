@@ -46,7 +46,7 @@ const SAMPLE_INTERVAL = 32;
 
 /** The counts for one step of one operation. */
 interface AdmissionStepMetrics {
-  passes: number;
+  runCount: number;
   plugins: readonly Histogram[];
   /** The last measured time of each plugin. */
   seconds: readonly number[];
@@ -67,7 +67,7 @@ export class AdmissionMetrics {
 
   /** Counts a run of a step, and returns whether this run should be timed. */
   beginStep(step: AdmissionStep, operation: string): boolean {
-    return this.metricsFor(step, operation).passes++ % SAMPLE_INTERVAL === 0;
+    return this.metricsFor(step, operation).runCount++ % SAMPLE_INTERVAL === 0;
   }
 
   /**
@@ -111,7 +111,7 @@ export class AdmissionMetrics {
     let metrics = this.byStep[type].get(operation);
     if (!metrics) {
       const all = this.steps.get(`${type} ${operation} false`, () => ({ type, operation, rejected: "false" })).value;
-      metrics = { passes: 0, plugins: [], seconds: [], all };
+      metrics = { runCount: 0, plugins: [], seconds: [], all };
       this.byStep[type].set(operation, metrics);
     }
     return metrics;
@@ -126,10 +126,10 @@ export class AdmissionMetrics {
     ms: number,
   ): void {
     const type = mutating ? "admit" : "validating";
-    const called = "verdict" in outcome;
-    const rejected = called ? !outcome.verdict.allowed : !isOptional;
+    const hasResponded = "verdict" in outcome;
+    const rejected = hasResponded ? !outcome.verdict.allowed : !isOptional;
     let code: number;
-    if (called) code = outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code);
+    if (hasResponded) code = outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code);
     else code = CALL_FAILED_CODE;
     const labels = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
@@ -139,14 +139,14 @@ export class AdmissionMetrics {
       code: String(code),
       rejected: String(rejected),
     })).value++;
-    const error = called ? "no_error" : "calling_webhook_error";
+    const error = hasResponded ? "no_error" : "calling_webhook_error";
     if (rejected)
       this.rejections.get(`${key} ${error} ${code}`, () => ({
         ...labels,
         error_type: error,
         rejection_code: String(code),
       })).value++;
-    else if (!called) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
+    else if (!hasResponded) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
   }
 
   families(): readonly MetricFamily[] {

@@ -16,7 +16,7 @@ const DURATION_BUCKETS = [
 const SLI_BUCKETS = [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
 const SIZE_BUCKETS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
-const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
+const CONNECT_SUBRESOURCES = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
 /** Above this many resources, the series of resources that are no longer served are dropped, to bound cardinality. */
 const MAX_RESOURCES = 500;
@@ -48,7 +48,7 @@ function canonicalVerb(
   query: URLSearchParams,
 ): string {
   const { method } = request;
-  if (CONNECTS.has(subresource)) return "CONNECT";
+  if (CONNECT_SUBRESOURCES.has(subresource)) return "CONNECT";
   if (method === "PATCH") return getContentType(request) === APPLY ? "APPLY" : method;
   if (method !== "GET" && method !== "HEAD") return method;
   if (watch || booleanParameter(query, "watch")) return "WATCH";
@@ -180,9 +180,9 @@ export class RequestMetrics {
   families(): readonly MetricFamily[] {
     const resources = [...this.resources.values()];
     const allSeries = resources.flatMap(({ series }) => series);
-    const histograms = (resourceSeries: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
+    const histograms = (histogramOf: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
       allSeries.flatMap((series) => {
-        const value = resourceSeries(series);
+        const value = histogramOf(series);
         return value ? [{ labels: series.labels, value }] : [];
       });
     const durations = allSeries.map(({ labels, dryRun, durations: value }) => ({

@@ -46,18 +46,18 @@ export async function ensurePolicy(
 
 /** Sorts aggregated roles in dependency order: view, edit, admin. */
 function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
-  const objects: RbacObject[] = [];
+  const sorted: RbacObject[] = [];
   const visit = (role: RbacObject): void => {
-    if (!role.aggregationRule || objects.includes(role)) return;
+    if (!role.aggregationRule || sorted.includes(role)) return;
     for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
       matchLabels: Record<string, string>;
     }[])
       for (const [label, value] of Object.entries(matchLabels))
-        for (const part of roles) if (part.metadata.labels?.[label] === value) visit(part);
-    objects.push(role);
+        for (const selectedRole of roles) if (selectedRole.metadata.labels?.[label] === value) visit(selectedRole);
+    sorted.push(role);
   };
   for (const role of roles) visit(role);
-  return objects;
+  return sorted;
 }
 
 function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {
@@ -87,15 +87,15 @@ function writeNew(services: Services, key: string, object: RbacObject, aggregate
  * rules.
  */
 function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
-  const names = (map: Readonly<Record<string, string>> = {}) => ({
+  const fieldSetOfKeys = (map: Readonly<Record<string, string>> = {}) => ({
     ".": {},
     ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])),
   });
   const ownedFields: Record<string, object> = {};
   if (object.aggregationRule) ownedFields["f:aggregationRule"] = { ".": {}, "f:clusterRoleSelectors": {} };
   ownedFields["f:metadata"] = {
-    "f:annotations": names(object.metadata.annotations),
-    "f:labels": names(object.metadata.labels),
+    "f:annotations": fieldSetOfKeys(object.metadata.annotations),
+    "f:labels": fieldSetOfKeys(object.metadata.labels),
   };
   if (object.roleRef) ownedFields["f:roleRef"] = {};
   if (!object.roleRef && !object.aggregationRule) ownedFields["f:rules"] = {};

@@ -68,10 +68,10 @@ export function rbacAuthorizer(store: Store): Authorizer {
 /** Creates an authorizer from `resolveRules`, which returns a user's rules in a namespace, cluster-wide rules first. */
 function createRuleAuthorizer(
   resolveRules: (user: UserInfo, namespace: string) => readonly (readonly ResolvedRule[])[],
-  on?: Authorizer["on"],
+  forStoreView?: Authorizer["on"],
 ): Authorizer {
   return {
-    on,
+    on: forStoreView,
     authorize(attributes): AuthorizationDecision {
       const errors: string[] = [];
       for (const list of resolveRules(attributes.user, isNonResourceRequest(attributes) ? "" : attributes.namespace))

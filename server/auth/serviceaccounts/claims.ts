@@ -98,13 +98,13 @@ export type ObjectFinder = <R extends keyof TokenObjects>(
 ) => TokenObjects[R] | undefined;
 
 /** The seconds allowed for clock skew, and after the deletion of a bound object. Source: go-jose jwt.DefaultLeeway. */
-const LEEWAY = 60;
+const LEEWAY_SECONDS = 60;
 
 function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
   const nowSeconds = now / 1000;
-  if (nbf !== undefined && nowSeconds + LEEWAY < nbf) reject("service account token is not valid yet");
-  if (exp !== undefined && nowSeconds - LEEWAY > exp) reject("service account token has expired");
-  if (iat !== undefined && nowSeconds + LEEWAY < iat) reject("service account token is issued in the future");
+  if (nbf !== undefined && nowSeconds + LEEWAY_SECONDS < nbf) reject("service account token is not valid yet");
+  if (exp !== undefined && nowSeconds - LEEWAY_SECONDS > exp) reject("service account token has expired");
+  if (iat !== undefined && nowSeconds + LEEWAY_SECONDS < iat) reject("service account token is issued in the future");
 }
 
 /**
@@ -115,20 +115,24 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
   const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject): boolean =>
-    deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY * 1000;
+    deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY_SECONDS * 1000;
   const name = serviceaccount.name || reject("resource name may not be empty");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);
   if (account.metadata.uid !== serviceaccount.uid)
     reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
   if (isDeleted(account)) reject(`service account ${namespace}/${name} has been deleted`);
-  const checkBound = (resource: "pods" | "secrets" | "nodes", ref: TokenReference | undefined, word: string): void => {
+  const checkBound = (
+    resource: "pods" | "secrets" | "nodes",
+    ref: TokenReference | undefined,
+    kindName: string,
+  ): void => {
     if (!ref) return;
     const object =
       find(resource, resource === "nodes" ? "" : namespace, ref.name ?? "") ??
       reject("service account token has been invalidated");
     const { uid } = object.metadata;
     if (uid !== ref.uid)
-      reject(`${word} UID (${uid}) does not match service account ${word} ref claim (${ref.uid ?? ""})`);
+      reject(`${kindName} UID (${uid}) does not match service account ${kindName} ref claim (${ref.uid ?? ""})`);
     if (isDeleted(object)) reject("service account token has been invalidated");
   };
   checkBound("secrets", secret, "secret");
@@ -138,7 +142,7 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
   return userFromClaims(claims);
 }
 
-const KEY = "authentication.kubernetes.io/";
+const EXTRA_KEY_PREFIX = "authentication.kubernetes.io/";
 
 /** Source: apiserver pkg/authentication/serviceaccount ServiceAccountInfo.UserInfo. */
 function userFromClaims({
@@ -147,7 +151,7 @@ function userFromClaims({
 }: TokenClaims): UserInfo {
   const extra: Record<string, readonly string[]> = {};
   const setExtra = (key: string, value: string | undefined): void => {
-    if (value) extra[KEY + key] = [value];
+    if (value) extra[EXTRA_KEY_PREFIX + key] = [value];
   };
   setExtra("credential-id", jti && `JTI=${jti}`);
   if (node?.name) {

@@ -85,7 +85,7 @@ export const createObjectFinder =
 const INJECTED_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;
 
-const encoded = (value: object): string => Buffer.from(goJson(value)).toString("base64url");
+const encodeJwtPart = (value: object): string => Buffer.from(goJson(value)).toString("base64url");
 
 export function createTokens({
   store,
@@ -100,7 +100,7 @@ export function createTokens({
   // sign by hand, because JWT libraries are async and a program reads its token file synchronously
   const signToken = (claims: object): string => {
     const key = keys.signing();
-    const text = `${encoded({ alg: key.algorithm, kid: key.id })}.${encoded(claims)}`;
+    const text = `${encodeJwtPart({ alg: key.algorithm, kid: key.id })}.${encodeJwtPart(claims)}`;
     return `${text}.${key.sign(text).toString("base64url")}`;
   };
   const grant: ServiceAccountTokens["grant"] = (
@@ -129,12 +129,12 @@ export function createTokens({
     audiences,
     authenticate: serviceAccountTokenAuthenticator({ issuers, audiences, keys: keys.public, find, now, track }),
     grant,
-    forSecret: (account, to) => signToken(createSecretClaims(account, to)),
+    forSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret)),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const storedPod = find("pods", namespace, name);
       const account = storedPod && find("serviceaccounts", namespace, storedPod.spec.serviceAccountName ?? "");
       if (!account || storedPod.metadata.uid !== uid) return undefined;
-      const bound = { pod: storedPod, node: getPodNode(storedPod, (at) => find("nodes", "", at)) };
+      const bound = { pod: storedPod, node: getPodNode(storedPod, (nodeName) => find("nodes", "", nodeName)) };
       return grant(account, bound, { audiences: audience ? [audience] : audiences, seconds, now: now() }).token;
     },
     documents(address) {

@@ -42,12 +42,12 @@ function decodeStruct(
   fields: Readonly<Record<string, "text" | "date" | "ref" | "bound">>,
 ): TokenPayload {
   if (typeof value !== "object" || value === null || Array.isArray(value)) throw mismatch(value, type);
-  const read: Record<string, unknown> = {};
+  const decoded: Record<string, unknown> = {};
   for (const [name, kind] of Object.entries(fields)) {
     const field = (value as TokenPayload)[name];
-    if (field !== undefined && field !== null) read[name] = readers[kind](field);
+    if (field !== undefined && field !== null) decoded[name] = readers[kind](field);
   }
-  return read;
+  return decoded;
 }
 
 function decodeAudience(value: unknown): readonly string[] {
@@ -58,7 +58,7 @@ function decodeAudience(value: unknown): readonly string[] {
 
 const REGISTERED = { exp: "date", iat: "date", iss: "text", jti: "text", nbf: "date", sub: "text" } as const;
 
-function read(
+function decodePayload(
   payload: Uint8Array,
   privateFields: Readonly<Record<string, "text" | "bound">>,
 ): TokenPayload & { readonly aud: readonly string[] } {
@@ -67,10 +67,10 @@ function read(
   return { ...claims, aud: value.aud === undefined ? [] : decodeAudience(value.aud) };
 }
 
-export const parseClaims = (payload: Uint8Array): TokenClaims => read(payload, { "kubernetes.io": "bound" });
+export const parseClaims = (payload: Uint8Array): TokenClaims => decodePayload(payload, { "kubernetes.io": "bound" });
 
 export const parseSecretClaims = (payload: Uint8Array): SecretClaims & Pick<TokenClaims, "aud"> =>
-  read(payload, {
+  decodePayload(payload, {
     "kubernetes.io/serviceaccount/namespace": "text",
     "kubernetes.io/serviceaccount/secret.name": "text",
     "kubernetes.io/serviceaccount/service-account.name": "text",

@@ -79,8 +79,10 @@ export function validateSecretToken(
     const [today, tomorrow] = [now, now + DAY_MS].map((at) =>
       new Date(at).toISOString().slice(0, "YYYY-MM-DD".length),
     ) as [string, string];
-    const day = secret.metadata.labels?.[LAST_USED];
-    return !track || day === today || day === tomorrow ? next() : track(secret, { [LAST_USED]: today }).then(next);
+    const lastUsedDay = secret.metadata.labels?.[LAST_USED];
+    return !track || lastUsedDay === today || lastUsedDay === tomorrow
+      ? next()
+      : track(secret, { [LAST_USED]: today }).then(next);
   };
   if (secret.metadata.labels?.[INVALID_SINCE]) {
     annotate?.("authentication.k8s.io/legacy-token-invalidated", `${secretName}/${namespace}`);

@@ -29,7 +29,7 @@ const jose = loadOnce(() => import("jose"));
 
 /** The maximum number of cached tokens, meant to cover all that are in use at once. Each takes about a kilobyte. */
 const TOKEN_CACHE_SIZE = 1024;
-const RSA = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"];
+const RSA_ALGORITHMS = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"];
 
 interface TokenHeader {
   readonly alg?: unknown;
@@ -71,8 +71,9 @@ function parseToken(token: string): ParsedToken | undefined {
     return undefined;
   const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
   const decodedHeader = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
-  const isText = (value: unknown): boolean => value === undefined || value === null || typeof value === "string";
-  return decodedHeader && isText(decodedHeader.alg) && isText(decodedHeader.kid)
+  const isOptionalString = (value: unknown): boolean =>
+    value === undefined || value === null || typeof value === "string";
+  return decodedHeader && isOptionalString(decodedHeader.alg) && isOptionalString(decodedHeader.kid)
     ? { header: decodedHeader, issuer: iss as string, isBound: bound !== undefined }
     : undefined;
 }
@@ -118,11 +119,11 @@ export function serviceAccountTokenAuthenticator({
     ...claims,
     resolveUser(time, annotate) {
       const user = validateClaims(claims, secretOptions.find, time);
-      const { warnafter: due } = claims["kubernetes.io"] ?? {};
-      if (due && time > due * 1000)
+      const { warnafter: warnAfterSeconds } = claims["kubernetes.io"] ?? {};
+      if (warnAfterSeconds && time > warnAfterSeconds * 1000)
         annotate?.(
           "authentication.k8s.io/stale-token",
-          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(time / 1000) - due}`,
+          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(time / 1000) - warnAfterSeconds}`,
         );
       return user;
     },
@@ -140,13 +141,13 @@ export function serviceAccountTokenAuthenticator({
     { kid }: TokenHeader,
     parsePayload: (payload: Uint8Array) => SignedToken,
   ): Promise<SignedToken> => {
-    const usable = keys().filter(({ id }) => !kid || id === kid);
-    if (usable.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
+    const candidateKeys = keys().filter(({ id }) => !kid || id === kid);
+    if (candidateKeys.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
     const { compactVerify } = await jose();
-    for (const { algorithm, key } of usable) {
-      const result = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(
-        () => undefined,
-      );
+    for (const { algorithm, key } of candidateKeys) {
+      const result = await compactVerify(token, key, {
+        algorithms: algorithm === "RS256" ? RSA_ALGORITHMS : [algorithm],
+      }).catch(() => undefined);
       if (result) return parsePayload(result.payload);
     }
     throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");

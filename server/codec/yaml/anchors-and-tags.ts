@@ -100,16 +100,16 @@ export function readDirective(cursor: YamlCursor): YamlToken {
 
 function readVersion(cursor: YamlCursor): string {
   consume(cursor, /[ \t]*/y);
-  const number = (): number => {
+  const readNumber = (): number => {
     const digits = consume(cursor, /\d{0,3}/y);
     if (digits.length > 2) cursor.fail("found extremely long version number");
     if (digits === "") cursor.fail("did not find expected version number");
     return Number(digits);
   };
-  const major = number();
+  const major = readNumber();
   if (cursor.text[cursor.offset] !== ".") cursor.fail("did not find expected digit or '.' character");
   cursor.offset++;
-  return `${major}.${number()}`;
+  return `${major}.${readNumber()}`;
 }
 
 function readPrefix(cursor: YamlCursor, line: number): YamlToken {

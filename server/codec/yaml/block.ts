@@ -12,7 +12,7 @@ export class BlockScalar {
   private chomping = "";
   /** The indentation of the lines; 0 until the first line determines it. */
   private indent = 0;
-  private afterBlank = false;
+  private wasPreviousLineIndented = false;
 
   constructor(
     private readonly cursor: YamlCursor,
@@ -49,18 +49,19 @@ export class BlockScalar {
     for (;;) {
       let code = text.charCodeAt(cursor.offset);
       if (cursor.column !== this.indent || code === END) {
-        const last = leadingBreak.flush();
-        if (this.chomping !== "-") value += last;
+        const finalBreak = leadingBreak.flush();
+        if (this.chomping !== "-") value += finalBreak;
         if (this.chomping === "+") value += trailingBreaks.flush();
         return new YamlToken("text", this.line, value);
       }
-      const blank = isBlank(code);
-      const before = leadingBreak.flush();
+      const isIndented = isBlank(code);
+      const lineBreak = leadingBreak.flush();
       const blankLines = trailingBreaks.flush();
       // lines are joined by a space, except for lines with more indentation
-      if (!this.literal && !this.afterBlank && !blank && before === "\n") value += blankLines || " ";
-      else value += before + blankLines;
-      this.afterBlank = blank;
+      if (!this.literal && !this.wasPreviousLineIndented && !isIndented && lineBreak === "\n")
+        value += blankLines || " ";
+      else value += lineBreak + blankLines;
+      this.wasPreviousLineIndented = isIndented;
       const from = cursor.offset;
       while (!isBreak(code) && code !== END) code = text.charCodeAt(++cursor.offset);
       value += text.slice(from, cursor.offset);

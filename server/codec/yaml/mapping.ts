@@ -22,13 +22,13 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   if (value === null) return { name: "", type: "nil" };
   if (typeof value === "boolean") return { name: String(value), type: "bool" };
   if (isFloat(text))
-    return { name: singleFloat(Number(value instanceof NumberText ? value.text : value)), type: "float" };
+    return { name: formatFloat32(Number(value instanceof NumberText ? value.text : value)), type: "float" };
   const name = value instanceof NumberText ? value.text : String(value);
   return { name, type: value instanceof NumberText && BigInt(name) >= INT64 ? "uint64" : "int" };
 }
 
 /** Source: strconv.FormatFloat(f, 'g', -1, 32): the shortest text for the same float32. */
-function singleFloat(value: number): string {
+function formatFloat32(value: number): string {
   const single = Math.fround(value);
   if (!Number.isFinite(single)) {
     if (Number.isNaN(single)) return ".nan";
@@ -52,8 +52,8 @@ export class Mapping {
   private fields: YamlFields = {};
   /** The types of keys that are not strings. */
   private types: Map<string, YamlKey["type"]> | undefined;
-  private last = "";
-  private sorted = true;
+  private lastKey = "";
+  private isSorted = true;
 
   constructor(private readonly duplicates: string[]) {}
 
@@ -64,8 +64,8 @@ export class Mapping {
       if (this.types?.get(name) === type)
         this.duplicates.push(`line ${line}: key ${formatKey(key)} already set in map`);
     } else {
-      if (name < this.last) this.sorted = false;
-      this.last = name;
+      if (name < this.lastKey) this.isSorted = false;
+      this.lastKey = name;
     }
     if (type !== undefined) {
       this.types ??= new Map();
@@ -75,7 +75,7 @@ export class Mapping {
   }
 
   inOrder(): YamlFields {
-    if (this.sorted) return this.fields;
+    if (this.isSorted) return this.fields;
     const result: YamlFields = {};
     for (const key of Object.keys(this.fields).sort()) setOwnProperty(result, key, this.fields[key]);
     return result;

@@ -9,7 +9,7 @@ import { Nodes } from "./nodes.js";
 import type { YamlScanner } from "./scanner.js";
 import type { YamlToken, YamlTokenKind } from "./token.js";
 
-const TAGS = "tag:yaml.org,2002:";
+const CORE_TAG_PREFIX = "tag:yaml.org,2002:";
 
 /** A parser state, which consumes roughly one node and returns the next state. */
 type YamlParserState = (this: YamlParser) => YamlParserState;
@@ -28,7 +28,7 @@ export class YamlParser {
   private readonly states: YamlParserState[] = [];
   /** Whether the document begins with directives. */
   private hasDirectives = false;
-  private versioned = false;
+  private hasVersionDirective = false;
   private readonly prefixes = new Map<string, string>();
   private readonly anchors = new Map<string, number>();
 
@@ -61,7 +61,7 @@ export class YamlParser {
     }
     for (const [handle, prefix] of [
       ["!", "!"],
-      ["!!", TAGS],
+      ["!!", CORE_TAG_PREFIX],
     ])
       if (!this.prefixes.has(handle)) this.prefixes.set(handle, prefix);
     this.states.push(this.documentEnd);
@@ -78,9 +78,9 @@ export class YamlParser {
   private directive(token: YamlToken): YamlParserState {
     this.hasDirectives = true;
     if (token.type === "version") {
-      if (this.versioned) this.fail("found duplicate %YAML directive", token);
+      if (this.hasVersionDirective) this.fail("found duplicate %YAML directive", token);
       if (token.text !== "1.1") this.fail("found incompatible YAML document", token);
-      this.versioned = true;
+      this.hasVersionDirective = true;
     } else {
       if (this.prefixes.has(token.text)) this.fail("found duplicate %TAG directive", token);
       this.prefixes.set(token.text, token.rest);
@@ -119,14 +119,14 @@ export class YamlParser {
       return this.pop();
     }
     let anchor: string | undefined;
-    let tagged: YamlToken | undefined;
+    let tagToken: YamlToken | undefined;
     // a node may have one anchor and one tag, in either order
-    while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagged)) {
+    while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagToken)) {
       if (token.type === "anchor") anchor = token.text;
-      else tagged = token;
+      else tagToken = token;
       token = this.next();
     }
-    const tag = tagged && this.resolveTag(tagged);
+    const tag = tagToken && this.resolveTag(tagToken);
     const registerAnchor = (node: number): void => {
       if (anchor !== undefined) this.anchors.set(anchor, node);
     };
@@ -172,14 +172,14 @@ export class YamlParser {
 
   /** Parses a node, or adds an empty one if the token is one of the `terminators`. Continues in `nextState`. */
   private parseNodeOrEmpty(
-    none: readonly YamlTokenKind[],
+    terminators: readonly YamlTokenKind[],
     token: YamlToken,
     line: number,
-    then: YamlParserState,
+    nextState: YamlParserState,
     context: NodeContext,
   ): YamlParserState {
-    this.states.push(then);
-    return none.includes(token.type) ? this.addEmptyNode(line) : this.parseNode(context);
+    this.states.push(nextState);
+    return terminators.includes(token.type) ? this.addEmptyNode(line) : this.parseNode(context);
   }
 
   private endCollection(): YamlParserState {

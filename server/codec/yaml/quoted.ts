@@ -103,18 +103,19 @@ export class QuotedScalar {
     const { cursor } = this;
     const { text } = cursor;
     const letter = text[cursor.offset];
-    const digits = HEX_ESCAPE_LENGTHS[letter];
-    if (digits === undefined) {
+    const digitCount = HEX_ESCAPE_LENGTHS[letter];
+    if (digitCount === undefined) {
       const char = ESCAPES[letter] ?? cursor.fail("found unknown escape character");
       cursor.offset++;
       return char;
     }
-    const code = text.slice(cursor.offset + 1, cursor.offset + 1 + digits);
-    if (!/^[\da-f]+$/i.test(code) || code.length < digits) cursor.fail("did not find expected hexdecimal number");
-    const value = Number.parseInt(code, 16);
+    const hexDigits = text.slice(cursor.offset + 1, cursor.offset + 1 + digitCount);
+    if (!/^[\da-f]+$/i.test(hexDigits) || hexDigits.length < digitCount)
+      cursor.fail("did not find expected hexdecimal number");
+    const value = Number.parseInt(hexDigits, 16);
     if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff)
       cursor.fail("found invalid Unicode character escape code");
-    cursor.offset += 1 + digits;
+    cursor.offset += 1 + digitCount;
     return String.fromCodePoint(value);
   }
 }

@@ -15,7 +15,7 @@ const TAG_PREFIX = "tag:yaml.org,2002:";
  * First characters of unquoted scalars that may not be strings: a digit, a sign, a dot, or a letter of `yes`, `no`,
  * `true`, `false`, `on`, `off`, `null`.
  */
-const HINTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
+const NON_STRING_STARTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
 
 /** Converts a number to its JSON representation. */
 function toJsonNumber(value: number): number | NumberText {
@@ -33,7 +33,7 @@ function parseSignedBinary(text: string): number | undefined {
  * keys, but not values.
  */
 export function resolvePlain(text: string): YamlScalar {
-  if (text !== "" && !HINTS.has(text.charCodeAt(0))) return text;
+  if (text !== "" && !NON_STRING_STARTS.has(text.charCodeAt(0))) return text;
   const word = parseKeyword(text);
   if (word !== undefined) return word;
   const code = text.charCodeAt(0);

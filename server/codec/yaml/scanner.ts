@@ -38,7 +38,7 @@ import { QuotedScalar } from "./quoted.js";
 import { type SimpleKey, YamlToken, type YamlTokenKind } from "./token.js";
 
 /** The maximum distance between the beginning of a key and its colon. */
-const KEY_LENGTH = 1024;
+const MAX_KEY_LENGTH = 1024;
 const MAX_DEPTH = 10_000;
 /** Consumed tokens are discarded in batches of this size. */
 const DISCARD_BATCH = 1000;
@@ -91,7 +91,7 @@ export class YamlScanner extends YamlCursor {
   private fetchMoreTokens(): void {
     while (this.settled < this.tokens.length) {
       const { key } = this.tokens[this.settled];
-      if (key !== undefined && key.number === this.discarded + this.settled && this.isValid(key)) return;
+      if (key !== undefined && key.tokenIndex === this.discarded + this.settled && this.recheckKey(key)) return;
       this.settled++;
     }
   }
@@ -100,9 +100,9 @@ export class YamlScanner extends YamlCursor {
    * Returns whether a key is still possible. Rules it out if the scanner has left its line or gone too far, which is an
    * error for a required key.
    */
-  private isValid(key: SimpleKey): boolean {
+  private recheckKey(key: SimpleKey): boolean {
     if (!key.possible) return false;
-    if (key.line === this.line && key.at + KEY_LENGTH >= this.offset) return true;
+    if (key.line === this.line && key.offset + MAX_KEY_LENGTH >= this.offset) return true;
     if (key.required) this.fail("could not find expected ':'");
     key.possible = false;
     return false;
@@ -119,9 +119,9 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Inserts a token at a position in the stream. If that position is already settled, appends the token instead. */
-  private insert(number: number, token: YamlToken): void {
+  private insert(tokenIndex: number, token: YamlToken): void {
     const { tokens } = this;
-    const index = number - this.discarded;
+    const index = tokenIndex - this.discarded;
     tokens.push(token);
     if (index < this.settled) return;
     for (let i = tokens.length - 1; i > index; i--) tokens[i] = tokens[i - 1];
@@ -141,8 +141,8 @@ export class YamlScanner extends YamlCursor {
     const key = this.keys[this.keys.length - 1];
     key.possible = true;
     key.required = this.flowDepth === 0 && this.indent === this.column;
-    key.number = this.discarded + this.tokens.length;
-    key.at = this.offset;
+    key.tokenIndex = this.discarded + this.tokens.length;
+    key.offset = this.offset;
     key.line = this.line;
     key.column = this.column;
     this.pendingKey = key;
@@ -155,14 +155,14 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Opens a block collection if `column` is indented further than the enclosing collection. */
-  private rollIndent(column: number, type: YamlTokenKind, line: number, number?: number): void {
+  private rollIndent(column: number, type: YamlTokenKind, line: number, tokenIndex?: number): void {
     if (this.flowDepth > 0 || this.indent >= column) return;
     this.indents.push(this.indent);
     this.indent = column;
     if (this.indents.length > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
     const token = new YamlToken(type, line, "");
-    if (number === undefined) this.tokens.push(token);
-    else this.insert(number, token);
+    if (tokenIndex === undefined) this.tokens.push(token);
+    else this.insert(tokenIndex, token);
   }
 
   /** Closes the block collections that are indented further than `column`. */
@@ -283,8 +283,8 @@ export class YamlScanner extends YamlCursor {
       this.flowDepth--;
       // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is
       // ignored
-      const { number } = this.keys.pop() as SimpleKey;
-      const first = this.tokens[number - this.discarded];
+      const { tokenIndex } = this.keys.pop() as SimpleKey;
+      const first = this.tokens[tokenIndex - this.discarded];
       if (first) first.key = undefined;
     }
     this.keyAllowed = false;
@@ -313,9 +313,9 @@ export class YamlScanner extends YamlCursor {
 
   private fetchColon(): void {
     const key = this.keys[this.keys.length - 1];
-    if (this.isValid(key)) {
-      this.insert(key.number, new YamlToken("?", key.line, ""));
-      this.rollIndent(key.column, "block mapping", key.line, key.number);
+    if (this.recheckKey(key)) {
+      this.insert(key.tokenIndex, new YamlToken("?", key.line, ""));
+      this.rollIndent(key.column, "block mapping", key.line, key.tokenIndex);
       key.possible = false;
       this.keyAllowed = false;
     } else {
@@ -329,4 +329,11 @@ export class YamlScanner extends YamlCursor {
   }
 }
 
-const noKey = (number: number): SimpleKey => ({ possible: false, required: false, number, at: 0, line: 0, column: 0 });
+const noKey = (tokenIndex: number): SimpleKey => ({
+  possible: false,
+  required: false,
+  tokenIndex,
+  offset: 0,
+  line: 0,
+  column: 0,
+});

@@ -10,7 +10,7 @@ export interface YamlSource {
   readonly error?: string;
 }
 
-const END = "\0\0\0\0";
+const NUL_PADDING = "\0\0\0\0";
 
 const CONTROL_ERROR = "control characters are not allowed";
 /** Control characters except blanks and line ends. */
@@ -20,8 +20,9 @@ const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[
 export function decodeSource(input: string | Uint8Array): YamlSource {
   if (typeof input === "string") return sourceFromText(input);
   const bytes = Buffer.from(input.buffer, input.byteOffset, input.byteLength);
-  const mark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
-  if (mark === 0xfffe || mark === 0xfeff) return sourceFromUtf16(bytes.subarray(2), mark === 0xfeff);
+  const byteOrderMark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
+  if (byteOrderMark === 0xfffe || byteOrderMark === 0xfeff)
+    return sourceFromUtf16(bytes.subarray(2), byteOrderMark === 0xfeff);
   if (isUtf8(bytes)) return sourceFromText(bytes.toString("utf8"));
   const { offset, error } = findInvalidUtf8(bytes);
   return sourceFromText(bytes.toString("utf8", 0, offset), error);
@@ -32,7 +33,7 @@ function sourceFromText(input: string, error?: string): YamlSource {
   const text = hasBom ? input.slice(1) : input;
   const offset = text.search(CONTROL);
   if (offset >= 0) return cutOff(text, offset, hasBom ? 3 : 0, utf8Size, CONTROL_ERROR);
-  return error ? cutOff(text, text.length, hasBom ? 3 : 0, utf8Size, error) : { text: text + END };
+  return error ? cutOff(text, text.length, hasBom ? 3 : 0, utf8Size, error) : { text: text + NUL_PADDING };
 }
 
 function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
@@ -47,7 +48,9 @@ function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
       loneSurrogate,
       text.charCodeAt(loneSurrogate) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area",
     );
-  return bytes.length > completeUnits.length ? cut(text.length, "incomplete UTF-16 character") : { text: text + END };
+  return bytes.length > completeUnits.length
+    ? cut(text.length, "incomplete UTF-16 character")
+    : { text: text + NUL_PADDING };
 }
 
 /** Returns the length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
@@ -59,7 +62,7 @@ const utf8Size = (code: number): number => {
 };
 
 /** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
-const CHUNK = 512;
+const CHUNK_BYTES = 512;
 
 /** Truncates the input before the chunk that contains the encoding error at `offset`. `chunkBytes` starts as the size of the byte order mark. */
 function cutOff(
@@ -69,15 +72,15 @@ function cutOff(
   byteSize: (code: number) => number,
   error: string,
 ): YamlSource {
-  let start = 0;
+  let chunkStart = 0;
   for (let i = 0; i <= offset; i++) {
     const bytes = i < text.length ? byteSize(text.charCodeAt(i)) : 1;
     chunkBytes += bytes;
-    if (chunkBytes <= CHUNK) continue;
-    start = i;
+    if (chunkBytes <= CHUNK_BYTES) continue;
+    chunkStart = i;
     chunkBytes = bytes;
   }
-  return { text: text.slice(0, start) + END, error };
+  return { text: text.slice(0, chunkStart) + NUL_PADDING, error };
 }
 
 /** Finds the position of the first byte that is not valid UTF-8, and the error. */

@@ -27,8 +27,8 @@ export interface SimpleKey {
   /** Whether a colon must follow, because the token is at a block mapping's indentation. */
   required: boolean;
   /** The index of the key's first token in the whole token stream. */
-  number: number;
-  at: number;
+  tokenIndex: number;
+  offset: number;
   line: number;
   column: number;
 }

@@ -30,11 +30,11 @@ interface YamlCollection {
  * The part of a document that may come from aliases: 99 % of a small one, 10 % of a large one. Source:
  * allowedAliasRatio.
  */
-function aliasShare(reads: number): number {
+function allowedAliasRatio(nodeCount: number): number {
   const low = 400_000;
   const high = 4_000_000;
-  if (reads <= low) return 0.99;
-  return reads >= high ? 0.1 : 0.99 - (0.89 * (reads - low)) / (high - low);
+  if (nodeCount <= low) return 0.99;
+  return nodeCount >= high ? 0.1 : 0.99 - (0.89 * (nodeCount - low)) / (high - low);
 }
 
 /** The limit on the total text that aliases may expand to. Upstream limits only the number of nodes. */
@@ -50,10 +50,10 @@ export class YamlValues {
 
   private readonly stack: YamlCollection[] = [];
   /** The alias nodes that are currently being expanded. */
-  private readonly aliases = new Set<number>();
-  private reads = 1;
-  private aliased = 0;
-  private aliasedText = 0;
+  private readonly openAliases = new Set<number>();
+  private nodeCount = 1;
+  private aliasedNodeCount = 0;
+  private aliasedTextLength = 0;
 
   constructor(private readonly nodes: Nodes) {
     if (nodes.kinds.length === 0) this.done = true;
@@ -82,9 +82,13 @@ export class YamlValues {
   }
 
   private countNode(): void {
-    this.reads++;
-    if (this.aliases.size > 0) this.aliased++;
-    if (this.aliased > 100 && this.reads > 1000 && this.aliased / this.reads > aliasShare(this.reads))
+    this.nodeCount++;
+    if (this.openAliases.size > 0) this.aliasedNodeCount++;
+    if (
+      this.aliasedNodeCount > 100 &&
+      this.nodeCount > 1000 &&
+      this.aliasedNodeCount / this.nodeCount > allowedAliasRatio(this.nodeCount)
+    )
       this.refuseAliases();
   }
 
@@ -97,11 +101,11 @@ export class YamlValues {
     this.countNode();
     const kind = nodes.kinds[node];
     if (kind === "alias") {
-      if (this.aliases.has(node)) throw new DecodeError(`yaml: anchor '${nodes.name(node)}' value contains itself`);
-      this.aliases.add(node);
+      if (this.openAliases.has(node)) throw new DecodeError(`yaml: anchor '${nodes.name(node)}' value contains itself`);
+      this.openAliases.add(node);
       const target = nodes.target(node);
       this.readNode(target, node, into);
-      if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.aliases.delete(node);
+      if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.openAliases.delete(node);
     } else if (kind === "sequence" || kind === "mapping") {
       const mapping = kind === "mapping" ? (into ?? new Mapping(this.duplicates)) : undefined;
       this.stack.push({
@@ -119,9 +123,9 @@ export class YamlValues {
   private readScalar(node: number): void {
     const { nodes } = this;
     const text = nodes.text(node);
-    if (this.aliases.size > 0) {
-      this.aliasedText += text.length;
-      if (this.aliasedText > MAX_ALIASED) this.refuseAliases();
+    if (this.openAliases.size > 0) {
+      this.aliasedTextLength += text.length;
+      if (this.aliasedTextLength > MAX_ALIASED) this.refuseAliases();
     }
     const kind = nodes.kinds[node];
     let value: YamlScalar;
@@ -156,7 +160,7 @@ export class YamlValues {
   /** Closes the innermost collection. `value` is undefined for a mapping that was merged into another one. */
   private close(value: unknown): void {
     const { alias } = this.stack.pop() as YamlCollection;
-    if (alias !== NO_ALIAS) this.aliases.delete(alias);
+    if (alias !== NO_ALIAS) this.openAliases.delete(alias);
     // values that are nested too deep stay text
     if (value !== undefined) this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
   }

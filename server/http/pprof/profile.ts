@@ -34,7 +34,7 @@ const LOCATION = { id: 1, line: 4 };
 const FUNCTION = { id: 1, name: 2, filename: 4 };
 
 /** V8's nodes that are not real functions. */
-const TOP = new Set(["(root)", "(program)", "(idle)"]);
+const PSEUDO_FRAMES = new Set(["(root)", "(program)", "(idle)"]);
 
 /** Converts a V8 CPU profile to the uncompressed pprof format. Source: github.com/google/pprof proto/profile.proto. */
 export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTime }: CpuProfile): Buffer {
@@ -64,11 +64,11 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
   }
   for (const [id, { count, time }] of totalsByNode) {
     // an idle program uses no CPU time
-    if (TOP.has(names.get(id) ?? "")) continue;
+    if (PSEUDO_FRAMES.has(names.get(id) ?? "")) continue;
     const sample = new OpenApiWriter();
     for (
       let node: number | undefined = id;
-      node !== undefined && !TOP.has(names.get(node) ?? "");
+      node !== undefined && !PSEUDO_FRAMES.has(names.get(node) ?? "");
       node = parents.get(node)
     )
       sample.int(SAMPLE.locationId, node);
