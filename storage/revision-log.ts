@@ -36,8 +36,8 @@ export interface RevisionLog {
   /** Appends the events atomically, so that they survive a process exit. Throws on failure. */
   append(events: readonly StoreEvent[]): void;
   /**
-   * Returns up to `limit` entries as of revision `atRevision` in key order, starting at `from`, and the count of remaining
-   * entries.
+   * Returns up to `limit` entries as of revision `atRevision` in key order, starting at `from`, and the count of
+   * remaining entries.
    */
   listAt(
     prefix: string,

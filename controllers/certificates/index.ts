@@ -92,7 +92,10 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
       await writeStatus(request, "status", { ...request.status, certificate });
     }
 
-    /** Writes the status through a subresource. Skips a CSR that has changed since it was read, because the change requeues it. */
+    /**
+     * Writes the status through a subresource. Skips a CSR that has changed since it was read, because the change
+     * requeues it.
+     */
     async function writeStatus(
       request: CertificateSigningRequest,
       subresource: string,

@@ -9,7 +9,9 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 const NAME = "podcertificaterequestcleaner";
 const RETENTION_MS = 15 * 60_000;
 
-/** Deletes old PodCertificateRequests, whatever their state. Source: pkg/controller/certificates/cleaner/pcrcleaner.go. */
+/**
+ * Deletes old PodCertificateRequests, whatever their state. Source: pkg/controller/certificates/cleaner/pcrcleaner.go.
+ */
 export const podCertificateRequestCleaner: Controller = {
   name: NAME,
   start(ctx) {

@@ -1,6 +1,6 @@
 /**
- * Decides which pods of a DaemonSet to create and delete next, without side effects. A pod is "fresh" if it has the current template, and "stale" otherwise. Source: pkg/controller/daemon podsShouldBeOnNode,
- * rollingUpdate.
+ * Decides which pods of a DaemonSet to create and delete next, without side effects. A pod is "fresh" if it has the
+ * current template, and "stale" otherwise. Source: pkg/controller/daemon podsShouldBeOnNode, rollingUpdate.
  */
 import type { DaemonSet, Node, Pod } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";

@@ -67,8 +67,8 @@ export const isScalingEvent = (deployment: Deployment, sets: Sets): boolean =>
   });
 
 /**
- * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If all desired pods are new and available,
- * the old ones are scaled to 0. Otherwise all are scaled proportionally.
+ * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If all desired pods are new and
+ * available, the old ones are scaled to 0. Otherwise all are scaled proportionally.
  */
 export function planScaling(deployment: Deployment, sets: Sets): Scale[] {
   const replicaSets = allSets(sets);

@@ -1,6 +1,7 @@
 /**
- * Computes the replica count for a resource metric. The "usage ratio" is the measured value divided by the target value,
- * so a ratio above 1 calls for more replicas. Sources: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go.
+ * Computes the replica count for a resource metric. The "usage ratio" is the measured value divided by the target
+ * value, so a ratio above 1 calls for more replicas. Sources: pkg/controller/podautoscaler/replica_calculator.go,
+ * metrics/utilization.go.
  */
 import type { Pod } from "../../client/api.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";

@@ -126,7 +126,9 @@ function rescaleIntoBounds({ spec }: Autoscaler, currentReplicas: number): Autos
     : undefined;
 }
 
-/** Whether the target has no replicas and stays that way. Scaling resumes only if the autoscaler itself scaled to zero. */
+/**
+ * Whether the target has no replicas and stays that way. Scaling resumes only if the autoscaler itself scaled to zero.
+ */
 const isScalingDisabled = ({ status }: Autoscaler, replicas: number, features: Features): boolean =>
   replicas === 0 &&
   !(

@@ -1,5 +1,6 @@
 /**
- * Computes the backoff before failed pods are replaced. Source: pkg/controller/job/backoff_utils.go. Times in milliseconds.
+ * Computes the backoff before failed pods are replaced. Source: pkg/controller/job/backoff_utils.go. Times in
+ * milliseconds.
  */
 import type { Pod } from "../../client/api.js";
 import { allIndexFailures, finishTime } from "./pods.js";

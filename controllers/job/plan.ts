@@ -1,6 +1,6 @@
 /**
- * Decides whether a Job is finished, and which pods it creates or deletes next. Source: pkg/controller/job syncJob, manageJob.
- * Times in milliseconds.
+ * Decides whether a Job is finished, and which pods it creates or deletes next. Source: pkg/controller/job syncJob,
+ * manageJob. Times in milliseconds.
  */
 
 import type { JobCondition } from "../../api/kinds/schema/api/batch.v1.js";

@@ -1,6 +1,6 @@
 /**
- * Performs the writes that track.ts plans, so that each finished pod of a Job is counted exactly once. Source: pkg/controller/job/job_controller.go
- * trackJobStatusAndRemoveFinalizers.
+ * Performs the writes that track.ts plans, so that each finished pod of a Job is counted exactly once. Source:
+ * pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers.
  */
 
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";

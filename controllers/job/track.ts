@@ -1,7 +1,8 @@
 /**
  * Counts each pod exactly once, even after a crash: first its UID goes into status.uncountedTerminatedPods, then the
- * finalizer is removed, then the counter is incremented. A pod is "tracked" while it has the
- * finalizer, and "released" afterwards. This module only plans; track-status.ts writes. Source: pkg/controller/job trackJobStatusAndRemoveFinalizers.
+ * finalizer is removed, then the counter is incremented. A pod is "tracked" while it has the finalizer, and "released"
+ * afterwards. This module only plans; track-status.ts writes. Source: pkg/controller/job
+ * trackJobStatusAndRemoveFinalizers.
  */
 import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import type { Job, Pod } from "../../client/api.js";

@@ -1,6 +1,6 @@
 /**
- * Creates the CSINode objects, in which kubelets report the CSI drivers of their nodes. Sources: pkg/volume/csi/nodeinfomanager, and
- * NodeGetInfo of the drivers.
+ * Creates the CSINode objects, in which kubelets report the CSI drivers of their nodes. Sources:
+ * pkg/volume/csi/nodeinfomanager, and NodeGetInfo of the drivers.
  */
 
 import { ZONE } from "../../api/kinds/core/node/labels.js";

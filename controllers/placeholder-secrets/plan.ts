@@ -20,7 +20,9 @@ const VALID_KEY = /^(?!\.$|\.\.)[-.\w]{1,253}$/;
 export const isPlaceholder = ({ metadata, data = {} }: Secret): boolean =>
   metadata.labels?.[PLACEHOLDER_LABEL] === "true" && Object.values(data).every((value) => value === PLACEHOLDER_VALUE);
 
-/** Some charts ship an empty Secret for their operator to fill, so it lacks its real data just as a placeholder does. */
+/**
+ * Some charts ship an empty Secret for their operator to fill, so it lacks its real data just as a placeholder does.
+ */
 export const lacksRealData = (secret: Secret): boolean =>
   isPlaceholder(secret) || Object.keys(secret.data ?? {}).length === 0;
 

@@ -1,6 +1,6 @@
 /**
- * Plans the creation, reservation and cleanup of pods' ResourceClaims, without side effects. Sources: pkg/controller/resourceclaim,
- * k8s.io/dynamic-resource-allocation/resourceclaim.
+ * Plans the creation, reservation and cleanup of pods' ResourceClaims, without side effects. Sources:
+ * pkg/controller/resourceclaim, k8s.io/dynamic-resource-allocation/resourceclaim.
  */
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import type * as v1 from "../../api/kinds/schema/api/resource.v1.js";

@@ -56,8 +56,8 @@ export function explainUnavailablePods(
 }
 
 /**
- * Explains that an object's deletion is waiting for its `remaining` dependents. `nameOf` and `verb` describe them in the
- * message.
+ * Explains that an object's deletion is waiting for its `remaining` dependents. `nameOf` and `verb` describe them in
+ * the message.
  */
 export function explainBlockedDeletion(
   about: NamedObject,

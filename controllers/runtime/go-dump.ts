@@ -1,6 +1,7 @@
 /**
- * Formats a value as Go's spew library prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes
- * in the names of ReplicaSets and revisions are computed from this text. Source: k8s.io/utils/dump ForHash.
+ * Formats a value as Go's spew library prints its struct:
+ * `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes in the names of ReplicaSets and
+ * revisions are computed from this text. Source: k8s.io/utils/dump ForHash.
  */
 
 import { fieldsAbsentFromStructs } from "../../api/kinds/releases/index.js";

@@ -1,4 +1,7 @@
-/** Checks required inter-pod affinity and anti-affinity. A "topology pair" is a node label, written as `key=value`, that identifies a domain such as a zone. Source: pkg/scheduler/framework/plugins/interpodaffinity. */
+/**
+ * Checks required inter-pod affinity and anti-affinity. A "topology pair" is a node label, written as `key=value`, that
+ * identifies a domain such as a zone. Source: pkg/scheduler/framework/plugins/interpodaffinity.
+ */
 import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodAffinityTerm } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../volume/api.js";

@@ -1,6 +1,6 @@
 /**
- * Checks the binding conditions of devices, which a driver must set before their pod is bound. Source: dynamicresources.go
- * isClaimReadyForBinding, isClaimTimeout.
+ * Checks the binding conditions of devices, which a driver must set before their pod is bound. Source:
+ * dynamicresources.go isClaimReadyForBinding, isClaimTimeout.
  */
 import type { DeviceRequestAllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
 import type { ResourceClaim } from "../../client/helpers/resource-claims.js";

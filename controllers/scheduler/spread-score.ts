@@ -1,6 +1,6 @@
 /**
- * Scores nodes by topology spread: the fewer matching pods a node's domain (such as its zone) has, the higher its score. Source: pkg/scheduler/framework/plugins/podtopologyspread
- * scoring.go, plugin.go systemDefaultConstraints.
+ * Scores nodes by topology spread: the fewer matching pods a node's domain (such as its zone) has, the higher its
+ * score. Source: pkg/scheduler/framework/plugins/podtopologyspread scoring.go, plugin.go systemDefaultConstraints.
  */
 
 import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";

@@ -1,6 +1,7 @@
 /**
  * Writes claims and volumes, and returns the written object. If the object was replaced after planning, a write throws
- * `StaleObjectError`, and the key is retried. In all methods, `planned` is the version of the object on which the plan was based.
+ * `StaleObjectError`, and the key is retried. In all methods, `planned` is the version of the object on which the plan
+ * was based.
  */
 
 import type { ApiObject } from "../../client/api.js";

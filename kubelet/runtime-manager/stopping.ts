@@ -1,4 +1,7 @@
-/** Stops containers, and computes how long stopping takes. Durations depend on the "pace", the simulation's speed setting. Source: kuberuntime_container.go killContainer. */
+/**
+ * Stops containers, and computes how long stopping takes. Durations depend on the "pace", the simulation's speed
+ * setting. Source: kuberuntime_container.go killContainer.
+ */
 
 import { milliseconds } from "../../api/machinery/int64.js";
 import type { Pod } from "../../client/api.js";

@@ -8,8 +8,8 @@ import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";
 
 /**
- * An audit event, with fields in Go's order: `head` has those before the request and response objects, and `tail` those after them. The request and response objects stay serialized, because most sinks only
- * write them to a file.
+ * An audit event, with fields in Go's order: `head` has those before the request and response objects, and `tail` those
+ * after them. The request and response objects stay serialized, because most sinks only write them to a file.
  */
 export interface AuditRecord {
   readonly stage: AuditStage;

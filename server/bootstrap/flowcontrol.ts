@@ -40,7 +40,10 @@ export async function ensureFlowControl(services: Services): Promise<void> {
   ]);
 }
 
-/** Lists a spec's managed field paths, whose FieldsV1 keys are separated by spaces. Structs are expanded, and lists are atomic. */
+/**
+ * Lists a spec's managed field paths, whose FieldsV1 keys are separated by spaces. Structs are expanded, and lists are
+ * atomic.
+ */
 function managedFieldPaths(value: unknown, path: string, optionalStructs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];
   const members = Object.entries(value).flatMap(([field, value]) =>

@@ -132,8 +132,8 @@ export class IncrementalJsonParser {
   }
 
   /**
-   * Whether the next bytes equal those at `previousOffset` in the previous text. One more byte is compared, because a number may
-   * continue.
+   * Whether the next bytes equal those at `previousOffset` in the previous text. One more byte is compared, because a
+   * number may continue.
    */
   #matchesPrevious(previousOffset: number, length: number): boolean {
     const shift = previousOffset - this.#offset;

@@ -39,8 +39,8 @@ function jsonInYaml(text: string): YamlJson | undefined {
 }
 
 /**
- * Whether YAML reads a losslessly parsed JSON value differently: because of duplicate keys, a number that is too large for a float
- * (it becomes a string), or one that only fits a uint64.
+ * Whether YAML reads a losslessly parsed JSON value differently: because of duplicate keys, a number that is too large
+ * for a float (it becomes a string), or one that only fits a uint64.
  */
 function needsYaml(value: ExactJson): boolean {
   if (value instanceof NumberText) return !Number.isFinite(value.value) || (value.integer ?? 0n) >= 2n ** 63n;

@@ -1,6 +1,6 @@
 /**
- * Tracks how many seats (concurrent requests) a priority level needs over time. Sources: apiserver pkg/util/flowcontrol fairqueuing/integrator.go,
- * apf_controller.go seatDemandStats.
+ * Tracks how many seats (concurrent requests) a priority level needs over time. Sources: apiserver pkg/util/flowcontrol
+ * fairqueuing/integrator.go, apf_controller.go seatDemandStats.
  */
 import type { SeatDemand } from "./shares.js";
 

@@ -1,6 +1,6 @@
 /**
- * Divides the server's seats (concurrent requests) among the priority levels. Sources: apiserver pkg/util/flowcontrol apf_controller.go
- * finishQueueSetReconfigsLocked and updateBorrowingLocked, conc_alloc.go.
+ * Divides the server's seats (concurrent requests) among the priority levels. Sources: apiserver pkg/util/flowcontrol
+ * apf_controller.go finishQueueSetReconfigsLocked and updateBorrowingLocked, conc_alloc.go.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 

@@ -41,7 +41,10 @@ export interface ApiRequest {
   readonly query: URLSearchParams;
 }
 
-/** One request at its priority level. It needs a seat (one unit of the level's concurrency limit) only while it waits for a webhook or another server. */
+/**
+ * One request at its priority level. It needs a seat (one unit of the level's concurrency limit) only while it waits
+ * for a webhook or another server.
+ */
 class PrioritizedRequest {
   private seat: Promise<FlowSeat> | undefined;
   /** The time that the request has waited for a seat and for webhooks. */

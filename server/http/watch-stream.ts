@@ -159,7 +159,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
       const value = toTable(
         kind,
         [object],
-        { resourceVersion: resourceVersion },
+        { resourceVersion },
         { now: now(), includeObject, version, withoutColumns: !isFirstEvent },
       );
       isFirstEvent = false;

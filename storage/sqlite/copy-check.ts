@@ -8,7 +8,8 @@ const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `moc
 
 /**
  * Returns notices for the user if the database file was copied or replaced. Throws StorageError (corrupt) for an
- * incomplete copy. The integrity check runs only if the WAL is missing, or lacks the seal that ties it to the file (seal.ts).
+ * incomplete copy. The integrity check runs only if the WAL is missing, or lacks the seal that ties it to the file
+ * (seal.ts).
  */
 export function checkCopiedFile(
   db: Database,

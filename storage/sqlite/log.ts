@@ -237,7 +237,9 @@ export class SqliteLog implements RevisionLog {
     return this.#getMeta.get(name) as number;
   }
 
-  /** Runs `work` in a transaction. `isSingleStatement` skips BEGIN and COMMIT, because one statement is already atomic. */
+  /**
+   * Runs `work` in a transaction. `isSingleStatement` skips BEGIN and COMMIT, because one statement is already atomic.
+   */
   #transaction(work: () => void, isSingleStatement = false): void {
     if (isSingleStatement) {
       work();

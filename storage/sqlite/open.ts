@@ -110,7 +110,9 @@ function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase 
   }
 }
 
-/** Opens and locks the database file. `identity` is the device and inode for which the guard lock (guard.ts) was taken. */
+/**
+ * Opens and locks the database file. `identity` is the device and inode for which the guard lock (guard.ts) was taken.
+ */
 function openFile(
   file: string,
   identity: string | undefined,

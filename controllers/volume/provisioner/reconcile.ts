@@ -217,7 +217,10 @@ export class ExternalProvisioner {
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `${prefix}${cause}`);
   }
 
-  /** Clears the claim's selected node if that node does not exist, so that the scheduler chooses again. Source: rescheduleProvisioning. */
+  /**
+   * Clears the claim's selected node if that node does not exist, so that the scheduler chooses again. Source:
+   * rescheduleProvisioning.
+   */
   private async reschedule(claim: PersistentVolumeClaim, driver: VolumeDriver, node: string): Promise<void> {
     // Ask the API server, because the informer may lag or show only this process's nodes.
     if (await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound)))

@@ -18,7 +18,8 @@ export const remainingTtl = ({ ttl, storedAt }: DnsCacheItem, now: number): numb
   ttl - Math.floor((now - storedAt) / 1000);
 
 /**
- * Counts a query, and starts again at one if the last was more than `windowMs` ms ago. Source: CoreDNS plugin/cache/freq.
+ * Counts a query, and starts again at one if the last was more than `windowMs` ms ago. Source: CoreDNS
+ * plugin/cache/freq.
  */
 export function recordHit(item: DnsCacheItem, windowMs: number, now: number): void {
   item.hits = item.lastHitAt < now - windowMs ? 1 : item.hits + 1;

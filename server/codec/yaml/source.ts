@@ -64,7 +64,10 @@ const utf8Size = (code: number): number => {
 /** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
 const CHUNK_BYTES = 512;
 
-/** Truncates the input before the chunk that contains the encoding error at `offset`. `chunkBytes` starts as the size of the byte order mark. */
+/**
+ * Truncates the input before the chunk that contains the encoding error at `offset`. `chunkBytes` starts as the size of
+ * the byte order mark.
+ */
 function cutOff(
   text: string,
   offset: number,
