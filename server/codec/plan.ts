@@ -1,5 +1,5 @@
 /**
- * Compiles a decoder for each struct in the generated schema. Decoders return values as Go would serialize them.
+ * Compiles a decoder for each struct in the generated schema. A decoder takes parsed JSON that preserves number literals and duplicate keys (`ExactJson`), and returns the value as Go would serialize it.
  * Callers first try fast mode, in which a type mismatch throws `RETRY` and unknown fields are only counted. With a
  * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
@@ -26,6 +26,7 @@ export const fastDecodeState: {
   keys: number;
   unknown: number;
   storing: boolean;
+  /** Objects that are already canonical, and are reused without decoding. */
   kept: ReadonlySet<unknown> | undefined;
   /** The fields that the cluster's Kubernetes version lacks. They count as unknown in both modes. */
   unknownFields: FieldNames | undefined;
@@ -44,6 +45,7 @@ export type Decoder = (value: ExactJson, tracker: DecodeTracker | undefined) => 
 /** When a field is serialized: if defined ("present"), if non-zero ("truthy", for omitempty scalars), or always. */
 type FieldPresence = "present" | "truthy" | "always";
 
+/** The compiled decoding rules for one field of a struct. */
 interface FieldSlot {
   readonly name: string;
   readonly field: FieldFact;
@@ -66,7 +68,7 @@ interface StructPlan {
   readonly always: number | undefined;
 }
 
-/** The number of slots that fit into the bits of a number. */
+/** The width of JavaScript's bitwise operations. */
 const BITS = 32;
 
 const requiredSlotMask = (slots: readonly FieldSlot[]): number | undefined =>
@@ -140,8 +142,9 @@ function zeroValueFactory(type: TypeRef): () => unknown {
   if (type.ptr) return () => null;
   switch (type.k) {
     case "scalar": {
-      const zero = type.name === "string" ? "" : type.name === "bool" ? false : type.name === "bytes" ? null : 0;
-      return () => zero;
+      if (type.name === "string") return () => "";
+      if (type.name === "bool") return () => false;
+      return type.name === "bytes" ? () => null : () => 0;
     }
     case "special": {
       const zero = SPECIAL_ZERO[type.name];
@@ -403,6 +406,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   if (value instanceof JsonEntries && !tracker) throw RETRY;
   const { slots, index, always } = plan;
   const read: unknown[] = new Array(slots.length);
+  // Bit i is set if slot i must be written. The mask is not used for structs with more than 32 fields.
   let pendingBits = always ?? 0;
   const unknownNames = fastDecodeState.unknownFields?.[plan.name];
   if (tracker) decodeFieldsTracked(plan, value, tracker, read);
@@ -426,6 +430,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
+      // The index of the lowest set bit, which the loop then clears.
       const i = 31 - Math.clz32(pendingBits & -pendingBits);
       writeSlot(result, slots[i], read[i]);
     }

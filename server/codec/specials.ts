@@ -8,7 +8,7 @@ import { canonicalQuantity } from "../../api/machinery/quantity.js";
 import { type ExactJson, JsonEntries, NumberText, RawText, toPlainJson } from "./json.js";
 import type { TypeMismatch } from "./tracker.js";
 
-/** Why a special type refuses a value: a message, or a type mismatch that still needs its context. */
+/** A decoding failure: a complete message, or a type mismatch to which the caller adds the field path. */
 export class InvalidSpecialValue {
   constructor(readonly reason: string | TypeMismatch) {}
 }
@@ -40,9 +40,9 @@ function decodeQuantity(value: ExactJson): unknown {
     const text = value.trim();
     return guarded(() => canonicalQuantity(text));
   }
-  return guarded(() =>
-    canonicalQuantity(value instanceof NumberText ? value.text : typeof value === "object" ? "{" : String(value)),
-  );
+  if (value instanceof NumberText) return guarded(() => canonicalQuantity(value.text));
+  // No object or array is a valid quantity, so "{" stands in for its text.
+  return guarded(() => canonicalQuantity(typeof value === "object" ? "{" : String(value)));
 }
 
 function intOrString(value: ExactJson): unknown {
@@ -130,6 +130,7 @@ export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
   JSONSchemaPropsOrStringArray: null,
 };
 
+const PADDING = "=".charCodeAt(0);
 /** Base64 that is canonical already: unused bits are zero. */
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
@@ -152,11 +153,12 @@ export function canonicalBase64(text: string): string | InvalidSpecialValue {
       filled = (filled + 1) % 4;
       continue;
     }
-    if (byte !== 0x3d || filled < 2) return invalidAt(offset - 1);
+    // Only padding may follow: "==" after two characters of a group, or "=" after three.
+    if (byte !== PADDING || filled < 2) return invalidAt(offset - 1);
     if (filled === 2) {
       while (offset < src.length && isNewline(src[offset])) offset++;
       if (offset === src.length) return invalidAt(src.length);
-      if (src[offset] !== 0x3d) return invalidAt(offset - 1);
+      if (src[offset] !== PADDING) return invalidAt(offset - 1);
       offset++;
     }
     while (offset < src.length && isNewline(src[offset])) offset++;

@@ -30,6 +30,7 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
   }
+  // The regular decoder found a problem, so convert again to get the converter's errors.
   const unknown: string[] = [];
   const converted = convertStruct(schema.name, value, "", unknown);
   return { object: decodeLoosely(schema, converted), strictErrors: unknown.sort((a, b) => (a < b ? -1 : 1)) };

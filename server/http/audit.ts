@@ -98,7 +98,10 @@ function auditResponse(response: ServerResponse, audit: RequestAudit): void {
   };
 }
 
-/** Source: apimachinery pkg/util/net SourceIPs. */
+/**
+ * Lists the client's addresses: X-Forwarded-For, then X-Real-IP, then the socket's peer. Source: apimachinery
+ * pkg/util/net SourceIPs.
+ */
 function sourceIPs({ headers, socket }: IncomingMessage): string[] {
   const forwarded = headers["x-forwarded-for"];
   const real = headers["x-real-ip"] as string | undefined;
@@ -109,6 +112,7 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
         .filter(isIP)
     : [];
   if (real && isIP(real) && !ips.includes(real)) ips.push(real);
+  // Unwrap an IPv4-mapped IPv6 address.
   const remote = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "");
   if (remote && remote !== ips.at(-1)) ips.push(remote);
   return ips;
@@ -132,6 +136,7 @@ const INTERNAL_OPTIONS = { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__int
 
 /** Records the options in the body of a DELETE, which upstream reads into its internal type. */
 export function auditOptions<T extends object | undefined>(request: FastifyRequest, options: T): T {
+  // The first spread puts `kind` and `apiVersion` first, and the last one overrides the client's values.
   if (options)
     request.audit?.logRequestObject(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
   return options;

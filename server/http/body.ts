@@ -132,7 +132,8 @@ export async function decodeApply(
   try {
     const { value, duplicates } = await yamlToJson(bodyBytes(request));
     if (value !== null && (typeof value !== "object" || Array.isArray(value))) {
-      const description = Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
+      const scalarType = typeof value === "boolean" ? "bool" : typeof value;
+      const description = Array.isArray(value) ? "array" : scalarType;
       throw new DecodeError(
         `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${description} into Go value of type map[string]interface {}`,
       );
@@ -141,7 +142,8 @@ export async function decodeApply(
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     const isConversion = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
-    // the early check passes anything that starts like a JSON object (yaml.ToJSON)
+    // With EarlyPatchDecoding, a YAML error is reported by an earlier check, which skips bodies that start with "{"
+    // (yaml.ToJSON).
     if (features.EarlyPatchDecoding && isConversion && !/^\s*\{/.test(bodyBytes(request).toString()))
       throw badRequest(`error encoding patch: ${error.message}`);
     throw badRequest(

@@ -69,12 +69,13 @@ interface CompressedEntries {
 const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
 /**
- * A group ends at a key whose hash has none of these bits set, or at `MAX_ITEMS`. Adding or removing an item thus
- * changes no other group.
+ * A group ends at a key whose hash is divisible by 64, or after `MAX_ITEMS`. Since boundaries depend on keys, adding or
+ * removing an item leaves the other groups unchanged.
  */
 const MASK = 63;
 const MAX_ITEMS = 256;
 
+/** Whether a group ends after this entry, based on a hash of the last 12 characters of its key. */
 function endsGroup({ key }: KeyValue): boolean {
   let hash = 0;
   for (let i = Math.max(0, key.length - 12); i < key.length; i++) hash = (Math.imul(hash, 31) + key.charCodeAt(i)) | 0;

@@ -1,4 +1,4 @@
-/** How long a client waits for a write that depends on webhooks or other servers. */
+/** Limits how long a write may wait for webhooks or other servers. */
 import { parseDuration } from "../../api/kinds/time.js";
 import { ApiError, type Status, timeout } from "../errors.js";
 import type { RequestDeadline } from "../pipeline/types.js";

@@ -44,7 +44,7 @@ function checkPath(kind: Kind, { inNamespace, name, rest, subresource }: Resourc
   if (!kind.namespaced && inNamespace) throw unknownResource();
   if (kind.namespaced && !inNamespace && name) throw unknownResource();
   if (rest && subresource !== "proxy") throw unknownResource();
-  // reviews can only be created, so they have one path
+  // A kind with a single verb, such as TokenReview, can only be created, so only its collection path exists.
   if (kind.verbs?.length === 1 && (name || (kind.namespaced && !inNamespace))) throw unknownResource();
 }
 

@@ -1,4 +1,9 @@
-/** Applies injected faults to HTTP requests. */
+/**
+ * Applies injected faults to HTTP requests. A fault can delay a request, answer with an error, reset the connection, or
+ * serve a `stale` revision. With `committed`, the request is executed first, and only its response is affected. A watch
+ * can be "cut" (reset), "gone" (ended as too old) or "silent" (its events are held back). A "hit" is one application of
+ * a fault.
+ */
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
@@ -33,6 +38,7 @@ export async function serveWithFaults(
 ): Promise<void> {
   const { path, request, reply } = resourceRequest;
   const pathTarget = getFaultTarget(resourceRequest);
+  // The path of a create request has no object name, so read it from the body.
   const kind =
     pathTarget.verb === "create" && pathTarget.name === ""
       ? server.services.kinds.find(path.group, path.version, path.resource)
@@ -172,7 +178,10 @@ interface BufferedResponse {
   send(): void;
 }
 
-/** Serves a request, but holds back the response. A request that fails by itself does not count as a hit. */
+/**
+ * Serves a request, but intercepts `reply.send` to hold back the response. If the request throws or streams its
+ * response, the hit is not counted.
+ */
 async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,

@@ -29,10 +29,12 @@ function formatTable(rows: readonly DumpRow[]): string {
     .join("");
 }
 
+/** Formats an amount of work in seat-seconds. A seat is one unit of a priority level's concurrency. */
 const seatSeconds = (ms: number): string => `${(ms / 1000).toFixed(8)}ss`;
 /** Upstream's estimate for a request: one seat for three milliseconds. */
 const WORK_MS = 3;
 
+/** Builds a row in the order of `LEVEL_COLUMNS`. TimedoutRequests is always 0. */
 function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
   const { held, waiting, passed, refused, cancelled } = level.counts;
   const active = level.queues.filter((queue) => queue.waiting.length > 0).length;
@@ -65,6 +67,7 @@ const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
 
 const time = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
 
+/** Builds a row for each waiting or executing request. An index is -1 if it does not apply. */
 function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boolean): DumpRow[] {
   const row = (queue: number, index: number, { flow, since }: FlowRequest, startTime: string): DumpRow => [
     name,
@@ -73,9 +76,10 @@ function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boole
     index,
     flow.distinguisher,
     time(since),
-    1,
-    0,
-    "0s",
+    1, // InitialSeats
+    0, // FinalSeats
+    "0s", // AdditionalLatency
+
     startTime,
     ...(withDetails ? flow.details() : []),
   ];

@@ -26,6 +26,7 @@ export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
 
 /** Wraps up to 65,535 bytes in an uncompressed deflate block. */
 export function storedPart(bytes: Buffer, last = false): GzipPart {
+  // The five-byte header holds the final-block flag, the length, and the length's complement.
   const deflated = Buffer.allocUnsafe(5 + bytes.length);
   deflated[0] = last ? 1 : 0;
   deflated.writeUInt16LE(bytes.length, 1);
@@ -80,6 +81,7 @@ const POWERS: number[] = [];
  * Computes the CRC of two concatenated buffers from their individual CRCs. Source: the algebra of zlib's crc32_combine.
  */
 function combineCrc32(first: number, second: number, secondLength: number): number {
+  // Advance the first CRC over `secondLength` zero bytes, one power of two at a time.
   let shifted = first;
   for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))
     if (rest & 1) shifted = multiply(POWERS[k], shifted);

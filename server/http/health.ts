@@ -97,13 +97,12 @@ export class ServerHealth {
     }
     if (unknown.length)
       lines += `warn: some health checks cannot be excluded: no matches for ${unknown.map((name) => quote(name)).join(",")}\n`;
+    const successBody = query.has("verbose") ? `${lines}${type} check passed\n` : "ok";
     reply
       .code(healthy ? 200 : 500)
       .header("content-type", "text/plain; charset=utf-8")
       .header("x-content-type-options", "nosniff")
-      .send(
-        healthy ? (query.has("verbose") ? `${lines}${type} check passed\n` : "ok") : `${lines}${type} check failed\n`,
-      );
+      .send(healthy ? successBody : `${lines}${type} check failed\n`);
   }
 
   private observe(name: string, type: string, ok: boolean): void {

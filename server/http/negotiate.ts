@@ -43,6 +43,7 @@ interface EndpointRestrictions {
 const cache = new Map<string, NegotiatedMediaType[]>();
 const MAX_CACHED_HEADERS = 256;
 
+/** Packs the restrictions into a number, one bit each. */
 const restrictionsKey = ({
   transforms = true,
   protobuf = true,
@@ -70,7 +71,9 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
   const cached = cache.get(header) ?? [];
   const variant = restrictionsKey(options);
   if (cached[variant]) return cached[variant];
-  const produces = options.watchable ? [...MEDIA, ...STREAMS] : options.plain ? ["text/plain", ...MEDIA] : MEDIA;
+  let produces: readonly string[] = MEDIA;
+  if (options.watchable) produces = [...MEDIA, ...STREAMS];
+  else if (options.plain) produces = ["text/plain", ...MEDIA];
   if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
   const accepted = selectMediaType(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
@@ -88,13 +91,18 @@ function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
   });
 }
 
-/** Source: negotiation.acceptMediaTypeOptions, RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML. */
+/**
+ * Picks the first Accept clause that the endpoint can satisfy. Source: negotiation.acceptMediaTypeOptions,
+ * RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML.
+ */
 function selectMediaType(
   header: string,
   { transforms = true, protobuf = true, tables = true }: EndpointRestrictions,
 ): NegotiatedMediaType | undefined {
   for (const clause of parseAccept(header)) {
     for (const mediaType of matchAny(clause)) {
+      // `as`, `g` and `v` are the kind, group and version to convert to. `sv` asks for a server version, which is not
+      // supported.
       const { as, g, v, stream, sv } = clause.params;
       const isProtobuf = mediaType === "application/vnd.kubernetes.protobuf";
       if (sv || (stream && (stream !== "watch" || mediaType === "application/yaml"))) continue;

@@ -156,6 +156,9 @@ async function serveOpenIdDocument(
   reply.header("content-type", types[0]).header("cache-control", "public, max-age=3600").send(Buffer.from(document));
 }
 
+/**
+ * Serves `/api[/<version>]` and `/apis[/<group>[/<version>]]`. `head`, `second` and `third` are the path's segments.
+ */
 async function serveDiscovery(
   options: NonResourceOptions,
   call: NonResourceRequest,
@@ -173,6 +176,7 @@ async function serveDiscovery(
     const aggregatedType = negotiateAggregated(accept);
     if (aggregatedType) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
+      // `/api` lists only the core group, and `/apis` all the others.
       const picked = groups.filter((group) => (head === "api") === (group.name === ""));
       const remote = await discoverAggregated(options.aggregator, kinds, picked);
       return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), aggregatedType);

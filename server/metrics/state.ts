@@ -71,6 +71,7 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
     );
   const waiting = levels.flatMap(({ queues }) => queues.flatMap((queue) => queue.waiting));
   const isRead = (verb = ""): boolean => ["get", "list", "watch"].includes(verb);
+  /** Counts the queued reads or writes. The second element of `details()` is the request's verb. */
   const inQueue = (reads: boolean): number => waiting.filter(({ flow }) => isRead(flow.details()[1]) === reads).length;
   const bounded = (by: keyof SeatBounds): readonly MetricSample[] =>
     flows.bounds.map((level) => ({ labels: { priority_level: level.name }, value: level.bounds[by] }));

@@ -47,7 +47,10 @@ interface Deletion {
   readonly origin: DeletionOrigin;
 }
 
-/** "pending": the object was already terminating. "zero-grace": it was marked, and a second write removes it. */
+/**
+ * The result of a deletion's first write. "gone": the object was removed. "marked": it stays, with a deletionTimestamp.
+ * "pending": it was already terminating. "zero-grace": it was marked, and a second write removes it.
+ */
 type DeletionOutcome = "gone" | "marked" | "pending" | "zero-grace";
 
 /**
@@ -228,6 +231,7 @@ function applyGracePeriod(
     if (!currentGrace) return undefined;
     if (requested === undefined || requested >= currentGrace) return "pending";
     let period = requested;
+    // Shorten the grace period, counting from the original deletion request.
     let deadline = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace) + milliseconds(requested);
     if (deadline < services.now()) {
       deadline = services.now();

@@ -30,9 +30,11 @@ export async function removeCollection(
   await removeAll(services, ctx, kind, firstPage.entries, options);
   if (parameters.limit > 0) return firstPage;
   const entries = [...firstPage.entries];
-  for (let page = firstPage; page.continue !== ""; entries.push(...page.entries)) {
+  let page = firstPage;
+  while (page.continue !== "") {
     page = await listPage({ limit: PAGE_SIZE, continue: page.continue, resourceVersion: "", resourceVersionMatch: "" });
     await removeAll(services, ctx, kind, page.entries, options);
+    entries.push(...page.entries);
   }
   return { ...firstPage, entries };
 }

@@ -48,7 +48,10 @@ function compressBlock(items: readonly ExpiryItem[]): ExpiryBlock {
   return block;
 }
 
-/** A queue of items in the order in which they expire. Tens of thousands may wait for an hour. */
+/**
+ * A FIFO of items in expiry order. Tens of thousands may wait for an hour, so only the front and back are plain arrays,
+ * and the middle is held in compressed blocks.
+ */
 export class ExpiryQueue {
   /** The head of the queue. Items before `#next` are already dequeued. */
   #front: readonly ExpiryItem[] = [];

@@ -65,6 +65,7 @@ export function startEventExpiry(
     return Math.min(entry ? writtenAt(entry, kind) : startTime, startTime) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
+  /** The Events from before startup are drained first. Nothing expires until they are sorted. */
   const currentQueue = (): ExpiryQueue | undefined => (existing?.length === 0 ? queue : existing);
   const scheduleExpiry = (): void => {
     if (timer !== undefined || isDeleting || stopped) return;
@@ -88,6 +89,7 @@ export function startEventExpiry(
       if (isLive(event.key, event.revision))
         deletions.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(reportError));
     }
+    // After a full batch more Events may be due, so continue as soon as it is written.
     isDeleting = deletions.length === DELETE_BATCH_SIZE;
     if (isDeleting) Promise.all(deletions).then(expire).catch(reportError);
     else scheduleExpiry();
@@ -106,6 +108,7 @@ export function startEventExpiry(
       .then(begin)
       .catch(reportError);
   else {
+    // Run the generator to completion.
     Array.from(steps);
     begin();
   }
@@ -129,7 +132,10 @@ export function startEventExpiry(
   };
 }
 
-/** Adds the entries up to a revision to a queue, the oldest first. It pauses after each step. */
+/**
+ * Queues the entries up to revision `upTo`, oldest first. It sorts in buckets of revisions, so that it can yield
+ * between small steps.
+ */
 function* enqueueExisting(
   store: Services["store"],
   prefix: string,

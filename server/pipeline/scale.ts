@@ -58,8 +58,8 @@ const NO_REPLICAS = -(2 ** 31);
 /** How a request changes a Scale. */
 interface ScaleChange {
   /**
-   * Creates the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current
-   * one has the managers of the replicas.
+   * Builds the new Scale: a copy of the body for PUT, or the patched `scale` for PATCH. The managedFields of `scale`
+   * list the owners of the replicas field.
    */
   next(scale: ApiObject, services: DecisionServices): ApiObject;
   /** Whether the change is an apply, which updates the managers itself. */
@@ -171,6 +171,10 @@ export function putScale(
 export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;
 
+/**
+ * Whether a write to the Scale updates field ownership. For a custom kind, it does so only if the replicas already have
+ * an owner.
+ */
 const isTracked = (kind: Kind, live: ApiObject): boolean =>
   kind.schema.builtIn || (live.metadata.managedFields ?? []).length > 0;
 

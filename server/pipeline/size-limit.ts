@@ -18,8 +18,8 @@ const MAX_MESSAGE = 2 * 1024 * 1024;
 const MEASURE_THRESHOLD = 1024 * 1024;
 
 /**
- * Above this size most objects are too large even without their managedFields, which is checked first, because
- * measuring is slow.
+ * Above this size, an object is first measured without its managedFields. That usually fails already, which saves a
+ * slow second measurement.
  */
 const FAR_TOO_LARGE = 2 * MAX_REQUEST;
 
@@ -45,6 +45,7 @@ const fieldBytes = (content: number): number => 1 + varintBytes(content) + conte
  */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
   const keyField = fieldBytes(Buffer.byteLength(key));
+  // The Compare message: its target (2 bytes), the key, and the revision with its tag.
   const compare = fieldBytes(2 + keyField + 1 + varintBytes(revision));
   const put = fieldBytes(fieldBytes(keyField + fieldBytes(valueBytes)));
   // a failed update reads the current value, a failed create does not
@@ -57,7 +58,7 @@ function transactionBytes(key: string, valueBytes: number, revision: number): nu
  */
 const RAFT_BYTES = 18;
 
-/** Returns etcd's error if an object is too large. `json` is the length of its stored JSON. */
+/** Returns etcd's error if an object is too large. `jsonBytes` is the size of its stored JSON. */
 function checkObjectSize(
   kind: Kind,
   key: string,

@@ -1,3 +1,7 @@
+/**
+ * Runs a kind's strategy: its steps for preparing and validating an object before it is stored, with defaults for the
+ * steps that it omits. Source: the strategies under pkg/registry and rest.Before{Create,Update}.
+ */
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../api/kinds/kind.js";
 import type { ApiObject, SpecAndStatus, Unstructured } from "../../api/kinds/object.js";
@@ -13,11 +17,6 @@ import { collectErrors, type FieldError } from "../../api/machinery/field.js";
 import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../api/machinery/names.js";
 import { canonicalize, equalIgnoringEmpty } from "./objects.js";
 import type { RequestTarget } from "./types.js";
-
-/**
- * The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and
- * rest.Before{Create,Update}.
- */
 
 /**
  * Returns a subresource's update strategy, if any. `status: true` selects the default, which may change only status and
@@ -54,7 +53,8 @@ export function getFieldRules(kind: Kind, subresource: string): FieldRules {
   if (subresource === "") return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined) };
   const view = getSubresourceView(kind, subresource);
   // the status of custom objects cannot change metadata
-  const reset = subresource === "status" ? (kind.schema.builtIn ? SPEC : SPEC_AND_METADATA) : undefined;
+  const resetByStatus = kind.schema.builtIn ? SPEC : SPEC_AND_METADATA;
+  const reset = subresource === "status" ? resetByStatus : undefined;
   return { resetFields: view?.resetFields ?? reset };
 }
 
@@ -119,6 +119,7 @@ function collectCreateErrors(
   release: Release,
   hookErrors: readonly FieldError[],
 ): FieldError[] {
+  // "apart" means that the kind's own validation runs first, and the generic metadata rules only if it passes.
   if (kind.metadataRules === "apart") {
     const errors = [...hookErrors, ...(kind.validate?.(object, release) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");

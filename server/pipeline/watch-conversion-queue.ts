@@ -8,11 +8,11 @@ const MAX_BACKOFF_MS = 1000;
 
 interface WatchStep {
   readonly bytes: number;
-  /** Throws PendingDecision before it has any effect. */
+  /** Delivers the events. If they still need conversion, throws PendingDecision without any side effect. */
   run(): void;
 }
 
-/** The functions of the watcher that the steps need. */
+/** Callbacks that the watch's connection provides to the queue. */
 export interface WatchReader {
   /** Resolves after this many milliseconds of real time. */
   pause(ms: number): Promise<void>;

@@ -147,10 +147,12 @@ function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): Watch
   const matchedBefore = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
   if (event.type === "delete") return matchedBefore ? toWatchItem(kind, event) : undefined;
   const matchesNow = selection.matches(decodeEntry(event.entry, kind));
+  // The shared encoding contains the event type, so it is unusable if the selector turns MODIFIED into ADDED.
   const shared = matchedBefore === (event.previous !== undefined) ? event.encoded : undefined;
   if (matchesNow)
     return { type: matchedBefore ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
   if (!matchedBefore) return undefined;
+  // The object stopped matching: report its previous state as DELETED, at the new revision.
   const last = event.previous;
   // custom objects may be stored in any version
   const version = kind.schema.builtIn ? storedKind(kind) : kind;

@@ -16,6 +16,7 @@ export async function forEachConcurrently<T>(items: readonly T[], run: (item: T)
   try {
     await Promise.all(Array.from({ length: Math.min(MAX_CONCURRENCY, items.length) }, work));
   } finally {
+    // After a failure, keep the other workers from taking more items.
     next = items.length;
   }
 }

@@ -37,7 +37,7 @@ const RAW = new Set(["iframe", "noembed", "noframes", "noscript", "script", "sty
 
 const SPACE = " \\n\\r\\t\\f";
 const NAME = new RegExp(`[^${SPACE}/>]*`, "y");
-/** The name may begin with an equals sign. */
+/** An attribute name, which may begin with an equals sign. */
 const KEY = new RegExp(`=?[^=${SPACE}/>]*`, "y");
 const BARE = new RegExp(`[^${SPACE}>]*`, "y");
 const SPACES = new RegExp(`[${SPACE}]*`, "y");
@@ -100,6 +100,7 @@ function parseTag(text: string, start: number): HtmlTag | undefined {
     }
     offset = skip(SPACES, text, value.end);
   }
+  // A final slash does not close the tag if it belongs to an unquoted value, as in `<a href=x/>`.
   return {
     name: lower(text.slice(start, nameEnd)),
     attributes,
@@ -109,6 +110,7 @@ function parseTag(text: string, start: number): HtmlTag | undefined {
 }
 
 const NAMED_ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+/** Matches `&#65;`, `&#x41;` or `&name;`, capturing the number or the name. */
 const ENTITY = /&(?:#(\d{1,7}|[xX][0-9a-fA-F]{1,6});?|([A-Za-z][A-Za-z0-9]*);)/g;
 const ESCAPES: Readonly<Record<string, string>> = {
   "&": "&amp;",
@@ -121,6 +123,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
 
 const decodeCharacterReference = (digits: string): string => {
   const code = /^x/i.test(digits) ? Number.parseInt(digits.slice(1), 16) : Number(digits);
+  // NUL, surrogates and values beyond Unicode become the replacement character.
   return code === 0 || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff) ? "\ufffd" : String.fromCodePoint(code);
 };
 
@@ -131,6 +134,7 @@ const decodeCharacterReference = (digits: string): string => {
 function attributeText(value: string, rewrite: ((url: string) => string) | undefined): string {
   const input = value.replace(/\r\n?/g, "\n");
   let isPlain = true;
+  // The split yields triples: literal text, a numeric reference, and an entity name.
   const parts = input.split(ENTITY).map((part, i) => {
     if (i % 3 === 0 || part === undefined) return part ?? "";
     if (i % 3 === 1) return decodeCharacterReference(part);
@@ -139,6 +143,7 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
     return entity ?? `&${part};`;
   });
   const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
+  // With an unknown entity, the URL is not rewritten, and the entity itself is not escaped.
   if (!isPlain) return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
   const text = parts.join("");
   return escaped(rewrite ? rewrite(text) : text);
@@ -214,7 +219,9 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
     done = tag.end;
     result.push(isEnd ? text.slice(start, done) : formatTag(tag, rewrite));
     if (isEnd) continue;
-    const end = tag.name === "plaintext" ? text.length : RAW.has(tag.name) ? rawEnd(text, tag.name, done) : done;
+    let end = done;
+    if (tag.name === "plaintext") end = text.length;
+    else if (RAW.has(tag.name)) end = rawEnd(text, tag.name, done);
     result.push(text.slice(done, end));
     done = end;
   }

@@ -15,6 +15,7 @@ export interface ProxyOrigin {
   readonly prefix: string;
 }
 
+/** Characters that must be percent-encoded in a fragment. */
 const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 
 /** Source: net/url String. */
@@ -25,13 +26,15 @@ function formatUrl(url: GoURL, input: string): string {
   else if (url.scheme) authority = "//";
   else authority = "";
   const urlPath = escapedPath(url);
+  // A colon in the first segment of a relative path would be read as a scheme.
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";
   const tail = fragment.join("#").replace(FRAGMENT, percentEncode);
-  return `${url.scheme ? `${url.scheme}:` : ""}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${tail && `#${tail}`}`;
+  const scheme = url.scheme ? `${url.scheme}:` : "";
+  return `${scheme}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${tail && `#${tail}`}`;
 }
 
-/** Rewrites a URL to go through the proxy, unless it points to another host. Throws for an invalid URL. */
+/** Rewrites a URL to go through the proxy, unless it points to another host. Returns an error object for an invalid URL. */
 export function rewriteUrl(
   text: string,
   { host, requestHost, prefix }: ProxyOrigin,

@@ -20,13 +20,14 @@ const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> 
   deflate: [(bytes) => promisify(inflateRaw)(bytes, LIMIT), promisify<Buffer, Buffer>(deflateRaw)],
 };
 
+/** Whether a string that holds one byte per character is valid UTF-8. */
 const isUtf8 = (text: string): boolean =>
   Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
 
 /** Returns a URL rewriter that treats each character as a byte, so that any page encoding is preserved. */
 function createLinkRewriter(origin: ProxyOrigin): (url: string) => string {
   return (url) => {
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: most links
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the range covers all of ASCII
     const isAscii = /^[\x00-\x7f]*$/.test(url);
     if (!isAscii && !isUtf8(url)) return url;
     const link = rewriteUrl(isAscii ? url : Buffer.from(url, "latin1").toString("utf8"), origin);

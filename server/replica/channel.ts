@@ -36,6 +36,7 @@ export class ReplicaChannel {
 
   /** Calls the main server and blocks until it responds, because writes are evaluated synchronously. */
   callSync<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
+    // Clear the shared flag, then sleep until the main thread has posted the result and set it.
     Atomics.store(this.#signal, 0, 0);
     this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
@@ -47,7 +48,7 @@ export class ReplicaChannel {
   call<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): Promise<OriginResult<N>> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      this.#pending.set(id, { resolve: resolve, reject });
+      this.#pending.set(id, { resolve, reject });
       this.#port.postMessage({ id, name, args } satisfies ReplicaCall);
     });
   }

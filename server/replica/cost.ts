@@ -7,6 +7,10 @@ const MAX_INLINE_VALUES = 4000;
 const MAX_INLINE_BYTES = 512 * 1024;
 /** Stored objects below this size, which is most of them, are assumed to be cheap without counting their values. */
 const COUNT_THRESHOLD = 16 * 1024;
+const COMMA = 0x2c;
+const SPACE = 0x20;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
 const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 
 const cache = new WeakMap<KeyValue, boolean>();
@@ -36,25 +40,26 @@ const isLargeText = (text: Buffer): boolean =>
  * protobuf.
  */
 function countValues(text: Buffer): number {
+  // Protobuf bodies start with "k8s" and a NUL byte.
   const isProtobuf = text[0] === 0x6b && text[3] === 0;
   let count = 0;
   for (let i = 0; i < text.length; i++) {
     const byte = text[i];
-    if (byte === 0x2c || byte < 0x20) count++;
-    else if (byte === 0x22 && !isProtobuf) i = findStringEnd(text, i);
+    if (byte === COMMA || byte < SPACE) count++;
+    else if (byte === QUOTE && !isProtobuf) i = findStringEnd(text, i);
   }
   return count;
 }
 
-/** Finds the end of a quoted string. */
+/** Finds a string's closing quote, which follows an even number of backslashes. Returns `start` if there is none. */
 function findStringEnd(text: Buffer, start: number): number {
   let end = start;
   let slashes: number;
   do {
-    end = text.indexOf(0x22, end + 1);
+    end = text.indexOf(QUOTE, end + 1);
     if (end < 0) return start;
     slashes = 0;
-    while (text[end - 1 - slashes] === 0x5c) slashes++;
+    while (text[end - 1 - slashes] === BACKSLASH) slashes++;
   } while (slashes % 2 === 1);
   return end;
 }

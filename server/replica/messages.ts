@@ -96,12 +96,13 @@ export interface ReplicaOrigin {
   post: WebhookClient["post"];
   token(token: string, audiences: readonly string[]): TokenAuthResult | Promise<TokenAuthResult>;
   grant: TokenIssuer["grant"];
-  /** Counts the end of an admission step, or a call of a webhook. */
+  /** Records the metrics of an admission step. */
   admitted: AdmissionMetrics["endStep"];
+  /** Records the metrics of a webhook call. */
   asked: AdmissionMetrics["webhook"];
 }
 
-/** A function call by the thread. */
+/** A replica's call to the main server. `id` pairs it with an asynchronous result, and is 0 if none is expected. */
 export interface ReplicaCall {
   readonly id: number;
   readonly name: keyof ReplicaOrigin;

@@ -64,6 +64,7 @@ export function createOrigin(
     commit: (proposal) => commit(services, proposal),
     watch(id, prefix, after) {
       const missedEvents: SerializedEvent[] = [];
+      // `store.watch` replays past events before it returns. Those are returned, and later ones are posted.
       let isPast = true;
       const onEvents = (events: readonly StoreEvent[]): void => {
         const sent = events.map(serializeEvent);

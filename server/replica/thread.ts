@@ -101,5 +101,5 @@ export class ReplicaThread {
 }
 
 const perform = async (origin: ReplicaOrigin, name: keyof ReplicaOrigin, args: readonly unknown[]): Promise<unknown> =>
-  // biome-ignore lint/suspicious/noExplicitAny: the line has typed both sides
+  // biome-ignore lint/suspicious/noExplicitAny: ReplicaChannel has already type-checked the arguments
   (origin[name] as any)(...args);

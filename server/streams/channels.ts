@@ -11,6 +11,7 @@ import type { NegotiatedWebSocket } from "./websocket.js";
 
 /** With v5, the client sends this byte and a channel's number to close the channel. */
 const CLOSE = 255;
+/** In the base64 protocols, the channel number is an ASCII digit. */
 const ZERO = 48;
 /** The amount of buffered input at which the client's connection is paused. */
 const HIGH_WATER_MARK = 256 * 1024;
@@ -90,6 +91,7 @@ export class Channels {
 
   /** Closes a channel; closes the connection when the message is invalid. */
   private close(message: Buffer): void {
+    // A malformed message gets an out-of-range channel, and so closes the connection.
     const channel = message.length === 2 ? message[1] : this.count;
     if (channel >= this.count) this.messages.close();
     this.readers.get(channel)?.end();

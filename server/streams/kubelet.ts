@@ -44,7 +44,7 @@ interface StreamRequest {
 }
 
 type Serve = (call: NodeCall, request: StreamRequest) => Promise<void>;
-/** Returns the error in a request, before the pod is looked up. */
+/** Validates a request before its pod is looked up. Returns the error message, if any. */
 type StreamCheck = (call: NodeCall, query: URLSearchParams) => string | undefined;
 
 /** Source: cri-streaming remotecommand NewOptions. */

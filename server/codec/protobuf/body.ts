@@ -17,12 +17,17 @@ interface ProtobufBody {
   decode(schema: KindSchema, gvk: GroupVersionKind): ApiObject;
 }
 
+/** Both parts are empty if the apiVersion has more than one slash. */
+function splitApiVersion(apiVersion: string): [group: string, version: string] {
+  const parts = apiVersion.split("/");
+  if (parts.length === 1) return ["", parts[0]];
+  return parts.length === 2 ? [parts[0], parts[1]] : ["", ""];
+}
+
 /** Parses a body's envelope. Throws a DecodeError without a message prefix. */
 export function protobufBody(body: Buffer): ProtobufBody {
   const { apiVersion, kind, raw } = unwrap(body);
-  const parts = apiVersion === "/" ? [""] : apiVersion.split("/");
-  const [group, version] =
-    parts.length === 1 ? ["", parts[0]] : parts.length === 2 ? (parts as [string, string]) : ["", ""];
+  const [group, version] = splitApiVersion(apiVersion);
   return {
     gvk: { group, version, kind },
     decode: (schema, gvk) => {

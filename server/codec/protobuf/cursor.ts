@@ -31,9 +31,11 @@ export class ProtobufCursor extends BinaryReader {
   length(): number {
     const start = this.pos;
     let length = this.data[start];
+    // A varint below 0x80 is a single byte.
     if (length < 0x80) this.pos++;
     else {
       length = this.uint32();
+      // A varint of five or more bytes may exceed 32 bits.
       if (this.pos - start > 4) {
         const wideValue = BigInt.asIntN(64, this.readWideVarint(start));
         if (wideValue < 0n) throw new DecodeError("proto: negative length found during unmarshaling");

@@ -19,9 +19,11 @@ interface ProtobufTag {
   readonly text: string;
 }
 
+/** Reads a field's tag: a varint with the wire type in its low three bits, and the field number above them. */
 function readTag(reader: ProtobufCursor): ProtobufTag {
   const start = reader.pos;
   const tag = reader.uint32();
+  // A varint of up to four bytes fits in 32 bits. Longer ones are read again at full width.
   if (reader.pos - start < 5) return { start, fieldNumber: tag >>> 3, wire: tag & 7, text: String(tag) };
   const wideValue = reader.readWideVarint(start);
   return {
@@ -58,6 +60,10 @@ function skipField(reader: ProtobufCursor, start: number): void {
   } while (depth > 0);
 }
 
+/**
+ * Calls `read` with each field's number and a function that asserts its wire type. Skips the field if `read` returns
+ * false.
+ */
 function fields(reader: ProtobufCursor, message: string, read: Parameters<SpecialReader["fields"]>[2]): void {
   while (reader.pos < reader.end) {
     const tag = readTag(reader);
@@ -142,6 +148,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
   }
 }
 
+/** Reads a map entry into `target`. Field 1 is the key, and field 2 the value. */
 function readEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
   let key = "";
   let value: unknown;
@@ -205,6 +212,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, de
     const expected = getWireType(type.of);
     if (wire === expected) items.push(readValue(reader, type.of, undefined));
     else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
+      // A packed list: several scalars in one length-delimited field.
       reader.readNested(() => {
         while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
       });

@@ -48,7 +48,7 @@ function messageWriter(message: ProtobufMessage): Write {
 
 /** With at least this many optional fields, iterating over a value's keys is faster than checking every field. */
 const SPARSE = 8;
-/** The number of fields that fit into the bits of a number. */
+/** The width of JavaScript's bitwise operations. */
 const BITS = 32;
 
 /** Whether nothing is written for an absent field. */
@@ -159,6 +159,7 @@ function scalarWriter(fieldNumber: number, name: GoScalar): Write {
   }
 }
 
+/** Creates a writer that emits one message per map entry, with the key as field 1 and the value as field 2. */
 function mapWriter(
   fieldNumber: number,
   valueType: TypeRef,

@@ -8,6 +8,10 @@ import { DecodeError } from "../errors.js";
 import { ProtobufCursor } from "./cursor.js";
 import { readFields, withGoErrors } from "./decode.js";
 
+/** The field numbers of runtime.Unknown. */
+const FIELD = { typeMeta: 1, raw: 2, contentEncoding: 3, contentType: 4 } as const;
+
+/** "k8s" and a NUL byte. */
 const MAGIC = Buffer.from([0x6b, 0x38, 0x73, 0x00]);
 
 /** The contents of an envelope: the type as the client sent it, and the message. */
@@ -22,9 +26,10 @@ export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buf
   const head = envelopeHeader(apiVersion, kind);
   const result = Buffer.allocUnsafe(head.length + fieldLength(message.length) + EMPTY_FIELDS);
   result.set(head);
-  const start = writeTag(result, head.length, 2, message.length);
+  const start = writeTag(result, head.length, FIELD.raw, message.length);
   result.set(message, start);
-  writeTag(result, writeTag(result, start + message.length, 3, 0), 4, 0);
+  const contentTypeOffset = writeTag(result, start + message.length, FIELD.contentEncoding, 0);
+  writeTag(result, contentTypeOffset, FIELD.contentType, 0);
   return result;
 }
 
@@ -35,7 +40,7 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
   const cached = heads.get(kind);
   if (cached?.apiVersion === apiVersion) return cached.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
-  writer.tag(1, WireType.LengthDelimited).fork();
+  writer.tag(FIELD.typeMeta, WireType.LengthDelimited).fork();
   const bytes = writer
     .tag(1, WireType.LengthDelimited)
     .string(apiVersion)
@@ -62,7 +67,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
     readFields(reader, "Unknown", (fieldNumber, wire) => {
-      if (fieldNumber === 1) {
+      if (fieldNumber === FIELD.typeMeta) {
         wire(WireType.LengthDelimited, "TypeMeta");
         reader.readNested(() =>
           readFields(reader, "TypeMeta", (inner, check) => {
@@ -72,11 +77,11 @@ export function unwrap(body: Buffer): RuntimeUnknown {
             return true;
           }),
         );
-      } else if (fieldNumber === 2) {
+      } else if (fieldNumber === FIELD.raw) {
         wire(WireType.LengthDelimited, "Raw");
         envelope.raw = reader.readLengthDelimited();
-      } else if (fieldNumber === 3 || fieldNumber === 4) {
-        wire(WireType.LengthDelimited, fieldNumber === 3 ? "ContentEncoding" : "ContentType");
+      } else if (fieldNumber === FIELD.contentEncoding || fieldNumber === FIELD.contentType) {
+        wire(WireType.LengthDelimited, fieldNumber === FIELD.contentEncoding ? "ContentEncoding" : "ContentType");
         reader.readLengthDelimited();
       } else return false;
       return true;
@@ -99,7 +104,7 @@ export function listItem(message: Uint8Array): Buffer {
   return result;
 }
 
-/** Returns the length of `listItem` for a message of this length. */
+/** The size in bytes of a length-delimited field: a one-byte tag, the length, and the content. */
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
 /** Writes the tag and the length of a field; returns the offset of its content. */
@@ -128,7 +133,8 @@ export function listEnvelope(
   // an empty message is a tag and a zero, followed by the two empty fields of the envelope
   const around = empty.subarray(0, empty.length - EMPTY_FIELDS - 2);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
-  inner.set(metadata, writeTag(inner, writeTag(inner, 0, 2, length), 1, metadata.length));
+  const listStart = writeTag(inner, 0, FIELD.raw, length);
+  inner.set(metadata, writeTag(inner, listStart, 1, metadata.length));
   return {
     head: Buffer.concat([around, inner]),
     separator: Buffer.alloc(0),

@@ -8,9 +8,9 @@ const MAX_SHORT_STRING = 40;
 const UINT32_RANGE = 0x1_0000_0000;
 
 /**
- * Writes messages into one buffer, which is reused. The methods are those of the library's BinaryWriter, but nested
- * messages are written in place: one byte is reserved for the length, and the message moves when it needs more. Most
- * messages are short, and the library allocates an array for each.
+ * A protobuf writer with the methods of the library's BinaryWriter, but with one reusable buffer instead of an array
+ * per message. A nested message is written in place: one byte is reserved for its length, and the content is shifted if
+ * the length needs more.
  */
 export class ProtobufSink {
   #data = Buffer.allocUnsafe(INITIAL_SIZE);
@@ -49,6 +49,7 @@ export class ProtobufSink {
   #varint(value: number): void {
     this.#reserve(8);
     let rest = value;
+    // Each byte holds 7 bits, and 0x80 means that more follow. Bitwise operators work only below 2^32.
     for (; rest >= UINT32_RANGE; rest = Math.floor(rest / 128)) this.#data[this.#pos++] = (rest % 128) | 0x80;
     for (rest >>>= 0; rest > 0x7f; rest >>>= 7) this.#data[this.#pos++] = (rest & 0x7f) | 0x80;
     this.#data[this.#pos++] = rest;
@@ -73,6 +74,7 @@ export class ProtobufSink {
       this.#data[start] = length;
       return this;
     }
+    // The size of the length as a varint, at 7 bits per byte.
     const bytes = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
     // reserve before moving the position back, because growing copies only the bytes before it
     this.#reserve(bytes - 1);
@@ -86,6 +88,7 @@ export class ProtobufSink {
 
   string(text: string): this {
     const { length } = text;
+    // Fast path for short ASCII strings. Any other character falls through to the general path.
     if (length <= MAX_SHORT_STRING) {
       this.#reserve(1 + length);
       const data = this.#data;

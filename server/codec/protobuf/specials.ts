@@ -72,10 +72,11 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
       };
     case "IntOrString":
       return (writer, value) => {
-        const text = typeof value === "string";
-        writer.tag(1, WireType.Varint).int64(text ? 1 : 0);
-        writer.tag(2, WireType.Varint).int32(text ? 0 : ((value ?? 0) as number));
-        writer.tag(3, WireType.LengthDelimited).string(text ? value : "");
+        // The fields are Type (0 for an integer, 1 for a string), IntVal and StrVal.
+        const isString = typeof value === "string";
+        writer.tag(1, WireType.Varint).int64(isString ? 1 : 0);
+        writer.tag(2, WireType.Varint).int32(isString ? 0 : ((value ?? 0) as number));
+        writer.tag(3, WireType.LengthDelimited).string(isString ? value : "");
       };
     case "RawExtension":
     case "FieldsV1":
@@ -130,8 +131,13 @@ function parseRaw(bytes: Buffer): unknown {
   }
 }
 
+/** The limit of JavaScript's Date. */
+const MAX_DATE_SECONDS = 8.64e12;
+
+/** Formats epoch seconds as `YYYY-MM-DDTHH:MM:SS` in UTC, without a zone. */
 function rfc3339(seconds: number): string {
-  const text = Number.isFinite(seconds) && Math.abs(seconds) < 8.64e12 ? new Date(seconds * 1000).toISOString() : "";
+  const text =
+    Number.isFinite(seconds) && Math.abs(seconds) < MAX_DATE_SECONDS ? new Date(seconds * 1000).toISOString() : "";
   if (!/^\d{4}-/.test(text)) throw new DecodeError("Time.MarshalJSON: year outside of range [0,9999]");
   return text.slice(0, 19);
 }
@@ -226,6 +232,7 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
   }
 }
 
+/** Reads one of the JSONSchemaPropsOr* unions, which hold a schema, or else a boolean or a list. */
 function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let allows = false;
   let schema: Record<string, unknown> | undefined;

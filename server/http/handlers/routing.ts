@@ -10,9 +10,9 @@ import type { ResourceCall } from "./call.js";
  * for built-in kinds (`builtin.ts`), but a single handler for all custom kinds (`custom.ts`).
  */
 export interface KindRouting {
-  /** Whether a router has compared the media types of the request before the handler does. */
+  /** Whether upstream's router checks the Accept header before the handler, which changes the message of a 406. */
   readonly hasRouter: boolean;
-  /** The kind whose columns a Scale has in a Table. */
+  /** The Scale kind, with the table columns to use for `/scale`. */
   readonly scale: Kind;
   /** Drops the parts of the path that the handlers ignore. */
   pathFor(path: ResourcePath, method: string): ResourcePath;

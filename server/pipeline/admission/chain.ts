@@ -69,7 +69,10 @@ export const allOrderedPlugins = (
   resourceQuota, // checks the namespace's quotas and updates their usage; last, when no other plugin can refuse the write
 ];
 
-/** Source: apiserver pkg/admission/attributes.go reinvocationContext. */
+/**
+ * The state of one request's mutating phase, which runs a second time if a plugin asks for it. Source: apiserver
+ * pkg/admission/attributes.go reinvocationContext.
+ */
 class Reinvocation implements ReinvocationContext {
   isReinvoke = false;
   shouldReinvoke = false;

@@ -6,7 +6,10 @@ import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** Source: plugin/pkg/admission/storage/persistentvolume/resize. */
+/**
+ * Lets a claim grow only if it is bound and its StorageClass allows expansion. Source:
+ * plugin/pkg/admission/storage/persistentvolume/resize.
+ */
 export const claimResize: AdmissionPlugin = {
   name: "PersistentVolumeClaimResize",
   operations: ["UPDATE"],

@@ -26,7 +26,10 @@ const POD_SECURITY: ConfigurationFormat = {
   schema: builtIn("io.k8s.pod-security-admission.admission.api.v1.PodSecurityConfiguration"),
 };
 
-/** Other plugins that have settings. Settings of all further plugins are ignored. */
+/**
+ * The plugins whose settings mockube rejects as unsupported. PodSecurity's are applied, and those of any other plugin
+ * are ignored.
+ */
 const CONFIGURABLE = [
   "ResourceQuota",
   "MutatingAdmissionPolicy",

@@ -5,7 +5,10 @@ import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** Source: plugin/pkg/admission/network/defaultingressclass. */
+/**
+ * Assigns the newest default IngressClass to an Ingress that names no class. Source:
+ * plugin/pkg/admission/network/defaultingressclass.
+ */
 export const defaultIngressClass: AdmissionPlugin = {
   name: "DefaultIngressClass",
   operations: ["CREATE"],

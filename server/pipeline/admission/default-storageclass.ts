@@ -4,7 +4,10 @@ import { lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** Source: plugin/pkg/admission/storage/storageclass/setdefault. */
+/**
+ * Assigns the default StorageClass to a claim that names no class. Source:
+ * plugin/pkg/admission/storage/storageclass/setdefault.
+ */
 export const defaultStorageClass: AdmissionPlugin = {
   name: "DefaultStorageClass",
   operations: ["CREATE"],

@@ -7,7 +7,10 @@ const NOT_READY = "node.kubernetes.io/not-ready";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
 const TOLERATION_SECONDS = 300;
 
-/** Source: plugin/pkg/admission/defaulttolerationseconds. */
+/**
+ * Makes pods tolerate a not-ready or unreachable node for five minutes, unless they have their own toleration. Source:
+ * plugin/pkg/admission/defaulttolerationseconds.
+ */
 export const defaultTolerationSeconds: AdmissionPlugin = {
   name: "DefaultTolerationSeconds",
   operations: ["CREATE", "UPDATE"],

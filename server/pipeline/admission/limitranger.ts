@@ -26,7 +26,10 @@ const ANNOTATION = "kubernetes.io/limit-ranger";
 /** Quantities up to this value are compared as milli-values. Larger ones would overflow 64 bits. */
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
-/** Source: plugin/pkg/admission/limitranger. */
+/**
+ * Applies the defaults of a namespace's LimitRanges to pods, and enforces their bounds on pods and claims. Source:
+ * plugin/pkg/admission/limitranger.
+ */
 export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
   operations: ["CREATE", "UPDATE"],

@@ -7,7 +7,10 @@ import type { AdmissionPlugin } from "./types.js";
 
 const IMMORTAL = new Set(["default", "kube-system", "kube-public"]);
 
-/** Source: apiserver pkg/admission/plugin/namespace/lifecycle. */
+/**
+ * Protects the system namespaces from deletion. Rejects writes in a missing namespace, and creations in a terminating
+ * one. Source: apiserver pkg/admission/plugin/namespace/lifecycle.
+ */
 export const namespaceLifecycle: AdmissionPlugin = {
   name: "NamespaceLifecycle",
   admit(attributes, _ctx, services) {

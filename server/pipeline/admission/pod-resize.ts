@@ -30,7 +30,7 @@ const initContainerResources = ({ spec }: Pod): unknown[] =>
     container.restartPolicy === "Always" ? [] : [container.resources ?? {}],
   );
 
-/** Returns the node of a pod whose spec changes. */
+/** Returns the pod's node name, or undefined if the pod is unscheduled or the update leaves its spec unchanged. */
 function getNodeOfChangedPod(object: Pod, old: Pod): string | undefined {
   return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
 }

@@ -12,7 +12,10 @@ const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
     .filter((priorityClass) => priorityClass.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
 
-/** Source: plugin/pkg/admission/priority. */
+/**
+ * Sets a pod's priority and preemption policy from its PriorityClass, and allows only one default class. Source:
+ * plugin/pkg/admission/priority.
+ */
 export const priority: AdmissionPlugin = {
   name: "Priority",
   validate(attributes, _ctx, services) {

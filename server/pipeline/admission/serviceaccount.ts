@@ -14,7 +14,10 @@ const TOKEN_SECONDS = 60 * 60 + 7;
 const VOLUME_PREFIX = "kube-api-access-";
 const MIRROR = "kubernetes.io/config.mirror";
 
-/** Source: plugin/pkg/admission/serviceaccount. */
+/**
+ * Gives a new pod its ServiceAccount, token volume and pull secrets. If the account enforces mountable secrets, rejects
+ * references to any others. Source: plugin/pkg/admission/serviceaccount.
+ */
 export const serviceAccount: AdmissionPlugin = {
   name: "ServiceAccount",
   operations: ["CREATE", "UPDATE"],
@@ -53,7 +56,10 @@ export const serviceAccount: AdmissionPlugin = {
   },
 };
 
-/** Returns the Secrets of a volume's first source that can have any. Source: podutil.VisitPodSecretNames. */
+/**
+ * Returns the names of the Secrets that a volume refers to. If several sources are set, only the first in this order
+ * counts. Source: podutil.VisitPodSecretNames.
+ */
 function volumeSecrets(volume: Volume): (string | undefined)[] {
   if (volume.azureFile) return [volume.azureFile.secretName];
   const early = volume.cephfs ?? volume.cinder ?? volume.flexVolume;

@@ -7,7 +7,10 @@ const FINALIZER: Readonly<Record<string, string>> = {
   "storage.k8s.io/volumeattributesclasses": "kubernetes.io/vac-protection",
 };
 
-/** Source: plugin/pkg/admission/storage/storageobjectinuseprotection. */
+/**
+ * Adds a protection finalizer to new volumes, claims and VolumeAttributesClasses. Source:
+ * plugin/pkg/admission/storage/storageobjectinuseprotection.
+ */
 export const storageObjectInUseProtection: AdmissionPlugin = {
   name: "StorageObjectInUseProtection",
   operations: ["CREATE"],

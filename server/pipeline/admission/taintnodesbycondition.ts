@@ -4,7 +4,7 @@ import type { AdmissionPlugin } from "./types.js";
 
 const TAINT = { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" };
 
-/** Source: plugin/pkg/admission/nodetaint. */
+/** Adds the not-ready taint to new nodes. Source: plugin/pkg/admission/nodetaint. */
 export const taintNodesByCondition: AdmissionPlugin = {
   name: "TaintNodesByCondition",
   operations: ["CREATE"],

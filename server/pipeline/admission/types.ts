@@ -34,7 +34,7 @@ export interface AdmissionPlugin {
   readonly name: string;
   /** The operations that the plugin handles. Default: all. Source: admission.Handler Handles. */
   readonly operations?: readonly AdmissionOperation[];
-  /** Whether there are webhooks that may get the object. */
+  /** Whether this plugin has any configured webhooks or policies. */
   hasWebhooks?(): boolean;
   admit?(
     attributes: AdmissionAttributes,
@@ -58,7 +58,7 @@ export interface ReinvocationContext {
 
 /** The admission chain, with its mutating and validating phases. */
 export interface Admission {
-  /** Whether webhooks may get the object. Without them, fields that only they would see need not be computed. */
+  /** Whether any webhooks or policies are configured. If not, callers can skip computing fields that only those would read. */
   hasWebhooks(): boolean;
   /**
    * Runs mutating admission. Returns true if a webhook or policy changed the object, which may then contain unknown

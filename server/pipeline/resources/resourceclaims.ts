@@ -95,7 +95,7 @@ function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus):
   return [...drivers].sort();
 }
 
-/** Returns the one node an allocation is bound to by name. */
+/** Returns the node's name if the allocation selects exactly one node by name, and "" otherwise. */
 function allocatedNode(allocation: AllocationResult | undefined): string {
   const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? [];
   const [term] = terms;

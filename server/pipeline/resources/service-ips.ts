@@ -17,7 +17,7 @@ export interface AddressRange {
   readonly dynamic: number;
 }
 
-/** Why an address cannot be allocated, with the allocators' texts. */
+/** Upstream's messages for an address that cannot be allocated. */
 export const MISMATCHED = "the provided network does not match the current range";
 export const ALLOCATED = "provided IP is already allocated";
 export const NOT_READY = "allocator not ready";
@@ -29,6 +29,7 @@ export function addressNumber(text: string): number | undefined {
   const ip = parseIPSloppy(text);
   return ip?.is4 ? numberOf(ip.bytes) : undefined;
 }
+/** Converts the last four bytes of a 16-byte address, which hold the IPv4 address, to a number. */
 const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
 
 /** Formats a numeric IPv4 address in dotted notation. */

@@ -102,6 +102,7 @@ function resolveBoundObject(
   services: DecisionServices,
 ): BoundObjects {
   const [version = "", group = "", ...extraParts] = apiVersion.split("/").reverse();
+  // An apiVersion with several slashes is invalid, and is treated as empty.
   if (extraParts.length > 0) return resolveBoundObject({ kind, name, uid }, target, services);
   const bound = group === "" ? getBoundObject(kind, name, target, services) : undefined;
   if (!bound) {

@@ -1,6 +1,6 @@
 /**
- * A Service and the IPAddress of its cluster IP are in one commit: a crash cannot leave one without the other, and two
- * Services never get one address.
+ * Allocates the cluster IPs and node ports of Services. A Service and the IPAddress of its cluster IP are written in
+ * one commit, so a crash cannot separate them, and two Services never get the same address.
  */
 import {
   initIPFamilies,
@@ -105,8 +105,9 @@ function hideTrafficPolicy({ spec }: Service): void {
 }
 
 /**
- * A Service that became ExternalName keeps its internalTrafficPolicy in upstream's storage, although reads omit it. The
- * next PUT removes the field and its ownership. Source: storage.defaultOnReadInternalTrafficPolicy.
+ * Restores the hidden internalTrafficPolicy of an ExternalName Service before an update. Upstream stores the field
+ * although reads omit it, so the next PUT removes it along with its ownership. Source:
+ * storage.defaultOnReadInternalTrafficPolicy.
  */
 function withTrafficPolicy(current: Service): Service {
   const { spec, metadata } = current;
@@ -144,9 +145,11 @@ function createIpAddressWriter(): IpAddressWriter {
       if (current) return { action: "none", object: current };
       const time = timestamp(services.now());
       if (!owned) {
-        const [{ time: _, ...entry } = {}] =
-          trackUpdate(services, ctx, { kind, subresource: "" }, undefined, { metadata: { ...metadata }, spec }).metadata
-            .managedFields ?? [];
+        const tracked = trackUpdate(services, ctx, { kind, subresource: "" }, undefined, {
+          metadata: { ...metadata },
+          spec,
+        });
+        const [{ time: _, ...entry } = {}] = tracked.metadata.managedFields ?? [];
         owned = entry;
       }
       const { name, labels } = metadata;
@@ -181,6 +184,7 @@ const nodePortsOf = (spec: PartialServiceSpec): number[] =>
   (spec.ports ?? []).flatMap((port) => (port.nodePort ? [port.nodePort] : []));
 const hasNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodePort" || spec.type === "LoadBalancer";
 
+/** Allocates addresses and ports for one write of a Service, and sets them in its spec. */
 class ServiceAllocation {
   private readonly spec: PartialServiceSpec;
   private readonly name: string;
@@ -193,7 +197,8 @@ class ServiceAllocation {
     private readonly ctx: RequestContext,
   ) {
     this.object = object;
-    this.spec = object.spec ??= {};
+    object.spec ??= {};
+    this.spec = object.spec;
     this.name = object.metadata.name ?? "";
   }
   private readonly object: Service;

@@ -39,6 +39,7 @@ export function evaluatePodsInNamespace(
   // a controller's pods are usually alike, so all but its first pod are checked last
   const others: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
+    // If pods have been postponed, reserve half of the time for them.
     if (i > 0 && !hasBudget(others.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;

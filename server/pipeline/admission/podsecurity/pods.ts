@@ -68,6 +68,10 @@ export function validatePod(
   if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
   else if (!attributes.old || isSignificantPodUpdate(pod.spec, attributes.old.spec))
+    /**
+     * Checks a pod or template against the namespace's three standards: `audit` annotates, `enforce` rejects, and
+     * `warn` warns.
+     */
     evaluatePod({ rules, release: services.kinds.release }, attributes, pod, namespacePolicy, ctx);
 }
 

@@ -1,4 +1,8 @@
-/** Sources: apiserver pkg/admission/plugin/policy/{generic/policy_dispatcher.go,mutating/dispatcher.go}. */
+/**
+ * The MutatingAdmissionPolicy plugin. It first finds the matching combinations of policy, binding and parameter, then
+ * applies their patches in order. After a mutation, a second round reruns the policies with `reinvocationPolicy:
+ * IfNeeded`. Sources: apiserver pkg/admission/plugin/policy/{generic/policy_dispatcher.go,mutating/dispatcher.go}.
+ */
 import { mutatingAdmissionPolicy } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/index.js";
 import { MutationError, Mutator } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicy/mutator.js";
 import { mutatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicybinding/index.js";
@@ -55,7 +59,10 @@ interface Invocation {
 /** One round of policies for one request. */
 class PolicyDispatch {
   readonly #versioned: VersionedAccessor;
-  /** Why the request is refused. Only errors in mutations have a reason. */
+  /**
+   * The errors that deny the request. `reason` is Forbidden for a configuration error, and Invalid for a failed
+   * evaluation.
+   */
   readonly #errors: { readonly message: string; readonly reason: string }[] = [];
 
   constructor(

@@ -153,12 +153,8 @@ class ValidatingPolicyDispatch {
   }
 
   /** Applies the binding's validationActions to each violation. */
-  #applyActions(
-    policy: string,
-    binding: PolicyBinding,
-    { violations: refusals, annotationErrors: faults }: PolicyResult,
-  ): void {
-    for (const violation of refusals)
+  #applyActions(policy: string, binding: PolicyBinding, { violations, annotationErrors }: PolicyResult): void {
+    for (const violation of violations)
       for (const action of binding.validationActions) {
         const { message, index } = violation;
         if (action === "Deny") this.#deny(policy, binding, violation);
@@ -175,7 +171,7 @@ class ValidatingPolicyDispatch {
             validationActions: binding.validationActions,
           });
       }
-    for (const message of faults) this.#deny(policy, binding, { message, reason: "" });
+    for (const message of annotationErrors) this.#deny(policy, binding, { message, reason: "" });
   }
 
   #deny(
@@ -191,5 +187,6 @@ class ValidatingPolicyDispatch {
   }
 }
 
+/** Truncates a value to the byte limit. A character takes at most four bytes, so short strings need no encoding. */
 const shortenValue = (value: string): string =>
   value.length > MAX_ANNOTATION / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION).toString() : value;

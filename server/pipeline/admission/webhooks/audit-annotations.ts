@@ -12,6 +12,7 @@ export const annotationKeySuffix = (round: number, index: number): string => `ro
 const annotationsByRequest = new WeakMap<RequestContext, Map<string, string>>();
 
 export function addAuditAnnotation(ctx: RequestContext, key: string, value: string, level?: "Request"): void {
+  // Ignore keys that are not a valid `prefix/name`. `isQualifiedName` returns a list of errors.
   if (!ctx.annotate || key.split("/").length !== 2 || isQualifiedName(key).length > 0) return;
   const notes = annotationsByRequest.get(ctx) ?? new Map<string, string>();
   annotationsByRequest.set(ctx, notes);

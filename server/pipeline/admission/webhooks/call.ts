@@ -66,7 +66,7 @@ function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: R
   const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
   const input = operation === "DELETE" ? attributes.options : options;
   const type = { kind, apiVersion: "meta.k8s.io/v1" };
-  // the client's DeleteOptions may name another API group
+  // `type` is spread twice: to put its keys first, and to override an API group that the client's DeleteOptions name.
   return storedText({ ...type, ...input, ...type, ...(dryRun ? { dryRun: ["All"] } : {}) });
 }
 

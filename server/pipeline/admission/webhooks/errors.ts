@@ -17,7 +17,7 @@ export function webhookDeniedError(webhook: string, result: Given = {}): ApiErro
     status: (outcome && outcome !== "Success" ? outcome : "Failure") as Status["status"],
     message: message || reason ? `${denied}: ${message || reason}` : `${denied} without explanation`,
     ...(reason ? { reason } : {}),
-    ...(details ? { details: details } : {}),
+    ...(details ? { details } : {}),
     code: Math.max(code, 400),
   };
   return new ApiError(status);

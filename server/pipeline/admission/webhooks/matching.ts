@@ -69,11 +69,10 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
 /** Returns the same resource in its other versions and groups. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
   // including versions that are not served
-  const versions = kind.versions
-    ? kind.versions.all
-    : kinds.hasMultipleVersions(kind)
-      ? kinds.all.filter((other) => storedKind(other) === storedKind(kind))
-      : [];
+  let versions: readonly Kind[] = [];
+  if (kind.versions) versions = kind.versions.all;
+  else if (kinds.hasMultipleVersions(kind))
+    versions = kinds.all.filter((other) => storedKind(other) === storedKind(kind));
   return versions.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
 }
 
@@ -138,7 +137,10 @@ function matchesNamespaceSelector(
   );
 }
 
-/** Source: predicates/object. Options of a connection have no labels. */
+/**
+ * Whether the objectSelector matches the new or old object. The options of a CONNECT request have no metadata. Source:
+ * predicates/object.
+ */
 const matchesObjectSelector = (
   selectors: WebhookSelectors,
   object: ApiObject | undefined,

@@ -64,6 +64,7 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
     throw internalError(
       `no kind ${quote(kind ?? "")} is registered for version ${quote(apiVersion ?? "")} in scheme "pkg/runtime/scheme.go:111"`,
     );
+  // Decode only for its errors, which take precedence over the conversion error.
   decodeLoosely(schema, rest);
   throw bareError(
     `converting (${version}.${kind}) to (${type.group.split(".")[0] || "core"}.${type.kind}): unknown conversion`,

@@ -54,8 +54,9 @@ export class VersionedAccessor {
   #versioned: VersionedAttributes | undefined;
   #isChanged = false;
   /**
-   * Whether the first patch counts as a change even if it is a no-op. Upstream's managedFields hold this write's time
-   * in nanoseconds, which the JSON round trip truncates. Custom objects have made that round trip already.
+   * Whether upstream's managedFields would still hold this write's time in nanoseconds. Patching truncates it to
+   * seconds, so even a no-op patch then counts as a change. False for custom objects, whose times are already
+   * truncated.
    */
   hasExactTimes: boolean;
 

@@ -76,8 +76,8 @@ const unionCache = new WeakMap<FieldSet, { readonly acquired: FieldSet; readonly
  */
 export function cachedUnion(owned: FieldSet, acquired: FieldSet): FieldSet {
   const cached = unionCache.get(owned);
-  const cache = cached && equal(cached.acquired, acquired) ? cached.combined.deref() : undefined;
-  if (cache) return cache;
+  const reusable = cached && equal(cached.acquired, acquired) ? cached.combined.deref() : undefined;
+  if (reusable) return reusable;
   const combined = union(owned, acquired);
   if (combined !== owned) unionCache.set(owned, { acquired, combined: new WeakRef(combined) });
   return combined;

@@ -1,5 +1,7 @@
 /**
- * Encodes and decodes field sets, and prints path elements for errors. Source: structured-merge-diff
+ * Converts field sets to and from FieldsV1, the JSON tree in managedFields, and prints their paths for errors. Each key
+ * is a path element: `f:` a field, `k:` a list item by its keys, `v:` a set item by its value, or `i:` an item by its
+ * index. The key "." means that a node with children is itself in the set. Source: structured-merge-diff
  * fieldpath/serialize.go, element.go.
  */
 
@@ -99,6 +101,9 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
 const canonicalKeys = new Map<string, string>();
 const MAX_KEYS = 4096;
 
+/**
+ * Re-encodes a path element in canonical form. Returns undefined for an unknown prefix, and throws if it is malformed.
+ */
 function canonicalElement(key: string): string | undefined {
   if (key.length < 2) throw new Error("key must be 2 characters long:");
   if (key[1] !== ":") throw new Error(`missing colon: ${key}`);
@@ -161,7 +166,7 @@ function reuseRecent(fields: FieldsV1): FieldsV1 {
   return fields;
 }
 
-/** Stands for a path that ends here; shared by all sets. */
+/** The empty node that ends a path, shared by all sets. */
 const LEAF: FieldsV1 = Object.freeze({});
 
 function encodeNode(set: FieldSet, self: boolean): FieldsV1 {

@@ -72,7 +72,7 @@ function toMapType({ props, properties, additional }: Structural, preserve: bool
     fields.set(name, { name, type: typeOfNode(member, preserve), default: member.props.default });
   let itemType: MergeType | undefined;
   if (typeof additional === "object") itemType = typeOfNode(additional, preserve);
-  // without `additionalProperties`, a map without declared keys is free
+  // without `additionalProperties`, any key is allowed if unknown fields are preserved or none are declared
   else if (additional || (props.additionalProperties === undefined && (preserve || fields.size === 0)))
     itemType = DEDUCED;
   return { atomic: props["x-kubernetes-map-type"] === "atomic", fields, of: itemType };

@@ -127,8 +127,8 @@ const MAX_UPDATE_MANAGERS = 10;
 const ANCIENT = "ancient-changes";
 
 /**
- * Merges the oldest updaters of a version into one when there are more than ten, to limit the size of managedFields.
- * Source: capmanagers.go.
+ * Limits managedFields to ten Update entries, by merging the oldest entries of each API version into one named
+ * "ancient-changes". Source: capmanagers.go.
  */
 export function capUpdateManagers(managed: ManagedFields): void {
   let count = 0;
@@ -142,6 +142,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
   for (const [id, manager] of updaters) {
     if (count <= MAX_UPDATE_MANAGERS) break;
     const oldestId = oldestByVersion.get(manager.apiVersion);
+    // A version's oldest entry is merged only once a second one is found.
     if (oldestId === undefined) {
       oldestByVersion.set(manager.apiVersion, id);
       continue;

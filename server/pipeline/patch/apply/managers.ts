@@ -1,6 +1,7 @@
 /**
- * Updates metadata.managedFields on creates, updates and patches. The rules have the order of upstream's chain of
- * managers (managedfields/internal/fieldmanager.go NewDefaultFieldManager), from the inside out.
+ * Updates metadata.managedFields on creates, updates and patches: diffs the stored (`live`) and new (`next`) object,
+ * and moves the changed fields to the writer's entry. The rules run in the order of upstream's nested field managers,
+ * innermost first (managedfields/internal/fieldmanager.go NewDefaultFieldManager).
  */
 
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
@@ -43,6 +44,7 @@ export interface WriteContext {
    * dropped. If omitted, versions accepted by `isForm` are assumed to have identical fields.
    */
   convert?(object: ApiObject, apiVersion: string): VersionedObject | undefined;
+  /** Whether the kind has this API version. */
   isForm?(apiVersion: string): boolean;
 }
 
@@ -135,7 +137,7 @@ function compareInVersion(
 export const isManagedFields = (path: readonly string[]): boolean =>
   path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
 
-/** Stands for an object that does not exist yet. */
+/** Creates the empty object against which a new object is diffed. */
 export const createEmptyObject = (apiVersion: string, kind: string | undefined): ApiObject => ({
   apiVersion,
   kind,
@@ -188,6 +190,7 @@ export function reconcileManaged(
   live: ApiObject,
   managed: ManagedFields,
 ): void {
+  // Built-in types have fixed schemas.
   if (type.go) return;
   const convertTo = createManagerConverter(context);
   for (const [id, manager] of managed) {
@@ -245,8 +248,7 @@ export function trackUpdate(
 }
 
 /**
- * Returns the object with managedFields updated for a non-apply write. As upstream, managedFields are dropped if they
- * cannot be computed. Call this before mutating admission and the strategy, so that their changes stay unowned.
+ * Returns the object with managedFields updated for a non-apply write.  Call this before mutating admission and the strategy, so that their changes stay unowned.
  * Arguments are not modified.
  */
 export function updateManagedFields<T extends ApiObject>(context: UpdateContext & { readonly next: T }): T {
@@ -256,7 +258,7 @@ export function updateManagedFields<T extends ApiObject>(context: UpdateContext 
   if (managed.size === 0 && context.live?.metadata?.uid) return withManagedFields(next, undefined);
   const type = getMergeType(context.schema, context.release);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);
-  // in older versions, an object that does not fit its type loses its managedFields
+  // These entries are used if ownership cannot be computed. Older Kubernetes versions drop managedFields then.
   const fallback = context.release?.features.UntrackedUpdateKeepsManagers ? live.metadata?.managedFields : undefined;
   if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0)
     return withManagedFields(next, fallback);

@@ -1,6 +1,7 @@
 /**
- * Merging an applied configuration into an object. Source: structured-merge-diff typed/merge.go with its rule "keep the
- * right side".
+ * Merges an applied configuration (`rhs`, or right) into the live object (`lhs`, or left). Where both have a scalar or
+ * atomic value, the configuration wins. A "path element" is the string that identifies a list item by its keys or
+ * value. Source: structured-merge-diff typed/merge.go.
  */
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
@@ -61,7 +62,7 @@ class MergeWalker {
     if (rhs === undefined) return this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
     if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
       return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
-    // the value changed between scalar, list and map, so only the new value is kept
+    // the value changed between scalar, list and map, so the new value wins; the old form is walked only for its errors
     this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
     return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
   }
@@ -140,6 +141,7 @@ class MergeWalker {
     const left = this.indexItems(list, lhs, true, path);
     if (this.errors.length > before) return [];
     const result: unknown[] = [];
+    // The items in both lists, in the configuration's order.
     const shared = right.names.filter((element) => left.items.has(element));
     let next = 0;
     const done = new Set<string>();

@@ -12,6 +12,7 @@ const FIELD_MANAGER_MAX_LENGTH = 128;
  * most 128 bytes and may be empty.
  */
 export function defaultManager(userAgent: string): string {
+  // Fast path: the character class is printable ASCII without "/".
   const plain = /^[ -.0-~]{0,128}(?=\/|$)/.exec(userAgent);
   if (plain) return plain[0];
   let result = "";

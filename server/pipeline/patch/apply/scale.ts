@@ -53,6 +53,7 @@ export function fromScaleManagedFields(
       managed.set(id, manager);
       after.delete(id);
     } else {
+      // The write to the Scale took the replicas field away from this manager.
       const rest = difference(manager.set, setOfFields([names]));
       if (!isEmpty(rest)) managed.set(id, { ...manager, set: rest });
     }

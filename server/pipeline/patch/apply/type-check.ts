@@ -19,16 +19,16 @@ function mayMismatch(type: MergeType): boolean {
   // types may be recursive
   mayMismatchCache.set(type, false);
   const { list, map } = type;
+  /** Whether a key field can be absent: Go omits it when unset, and it has no default. */
   const nameless = (key: string): boolean => {
     const field = list?.of.map?.fields.get(key);
     return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
   };
-  const found =
-    (list !== undefined &&
-      ((!list.atomic && list.keys.length > 0 && list.keys.every(nameless)) || mayMismatch(list.of))) ||
-    (map !== undefined &&
-      ([...map.fields.values()].some((field) => mayMismatch(field.type)) ||
-        (map.of !== undefined && mayMismatch(map.of))));
+  const isInList = ({ atomic, keys, of }: ListType): boolean =>
+    (!atomic && keys.length > 0 && keys.every(nameless)) || mayMismatch(of);
+  const isInMap = ({ fields, of }: MapType): boolean =>
+    [...fields.values()].some((field) => mayMismatch(field.type)) || (of !== undefined && mayMismatch(of));
+  const found = (list !== undefined && isInList(list)) || (map !== undefined && isInMap(map));
   mayMismatchCache.set(type, found);
   return found;
 }

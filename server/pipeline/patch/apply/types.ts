@@ -55,6 +55,7 @@ export interface StructField {
   readonly view?: (value: unknown) => unknown;
 }
 
+/** The type of any value that is replaced as a whole. It is mutable only so that it can refer to itself. */
 export const UNTYPED_ATOMIC: { -readonly [K in keyof MergeType]: MergeType[K] } = {
   name: "__untyped_atomic_",
   scalar: "untyped",

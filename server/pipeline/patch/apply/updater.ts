@@ -70,7 +70,7 @@ function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherV
     }
     const lost = intersection(manager.set, union(comparison.modified, comparison.added));
     if (!isEmpty(lost) && !force) {
-      iterate(lost, (path) => conflicts.push({ id, manager: manager, path: path.slice() }));
+      iterate(lost, (path) => conflicts.push({ id, manager, path: path.slice() }));
       continue;
     }
     const kept = difference(difference(manager.set, lost), comparison.removed);
@@ -115,6 +115,7 @@ interface ApplyStep {
   readonly apiVersion: string;
   readonly subresource: string;
   readonly filter: FieldFilter;
+  /** Diffs the two objects in another manager's API version. Returns undefined if that version is gone. */
   readonly other: (apiVersion: string, live: unknown, next: unknown) => Comparison | undefined;
   readonly force: boolean;
   /** Replaces `prune` if managers have written several versions with different fields. */
@@ -167,13 +168,16 @@ function prune(
 ): unknown {
   // the configuration dropped no field, so there is nothing to prune
   if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, now))) return merged;
+  // 1. Remove everything that the manager applied last time.
   const last = ensureNamedFields(lastSet, type);
   let pruned = removeItems(type, merged, last);
+  // 2. Add back the fields that any manager still owns.
   const mergedSet = ensureNamedFields(toFieldSet(type, merged), type);
   let owned: FieldSet = now;
   for (const manager of managed.values()) owned = union(owned, manager.set);
   const kept = union(ensureNamedFields(toFieldSet(type, pruned), type), ensureNamedFields(owned, type));
   pruned = removeItems(type, merged, difference(mergedSet, kept));
+  // 3. Of the fields that are now missing, remove only those that the last configuration contained.
   const prunedSet = ensureNamedFields(toFieldSet(type, pruned), type);
   return removeItems(type, merged, intersection(difference(mergedSet, prunedSet), last));
 }

@@ -107,6 +107,7 @@ export function pruneAcrossVersions(
   const restored = withErrorContext("failed add back dangling items", () =>
     convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
   );
+  // Of the fields that are still missing, remove only those that the last configuration contained.
   const rest = restored
     ? removeFields(start, intersection(difference(computeFieldSet(start), computeFieldSet(restored)), applied))
     : start;
